@@ -125,6 +125,7 @@ final class SimulatedEngine implements EngineTransport {
         return switch (result) {
             case ApiResult.Answered(int status, var body) ->
                 body.map(tree -> json(status, tree)).orElseGet(() -> response(status, ""));
+            case ApiResult.Listed listed -> response(listed.collected());
             case ApiResult.NotMine _ -> json(404, Map.of("message", "page not found"));
             case ApiResult.Submit submit -> throw new IllegalStateException("not answered: " + submit);
         };

@@ -65,6 +65,8 @@ public final class NodeLink implements AutoCloseable {
     }
 
     /// Sends a message to the manager; waits while it does not read. Returns false if no session is open.
+    ///
+    /// Not for the thread that receives the link's events: it may have to read before this can return.
     public boolean send(byte[] message) throws InterruptedException {
         ClientStream current = session;
         if (current == null) {

@@ -175,9 +175,10 @@ public final class Consensus implements AutoCloseable {
                 node -> addressBook.address(node).isPresent(),
                 hosted.listener()::unknownManagerCalled);
         MemberNames.use(addressBook);
+        var machine = new HostedState(hosted.state(), keys, watch, this::retention);
         var builder = RaftServer.newBuilder()
                 .setServerId(self)
-                .setStateMachine(new HostedState(hosted.state(), keys, watch, this::retention))
+                .setStateMachine(machine)
                 .setProperties(RatisSettings.properties(settings))
                 .setParameters(SecureRpc.parameters(
                         port.identity(), new SharedPort(port.identity(), port.services(), new Callers())))
@@ -197,7 +198,7 @@ public final class Consensus implements AutoCloseable {
         rotation = new KeyProposals(keys, submissions);
         changes = new MemberChanges(server, self, group, client, rotation);
         elections = new Elections(settings.nodeId(), server, this::division, addressBook::address, watch::broken);
-        snapshots = new Snapshots(server, self, group);
+        snapshots = new Snapshots(server, self, group, machine);
     }
 
     private void start() throws IOException {

@@ -1,22 +1,18 @@
 package io.panal.consensus.log;
 
 import java.io.BufferedInputStream;
-import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.File;
 import java.io.FileInputStream;
-import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
@@ -29,7 +25,6 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
-import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.statemachine.SnapshotRetentionPolicy;
 import org.apache.ratis.statemachine.StateMachineStorage;
@@ -39,14 +34,12 @@ import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
 import org.apache.ratis.statemachine.impl.SingleFileSnapshotInfo;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.util.LifeCycle;
-import org.apache.ratis.util.MD5FileUtil;
 import org.jspecify.annotations.Nullable;
 
 /// Our state as a state machine of Ratis: encrypts entries before they are appended, decrypts them before they are
 /// applied, and stops the member after a failure.
 final class HostedState extends BaseStateMachine {
     static final byte[] ENTRY = {'e'};
-    private static final byte[] KEYS = "\0datakeys".getBytes(StandardCharsets.US_ASCII);
 
     private final ReplicatedState state;
     private final KeyRing keys;
@@ -58,6 +51,9 @@ final class HostedState extends BaseStateMachine {
 
     /// Index of the newest snapshot, cached: Ratis would search the directory for each entry while there is none.
     private long snapshotIndex;
+
+    /// The snapshot that another thread is writing, or has written.
+    private final AtomicReference<Optional<SnapshotDraft>> draft = new AtomicReference<>(Optional.empty());
 
     /// Keeps as many snapshots as the cluster's present settings say.
     private final class KeptSnapshots extends SimpleStateMachineStorage {
@@ -84,6 +80,7 @@ final class HostedState extends BaseStateMachine {
     public void initialize(RaftServer server, RaftGroupId group, RaftStorage place) throws IOException {
         super.initialize(server, group, place);
         storage.init(place);
+        SnapshotDraft.deleteAll(place.getStorageDir().getStateMachineDir().toPath());
         getLifeCycle().startAndTransition(this::load);
     }
 
@@ -132,8 +129,8 @@ final class HostedState extends BaseStateMachine {
 
     // A member that receives a snapshot misses the entries with keys. Snapshots of former versions contain none.
     private void learnKeys(InputStream in, long index) throws IOException {
-        in.mark(KEYS.length);
-        if (!Arrays.equals(in.readNBytes(KEYS.length), KEYS)) {
+        in.mark(SnapshotDraft.KEYS.length);
+        if (!Arrays.equals(in.readNBytes(SnapshotDraft.KEYS.length), SnapshotDraft.KEYS)) {
             in.reset();
             return;
         }
@@ -149,34 +146,44 @@ final class HostedState extends BaseStateMachine {
         if (last == null || last.getIndex() < 0) {
             return -1;
         }
-        File file = storage.getSnapshotFile(last.getTerm(), last.getIndex());
-        File draft = new File(file.getPath() + ".draft");
-        try {
-            write(draft);
-            Files.move(draft.toPath(), file.toPath(), StandardCopyOption.ATOMIC_MOVE);
-        } finally {
-            Files.deleteIfExists(draft.toPath());
+        // If the next snapshot is due already, entries come faster than snapshots, and must wait for this one.
+        long outdated =
+                Math.max(snapshotIndex, last.getIndex() - retention.get().snapshotEntries());
+        Optional<SnapshotDraft> written =
+                draft.getAndSet(Optional.empty()).filter(own -> own.isUsable(outdated, keys.keys()));
+        try (SnapshotDraft next = written.isPresent() ? written.get() : drafted(last)) {
+            if (written.isEmpty()) {
+                next.write();
+            }
+            SingleFileSnapshotInfo snapshot = next.publish();
+            storage.updateLatestSnapshot(snapshot);
+            snapshotIndex = snapshot.getIndex();
+            return snapshotIndex;
         }
-        var digest = MD5FileUtil.computeAndSaveMd5ForFile(file);
-        storage.updateLatestSnapshot(new SingleFileSnapshotInfo(new FileInfo(file.toPath(), digest), last));
-        snapshotIndex = last.getIndex();
-        return last.getIndex();
     }
 
-    private void write(File draft) throws IOException {
-        try (var file = new FileOutputStream(draft)) {
-            var buffered = new BufferedOutputStream(file);
-            DataKeys now = keys.keys();
-            var sealed = new SealedOutput(now, buffered);
-            byte[] encoded = now.encoded();
-            sealed.write(KEYS);
-            sealed.write(
-                    ByteBuffer.allocate(Integer.BYTES).putInt(encoded.length).array());
-            sealed.write(encoded);
-            state.snapshot(sealed);
-            sealed.finish();
-            file.getFD().sync();
+    /// Begins the snapshot that [#takeSnapshot] publishes next. Only for the thread that applies entries.
+    SnapshotDraft beginSnapshot() throws IOException {
+        SnapshotDraft next = drafted(getLastAppliedTermIndex());
+        draft.set(Optional.of(next));
+        return next;
+    }
+
+    private SnapshotDraft drafted(TermIndex last) throws IOException {
+        return new SnapshotDraft(
+                last,
+                state.frozen(),
+                keys.keys(),
+                storage.getSnapshotFile(last.getTerm(), last.getIndex()).toPath());
+    }
+
+    @Override
+    public void close() throws IOException {
+        Optional<SnapshotDraft> open = draft.getAndSet(Optional.empty());
+        if (open.isPresent()) {
+            open.get().close();
         }
+        super.close();
     }
 
     @Override

@@ -14,8 +14,15 @@ public interface ReplicatedState {
     /// @param index increases with each call; gaps are the log's own entries
     void apply(long term, long index, byte[] entry);
 
-    /// Writes the whole state after the last applied entry.
-    void snapshot(OutputStream to) throws IOException;
+    /// The whole state after the last applied entry. Must return quickly, because no entry is applied meanwhile.
+    Frozen frozen();
+
+    /// A state that later entries do not change.
+    @FunctionalInterface
+    interface Frozen {
+        /// May run on another thread, while entries are applied.
+        void write(OutputStream to) throws IOException;
+    }
 
     /// Replaces the whole state by that of a snapshot.
     ///

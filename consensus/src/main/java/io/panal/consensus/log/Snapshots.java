@@ -21,12 +21,14 @@ final class Snapshots {
     private final RaftServer server;
     private final RaftPeerId self;
     private final RaftGroupId group;
+    private final HostedState state;
     private final ClientId client = ClientId.randomId();
     /// Allows one snapshot at a time.
     private final Semaphore turn = new Semaphore(1);
     private volatile boolean only;
 
-    Snapshots(RaftServer server, RaftPeerId self, RaftGroupId group) {
+    Snapshots(RaftServer server, RaftPeerId self, RaftGroupId group, HostedState state) {
+        this.state = state;
         this.server = server;
         this.self = self;
         this.group = group;
@@ -57,20 +59,33 @@ final class Snapshots {
         });
     }
 
-    /// Takes a snapshot on another thread, unless one is being taken: the caller may be the thread that must write
-    /// it.
+    /// Takes a snapshot on another thread, unless one is being taken. Only for the thread that applies entries.
     void take(Retention retention) {
-        if (turn.tryAcquire()) {
-            Thread _ = Thread.ofVirtual().name("snapshot").start(() -> {
-                try {
-                    takeNow(only ? 0 : retention.entriesForSlowFollowers());
-                    only = false;
-                } catch (IOException | RuntimeException failed) {
-                    LOG.log(WARNING, () -> "could not take a snapshot reason=" + failed.getMessage());
-                } finally {
-                    turn.release();
-                }
-            });
+        if (!turn.tryAcquire()) {
+            return;
+        }
+        try {
+            SnapshotDraft draft = state.beginSnapshot();
+            // Seconds of computing would occupy one of the few threads that carry all virtual ones.
+            Thread _ = Thread.ofPlatform().name("snapshot").daemon().start(() -> finish(draft, retention));
+        } catch (IOException failed) {
+            turn.release();
+            LOG.log(WARNING, () -> "could not begin a snapshot reason=" + failed);
+        }
+    }
+
+    private void finish(SnapshotDraft draft, Retention retention) {
+        try (draft) {
+            boolean purgesAll = only;
+            draft.write();
+            takeNow(purgesAll ? 0 : retention.entriesForSlowFollowers());
+            if (purgesAll) {
+                only = false;
+            }
+        } catch (IOException | RuntimeException failed) {
+            LOG.log(WARNING, () -> "could not take a snapshot reason=" + failed);
+        } finally {
+            turn.release();
         }
     }
 

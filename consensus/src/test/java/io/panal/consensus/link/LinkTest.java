@@ -27,7 +27,6 @@ import io.panal.kernel.netlink.TcpSockets;
 import io.panal.kernel.system.NetworkNamespace;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -232,7 +231,9 @@ class LinkTest {
         }
 
         @Override
-        public void snapshot(OutputStream to) {}
+        public Frozen frozen() {
+            return _ -> {};
+        }
 
         @Override
         public void restore(InputStream from, long index) {}

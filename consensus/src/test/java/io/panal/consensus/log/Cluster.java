@@ -12,7 +12,6 @@ import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
@@ -27,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import java.util.function.BooleanSupplier;
 
 /// Members in this process, each with its own directory and port on 127.0.0.1.
@@ -46,6 +46,9 @@ final class Cluster implements AutoCloseable {
 
     /// A state that is the list of its entries.
     static final class Entries implements ReplicatedState {
+        /// A test takes the permit to keep snapshots from being written.
+        final Semaphore writing = new Semaphore(1);
+
         private final List<String> entries = new ArrayList<>();
         private final Runnable before;
         volatile boolean fails;
@@ -65,12 +68,17 @@ final class Cluster implements AutoCloseable {
         }
 
         @Override
-        public synchronized void snapshot(OutputStream to) throws IOException {
-            var out = new DataOutputStream(to);
-            out.writeInt(entries.size());
-            for (String entry : entries) {
-                out.writeUTF(entry);
-            }
+        public synchronized Frozen frozen() {
+            List<String> now = List.copyOf(entries);
+            return to -> {
+                writing.acquireUninterruptibly();
+                writing.release();
+                var out = new DataOutputStream(to);
+                out.writeInt(now.size());
+                for (String entry : now) {
+                    out.writeUTF(entry);
+                }
+            };
         }
 
         @Override

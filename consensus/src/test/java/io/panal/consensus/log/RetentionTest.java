@@ -64,7 +64,9 @@ class RetentionTest {
 
         one.consensus.retain(new Retention(20, 2, 0));
         for (int round = 0; round < 5; round++) {
+            List<String> former = snapshots(one);
             write(20, 10);
+            Cluster.await("another snapshot", () -> !former.containsAll(snapshots(one)));
         }
         Cluster.await("three snapshots", () -> snapshots(one).size() == 3);
 
@@ -119,5 +121,43 @@ class RetentionTest {
 
         slow.restart();
         Cluster.await("the state", () -> slow.state.all().size() == 170);
+    }
+
+    @Test
+    void entriesAreAppliedWhileASnapshotIsWrittenAndAreKeptBesideIt() throws Exception {
+        MemberUnderTest one = cluster.bootstrap("a");
+        beginSnapshot(one);
+
+        write(5, 10);
+        List<String> acknowledged = one.state.all();
+        assertThat(snapshots(one)).isEmpty();
+        one.state.writing.release();
+        Cluster.await("the snapshot", () -> snapshots(one).size() == 1);
+
+        one.restartAfterClose();
+        Cluster.await("the state", () -> one.state.all().equals(acknowledged));
+    }
+
+    @Test
+    void anUnfinishedSnapshotLeavesNoFileAndLosesNoEntry() throws Exception {
+        MemberUnderTest one = cluster.bootstrap("a");
+        Cluster.Entries former = one.state;
+        beginSnapshot(one);
+        assertThat(files(one, ".*draft")).hasSize(1);
+
+        one.restartAfterClose();
+        former.writing.release();
+
+        assertThat(files(one, ".*draft|snapshot.*")).isEmpty();
+        Cluster.await("the state", () -> one.state.all().equals(former.all()));
+    }
+
+    private void beginSnapshot(MemberUnderTest member) throws InterruptedException {
+        write(10, 10);
+        member.state.writing.acquire();
+        member.consensus.retain(new Retention(5, 0, 0));
+        write(1, 10);
+        Cluster.await("the writer", member.state.writing::hasQueuedThreads);
+        member.consensus.retain(new Retention(10_000, 0, 0));
     }
 }

@@ -6,6 +6,7 @@ import io.panal.core.manager.control.Command;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /// The result of a request.
@@ -26,6 +27,17 @@ public sealed interface ApiResult {
         /// An error response in Docker's format.
         public static Answered refused(int status, String message) {
             return json(status, Map.of("message", message));
+        }
+    }
+
+    /// The response is a JSON array, with status 200. Each element is created when it is read, so that a list of a
+    /// million tasks needs no more memory than one of ten.
+    ///
+    /// @param elements can be read once
+    record Listed(Stream<? extends JsonNode> elements) implements ApiResult {
+        /// The whole response at once.
+        public Answered collected() {
+            return Answered.json(200, elements.toList());
         }
     }
 

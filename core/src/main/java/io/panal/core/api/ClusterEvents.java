@@ -35,6 +35,7 @@ public final class ClusterEvents {
         Map<String, Stored<?>> former = new TreeMap<>();
         for (Change change : batch.changes()) {
             switch (change) {
+                case Change.Put(Task _) -> {}
                 case Change.Put(Stored<?> object) -> {
                     Optional<Stored<?>> old = put(former, before, object);
                     told(object, old)

@@ -10,6 +10,7 @@ import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
 import io.panal.core.store.Table;
 import io.panal.core.store.View;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -35,8 +36,10 @@ public final class Lookup {
         Optional<Task> named = Optional.of(name.substring(name.lastIndexOf('.') + 1))
                 .filter(id -> !id.isEmpty())
                 .flatMap(id -> view.tasks().find(new Id<>(id)))
-                .filter(task -> Portraits.name(view, task).equals(name));
-        return named.orElseGet(() -> require("task", view.tasks(), name, _ -> ""));
+                .filter(task -> task.id().value().equals(name)
+                        || Portraits.name(view, task).equals(name));
+        return named.orElseGet(() ->
+                only("task", name, name.isEmpty() ? List.of() : view.tasks().beginningWith(name)));
     }
 
     static Secret secret(View view, String name) {
@@ -64,14 +67,17 @@ public final class Lookup {
 
     private static <T extends Stored<T>> T require(
             String kind, Table<T> table, String name, Function<T, String> nameOf) {
-        List<T> found = candidates(table, name, nameOf);
+        return only(kind, name, candidates(table, name, nameOf));
+    }
+
+    private static <T> T only(String kind, String name, Collection<T> found) {
         if (found.isEmpty()) {
             throw ApiRefusal.missing(kind, name);
         }
         if (found.size() > 1) {
             throw new ApiRefusal(400, "%s %s is ambiguous (%d matches found)".formatted(kind, name, found.size()));
         }
-        return found.getFirst();
+        return found.iterator().next();
     }
 
     private static <T extends Stored<T>> List<T> candidates(Table<T> table, String name, Function<T, String> nameOf) {

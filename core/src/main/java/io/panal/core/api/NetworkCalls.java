@@ -43,15 +43,12 @@ public final class NetworkCalls {
         };
     }
 
-    private static Answered list(Ask ask) {
+    private static ApiResult list(Ask ask) {
         Filters filters = filters(ask.query());
-        return Answered.json(
-                200,
-                Portraits.list(ask.view().networks().all().stream()
-                        .filter(network -> isShown(network, ask.view(), filters))
-                        .map(Portraits::network)
-                        .filter(network -> fits(network, filters))
-                        .toList()));
+        return new ApiResult.Listed(ask.view().networks().all().stream()
+                .filter(network -> isShown(network, ask.view(), filters))
+                .map(Portraits::network)
+                .filter(network -> fits(network, filters)));
     }
 
     /// Whether lists contain the network. They contain neither representatives of the nodes' own networks nor

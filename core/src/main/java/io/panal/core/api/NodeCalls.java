@@ -30,16 +30,13 @@ final class NodeCalls {
         };
     }
 
-    private static Answered list(Ask ask) {
+    private static ApiResult list(Ask ask) {
         Filters filters = Filters.of(ask.query(), FILTERS);
         refuseOthers(filters, "role", List.of("manager", "worker"));
         refuseOthers(filters, "membership", List.of("accepted", "pending"));
-        return Answered.json(
-                200,
-                Portraits.list(ask.view().nodes().all().stream()
-                        .filter(node -> fits(node, filters))
-                        .map(node -> Portraits.node(node, ask.standing()))
-                        .toList()));
+        return new ApiResult.Listed(ask.view().nodes().all().stream()
+                .filter(node -> fits(node, filters))
+                .map(node -> Portraits.node(node, ask.standing())));
     }
 
     private static void refuseOthers(Filters filters, String key, List<String> words) {

@@ -119,9 +119,9 @@ public final class Portraits {
     }
 
     /// Converts the common parts of a service's tasks only once, because clients ask often.
-    static ArrayNode tasks(View view, Stream<Task> tasks) {
+    static Stream<ObjectNode> tasks(View view, Stream<Task> tasks) {
         Map<Id<?>, ObjectNode> shared = new LinkedHashMap<>();
-        return list(tasks.map(task -> task(view, task, shared)).toList());
+        return tasks.map(task -> task(view, task, shared));
     }
 
     private static ObjectNode task(View view, Task task, Map<Id<?>, ObjectNode> shared) {

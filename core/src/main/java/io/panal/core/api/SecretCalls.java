@@ -27,13 +27,10 @@ final class SecretCalls {
         return switch (verb(ask, path)) {
             case LIST -> {
                 Filters filters = Filters.of(ask.query(), FILTERS);
-                yield Answered.json(
-                        200,
-                        Portraits.list(ask.view().secrets().all().stream()
-                                .filter(own -> fits(
-                                        own.id(), own.spec().name(), own.spec().labels(), filters))
-                                .map(Portraits::secret)
-                                .toList()));
+                yield new ApiResult.Listed(ask.view().secrets().all().stream()
+                        .filter(own ->
+                                fits(own.id(), own.spec().name(), own.spec().labels(), filters))
+                        .map(Portraits::secret));
             }
             case INSPECT -> Answered.json(200, Portraits.secret(Lookup.secret(ask.view(), path.get(1))));
             case CREATE -> createSecret(ask);
@@ -51,13 +48,10 @@ final class SecretCalls {
         return switch (verb(ask, path)) {
             case LIST -> {
                 Filters filters = Filters.of(ask.query(), FILTERS);
-                yield Answered.json(
-                        200,
-                        Portraits.list(ask.view().configs().all().stream()
-                                .filter(own -> fits(
-                                        own.id(), own.spec().name(), own.spec().labels(), filters))
-                                .map(Portraits::config)
-                                .toList()));
+                yield new ApiResult.Listed(ask.view().configs().all().stream()
+                        .filter(own ->
+                                fits(own.id(), own.spec().name(), own.spec().labels(), filters))
+                        .map(Portraits::config));
             }
             case INSPECT -> Answered.json(200, Portraits.config(Lookup.config(ask.view(), path.get(1))));
             case CREATE -> createConfig(ask);

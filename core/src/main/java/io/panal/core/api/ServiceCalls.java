@@ -37,22 +37,19 @@ final class ServiceCalls {
         };
     }
 
-    private static Answered list(Ask ask) {
+    private static ApiResult list(Ask ask) {
         Filters filters = Filters.of(ask.query(), FILTERS);
         boolean defaults = ask.query().isSet("insertDefaults");
         boolean status = ask.query().isSet("status");
-        return Answered.json(
-                200,
-                Portraits.list(ask.view().services().all().stream()
-                        .filter(service -> fits(service, filters))
-                        .map(service -> {
-                            ObjectNode node = Portraits.service(service, defaults);
-                            if (status) {
-                                node.set("ServiceStatus", Portraits.serviceStatus(ask.view(), service));
-                            }
-                            return node;
-                        })
-                        .toList()));
+        return new ApiResult.Listed(ask.view().services().all().stream()
+                .filter(service -> fits(service, filters))
+                .map(service -> {
+                    ObjectNode node = Portraits.service(service, defaults);
+                    if (status) {
+                        node.set("ServiceStatus", Portraits.serviceStatus(ask.view(), service));
+                    }
+                    return node;
+                }));
     }
 
     private static boolean fits(Service service, Filters filters) {

@@ -8,11 +8,14 @@ import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
 import io.panal.core.store.View;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.stream.Stream;
 
 /// `/tasks`.
@@ -33,34 +36,45 @@ final class TaskCalls {
                 : Answered.json(200, Portraits.task(ask.view(), Lookup.task(ask.view(), path.get(1))));
     }
 
-    private static Answered list(Ask ask) {
+    private static ApiResult list(Ask ask) {
         Filters filters = identified(ask, Filters.of(ask.query(), FILTERS));
         for (String state : filters.all("desired-state")) {
             if (!STATES.contains(state)) {
                 throw new ApiRefusal(400, "Invalid desired-state filter: '%s'".formatted(state));
             }
         }
-        return Answered.json(
-                200,
-                Portraits.tasks(
-                        ask.view(), candidates(ask.view(), filters).filter(task -> fits(ask.view(), task, filters))));
+        return new ApiResult.Listed(Portraits.tasks(
+                ask.view(), candidates(ask.view(), filters).filter(task -> fits(ask.view(), task, filters))));
     }
 
-    /// Uses an index for the tasks of a service or node, because the client's progress display asks five times a
-    /// second. Returns tasks in the order of their ids.
+    /// Uses an index where a filter allows it, because the client's progress display asks five times a second.
+    /// Returns tasks in the order of their ids.
     private static Stream<Task> candidates(View view, Filters filters) {
         if (!filters.all("service").isEmpty()) {
-            return filters.all("service").stream()
-                    .distinct()
-                    .flatMap(id -> view.tasksOf(new Id<>(id)).stream())
-                    .sorted(Comparator.comparing(Task::id));
+            return merged(filters.all("service").stream().map(id -> view.tasksOf(new Id<>(id))));
         }
-        return filters.all("node").isEmpty()
-                ? view.tasks().all().stream()
-                : filters.all("node").stream()
-                        .distinct()
-                        .flatMap(id -> view.tasksOn(new Id<>(id)).stream())
-                        .sorted(Comparator.comparing(Task::id));
+        if (!filters.all("node").isEmpty()) {
+            return merged(filters.all("node").stream().map(id -> view.tasksOn(new Id<>(id))));
+        }
+        if (!filters.all("id").isEmpty()) {
+            return merged(filters.all("id").stream().map(view.tasks()::beginningWith));
+        }
+        if (!filters.all("label").isEmpty()) {
+            // The tasks of a removed service have labels of their own.
+            return merged(view.servicesWithTasks()
+                    .filter(id -> view.services()
+                            .find(id)
+                            .map(own -> filters.labels("label", own.spec().labels()))
+                            .orElse(true))
+                    .map(view::tasksOf));
+        }
+        return view.tasks().all().stream();
+    }
+
+    private static Stream<Task> merged(Stream<Collection<Task>> groups) {
+        NavigableSet<Task> all = new TreeSet<>(Comparator.comparing(Task::id));
+        groups.forEach(all::addAll);
+        return all.stream();
     }
 
     /// Replaces the names of services and nodes by their ids.

@@ -5,10 +5,9 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonSetter;
 import com.fasterxml.jackson.annotation.Nulls;
 import java.lang.reflect.RecordComponent;
+import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
-import java.time.OffsetDateTime;
-import java.time.format.DateTimeParseException;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -17,11 +16,15 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
+import tools.jackson.core.StreamReadFeature;
+import tools.jackson.core.StreamWriteFeature;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.MapperFeature;
 import tools.jackson.databind.ObjectMapper;
+import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.SerializationContext;
 import tools.jackson.databind.cfg.CoercionAction;
 import tools.jackson.databind.cfg.CoercionInputShape;
@@ -88,18 +91,23 @@ public final class Codec {
 
     /// An instant in both formats: like Go's `time.RFC3339Nano`, without zeros at the end of the fraction.
     public static String text(Instant moment) {
-        String text = moment.toString();
-        int end = text.length() - 1;
-        while (text.indexOf('.') > 0 && text.charAt(end - 1) == '0') {
-            end--;
-        }
-        return text.substring(0, end) + "Z";
+        return InstantTexts.text(moment);
     }
 
     /// The field name of a record's component in both formats.
     public static String nameOf(RecordComponent component) {
         JsonProperty given = component.getAccessor().getAnnotation(JsonProperty.class);
         return given == null ? SPELLING.translate(component.getName()) : given.value();
+    }
+
+    /// For values that are too large for one array. The caller brings the stream, and closes it.
+    public ObjectWriter writer() {
+        return mapper.writer().without(StreamWriteFeature.AUTO_CLOSE_TARGET);
+    }
+
+    /// Reads what [#writer()] has written.
+    public ObjectReader reader() {
+        return mapper.reader().without(StreamReadFeature.AUTO_CLOSE_SOURCE);
     }
 
     public byte[] write(Object value) {
@@ -252,8 +260,8 @@ public final class Codec {
         @Override
         public Instant deserialize(JsonParser in, DeserializationContext context) {
             try {
-                return OffsetDateTime.parse(in.getString()).toInstant();
-            } catch (DateTimeParseException wrong) {
+                return InstantTexts.parse(in.getString());
+            } catch (DateTimeException wrong) {
                 return context.reportInputMismatch(Instant.class, "a time must be in the format of RFC 3339");
             }
         }

@@ -16,7 +16,10 @@ import io.panal.core.store.Batch;
 import io.panal.core.store.Change;
 import io.panal.core.store.Kind;
 import io.panal.core.store.View;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.TreeSet;
 
@@ -47,7 +50,7 @@ final class Changed {
     }
 
     private static final class Collector {
-        private final NavigableSet<Id<Node>> nodes = new TreeSet<>();
+        private final Map<Id<Node>, List<Id<Task>>> nodes = new LinkedHashMap<>();
         private final NavigableSet<Id<Network>> networks = new TreeSet<>();
         private final NavigableSet<Id<Service>> services = new TreeSet<>();
         private boolean everyNode;
@@ -55,16 +58,20 @@ final class Changed {
         void add(Stored<?> object, View view) {
             switch (object) {
                 case Task task -> {
-                    task.nodeId().ifPresent(nodes::add);
+                    task.nodeId().ifPresent(node -> mark(node).add(task.id()));
                     services.add(task.serviceId());
                     networksOf(task.networksAttachments());
                 }
                 case Node node -> {
-                    nodes.add(node.id());
+                    // Templates in a task's files may use the node's description.
+                    mark(node.id())
+                            .addAll(view.tasksOn(node.id()).stream()
+                                    .map(Task::id)
+                                    .toList());
                     networksOf(node.attachments());
                 }
                 case Guest guest -> {
-                    nodes.add(guest.node());
+                    mark(guest.node());
                     networks.add(guest.network());
                 }
                 case Service service -> {
@@ -91,6 +98,11 @@ final class Changed {
                     view.tasksOn(other.id()).forEach(task -> networksOf(task.networksAttachments()));
                 }
             }
+        }
+
+        /// @return the node's tasks that are marked so far
+        private List<Id<Task>> mark(Id<Node> node) {
+            return nodes.computeIfAbsent(node, _ -> new ArrayList<>());
         }
 
         private void networksOf(List<Task.Attachment> attachments) {

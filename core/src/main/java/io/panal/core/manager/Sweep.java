@@ -6,19 +6,22 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Service;
 import io.panal.core.model.Task;
 import io.panal.core.store.View;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Iterator;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Examines every service from time to time, even if nothing has happened, in case an event was missed.
 ///
-/// Each turn examines a limited number of tasks; the following turns continue.
+/// Each turn examines a limited number of tasks; the next part follows after a pause, in which the leader
+/// reads heartbeats and requests.
 final class Sweep {
+    private static final Duration PAUSE = Duration.ofMillis(100);
+
     private final Limits limits;
-    private Optional<Instant> begun = Optional.empty();
+    private Instant due = Instant.EPOCH;
     private Iterator<Id<Service>> services = Collections.emptyIterator();
     /// The remaining tasks of a service that has too many for one turn.
     private Iterator<Task> tasks = Collections.emptyIterator();
@@ -29,17 +32,21 @@ final class Sweep {
 
     /// Starts again with the first service at the next turn.
     void beginAnew() {
-        begun = Optional.empty();
+        due = Instant.EPOCH;
+        services = Collections.emptyIterator();
+        tasks = Collections.emptyIterator();
     }
 
     void advance(View view, Instant now, Agenda agenda) {
-        if (begun.filter(last -> last.plus(limits.sweep()).isAfter(now)).isEmpty()) {
-            begun = Optional.of(now);
-            tasks = Collections.emptyIterator();
+        if (due.isAfter(now)) {
+            return;
+        }
+        if (!isUnderWay()) {
             services = Stream.concat(
                             view.services().all().stream().map(Service::id),
                             view.servicesWithTasks()
                                     .filter(id -> view.services().find(id).isEmpty()))
+                    .toList()
                     .iterator();
         }
         for (int looks = 0; isUnderWay() && looks < limits.sweepTasks(); looks++) {
@@ -57,6 +64,7 @@ final class Sweep {
                 looks += own.size();
             }
         }
+        due = now.plus(isUnderWay() ? PAUSE : limits.sweep());
     }
 
     private boolean isUnderWay() {
@@ -65,8 +73,6 @@ final class Sweep {
 
     /// When the next turn is needed.
     Instant wakeAt() {
-        return isUnderWay()
-                ? Instant.EPOCH
-                : begun.map(last -> last.plus(limits.sweep())).orElse(Instant.EPOCH);
+        return due;
     }
 }

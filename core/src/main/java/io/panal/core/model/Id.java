@@ -15,8 +15,9 @@ public record Id<T>(@JsonValue String value) implements Comparable<Id<T>> {
     }
 
     @Override
+    @SuppressWarnings("ReferenceEquality") // the state shares ids, and their texts are seldom in the cache
     public int compareTo(Id<T> other) {
-        return value.compareTo(other.value);
+        return this == other ? 0 : value.compareTo(other.value);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.panal.core.model.Config;
 import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
+import io.panal.core.model.Node;
 import io.panal.core.model.PortConfig.Protocol;
 import io.panal.core.model.Revision;
 import io.panal.core.model.Secret;
@@ -34,6 +35,8 @@ final class Indexes {
     static final String WAITING = "waiting";
     static final String EVERYWHERE = "everywhere";
     static final String INGRESS = "ingress";
+    static final String MANAGER = "manager";
+    static final String ENLISTED = "enlisted";
 
     /// Keeps the tasks of a slot next to each other.
     private static final Sorted.Order<Task> BY_PLACE =
@@ -41,9 +44,10 @@ final class Indexes {
 
     private Indexes() {}
 
-    static Map<String, Table<?>> emptyTables() {
+    /// In the order of [Kind#ALL].
+    static List<Table<?>> emptyTables() {
         Map<String, Table<?>> tables = new TreeMap<>();
-        Kind.ALL.forEach(kind -> tables.put(kind.name(), Table.empty(List.of())));
+
         tables.put(
                 Kind.NETWORK.name(),
                 Table.<Network>empty(List.of(
@@ -95,7 +99,18 @@ final class Indexes {
                 Table.<Guest>empty(List.of(
                         new Index<>(BY_NODE, guest -> List.of(guest.node().value())),
                         new Index<>(BY_NETWORK, guest -> List.of(guest.network().value())))));
-        return tables;
+        tables.put(
+                Kind.NODE.name(),
+                Table.<Node>empty(List.of(
+                        new Index<>(
+                                BY_NETWORK,
+                                node -> node.attachments().stream()
+                                        .map(own -> own.network().value())
+                                        .toList()),
+                        new Index<>(BY_STANDING, Indexes::standing))));
+        return Kind.ALL.stream()
+                .<Table<?>>map(kind -> tables.getOrDefault(kind.name(), Table.empty(List.of())))
+                .toList();
     }
 
     /// The node to which a task of a global service is bound; empty for all others.
@@ -122,7 +137,7 @@ final class Indexes {
     }
 
     private static List<String> networks(Task task) {
-        return task.isReleased()
+        return task.networksAttachments().isEmpty() || task.isReleased()
                 ? List.of()
                 : task.networksAttachments().stream()
                         .map(attachment -> attachment.network().value())
@@ -173,5 +188,12 @@ final class Indexes {
             case Mode.Global _, Mode.GlobalJob _ -> List.of(EVERYWHERE);
             case Mode.Replicated _, Mode.ReplicatedJob _ -> List.of();
         };
+    }
+
+    private static List<String> standing(Node node) {
+        return Stream.concat(
+                        Stream.of(MANAGER).filter(_ -> node.isManager()),
+                        node.managerAddress().stream().map(_ -> ENLISTED))
+                .toList();
     }
 }

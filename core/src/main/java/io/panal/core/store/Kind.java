@@ -28,6 +28,15 @@ public record Kind<T extends Stored<T>>(String name, Class<T> type) {
     public static final List<Kind<?>> ALL =
             List.of(CLUSTER, NODE, NETWORK, SERVICE, REVISION, TASK, SECRET, CONFIG, GUEST);
 
+    /// This kind's place in [#ALL].
+    int position() {
+        int position = 0;
+        while (ALL.get(position).type != type) {
+            position++;
+        }
+        return position;
+    }
+
     public static Kind<?> of(String name) {
         for (Kind<?> kind : ALL) {
             if (kind.name.equals(name)) {

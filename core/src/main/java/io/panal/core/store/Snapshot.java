@@ -8,20 +8,26 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
 
-/// Converts a view to bytes and back.
+/// Converts a view to bytes and back, one object after the other: a state may have a gigabyte.
 public final class Snapshot {
     /// @param format the format's version; only 1 exists
+    /// @param needs the oldest release that can read the objects; empty if all can
     /// @param latest the last allocated address of each network, which the objects do not contain
     /// @param removed the ids of the last removed objects
-    /// @param needs the oldest release that can read the objects; empty if all can
     private record Contents(
             int format,
+            String needs,
             long version,
-            List<Entry> objects,
             Map<String, Long> latest,
             List<String> removed,
-            String needs) {
+            List<Entry> objects) {
         Contents {
             latest = latest == null ? new TreeMap<>() : new TreeMap<>(latest);
             removed = removed == null ? List.of() : List.copyOf(removed);
@@ -35,32 +41,70 @@ public final class Snapshot {
     private Snapshot() {}
 
     public static byte[] write(View view) {
+        return Codec.BINARY.write(contents(view));
+    }
+
+    /// @param to created by the writer of [Codec#BINARY]
+    public static void write(View view, JsonGenerator to) {
+        to.writePOJO(contents(view));
+    }
+
+    private static Contents contents(View view) {
         List<Entry> objects = new ArrayList<>();
         for (Kind<?> kind : Kind.ALL) {
             for (Stored<?> object : view.table(kind).all()) {
                 objects.add(new Entry(object));
             }
         }
-        return Codec.BINARY.write(new Contents(
+        return new Contents(
                 1,
+                Release.neededBy(objects).orElse(""),
                 view.version(),
-                objects,
                 view.leases().latest(),
                 view.removed().ids(),
-                Release.neededBy(objects).orElse("")));
+                objects);
     }
 
-    /// @throws IllegalStateException if this program does not know the format
+    /// @throws IllegalStateException if this program does not know the format, or is too old for the objects
     public static View read(byte[] bytes) {
-        Contents contents = Codec.BINARY.read(bytes, Contents.class);
+        try (JsonParser from = Codec.BINARY.reader().createParser(bytes)) {
+            return read(from);
+        }
+    }
+
+    /// @param from created by the reader of [Codec#BINARY]
+    /// @throws IllegalStateException if this program does not know the format, or is too old for the objects
+    public static View read(JsonParser from) {
+        ObjectNode fields = JsonNodeFactory.instance.objectNode();
+        View view = View.EMPTY;
+        from.nextToken();
+        for (String name = from.nextName(); name != null; name = from.nextName()) {
+            from.nextToken();
+            if (name.equals("Objects")) {
+                Contents _ = readable(fields);
+                view = objects(from);
+            } else {
+                fields.set(name, from.readValueAs(JsonNode.class));
+            }
+        }
+        Contents contents = readable(fields);
+        return view.restored(contents.version(), contents.latest(), Removed.of(contents.removed()));
+    }
+
+    private static View objects(JsonParser from) {
+        View view = View.EMPTY;
+        while (from.nextToken() != JsonToken.END_ARRAY) {
+            view = view.kept(from.readValueAs(Entry.class).object());
+        }
+        return view;
+    }
+
+    private static Contents readable(ObjectNode fields) {
+        Contents contents = Codec.BINARY.bind(fields, Contents.class);
         if (contents.format() != 1) {
             throw new IllegalStateException("a snapshot of format %d".formatted(contents.format()));
         }
         Release.mustRead(contents.needs());
-        return View.restored(
-                contents.version(),
-                contents.objects().stream().map(Entry::object).toList(),
-                contents.latest(),
-                Removed.of(contents.removed()));
+        return contents;
     }
 }

@@ -136,6 +136,26 @@ final class Sorted<E> {
             return parts.length == 0 ? elements.length : ends[ends.length - 1];
         }
 
+        /// Replaces one of the parts. Reads none of the others, and shares the arrays that stay the same.
+        @SuppressWarnings("ReferenceEquality") // the same element needs no new array
+        Part replaced(int at, Part next) {
+            Part[] below = new Part[parts.length];
+            System.arraycopy(parts, 0, below, 0, below.length);
+            below[at] = next;
+            int grown = next.size() - parts[at].size();
+            int[] moved = grown == 0 ? ends : Arrays.copyOf(ends, ends.length);
+            for (int i = at; grown != 0 && i < moved.length; i++) {
+                moved[i] += grown;
+            }
+            Object first = next.elements[0];
+            long number = next.numbers[0];
+            return new Part(
+                    first == elements[at] ? elements : spliced(elements, at, 1, new Object[] {first}),
+                    number == numbers[at] ? numbers : spliced(numbers, at, 1, new long[] {number}),
+                    below,
+                    moved);
+        }
+
         Part joined(Part next) {
             return parts.length == 0
                     ? leaf(
@@ -156,12 +176,16 @@ final class Sorted<E> {
     private int count(Part part, Place<E> place, int from) {
         int low = 0;
         int high = part.numbers.length;
+        // The processor reads a short array faster in order than by bisection.
+        while (low < high && part.numbers[low] < place.first()) {
+            low++;
+        }
+        if (low == high || part.numbers[low] > place.last()) {
+            return low;
+        }
         while (low < high) {
             int middle = (low + high) >>> 1;
-            long number = part.numbers[middle];
-            boolean isBefore = number < place.first()
-                    || (number <= place.last() && place.side().applyAsInt(element(part, middle)) < from);
-            if (isBefore) {
+            if (part.numbers[middle] <= place.last() && place.side().applyAsInt(element(part, middle)) < from) {
                 low = middle + 1;
             } else {
                 high = middle;
@@ -193,7 +217,10 @@ final class Sorted<E> {
     private Part[] with(Part part, E element, Place<E> place) {
         if (part.parts.length > 0) {
             int at = Math.max(0, count(part, place, 1) - 1);
-            return cut(spliced(part.parts, at, 1, with(part.parts[at], element, place)), at);
+            Part[] next = with(part.parts[at], element, place);
+            return next.length == 1
+                    ? new Part[] {part.replaced(at, next[0])}
+                    : cut(spliced(part.parts, at, 1, next), at);
         }
         int at = count(part, place, 0);
         int gone = isIn(part, at, place) ? 1 : 0;
@@ -230,7 +257,11 @@ final class Sorted<E> {
     private Part[] without(Part part, Place<E> place) {
         if (part.parts.length > 0) {
             int at = Math.max(0, count(part, place, 1) - 1);
-            Part[] next = joined(spliced(part.parts, at, 1, without(part.parts[at], place)), at);
+            Part[] left = without(part.parts[at], place);
+            if (left.length == 1 && left[0].elements.length >= FEW) {
+                return new Part[] {part.replaced(at, left[0])};
+            }
+            Part[] next = joined(spliced(part.parts, at, 1, left), at);
             return next.length == 0 ? Part.NONE : new Part[] {Part.of(next)};
         }
         int at = count(part, place, 0);

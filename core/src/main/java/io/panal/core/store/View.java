@@ -14,11 +14,11 @@ import io.panal.core.model.Service;
 import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -28,11 +28,11 @@ public final class View {
     public static final View EMPTY = new View(0, Indexes.emptyTables(), Tallies.NONE, Removed.NONE);
 
     private final long version;
-    private final Map<String, Table<?>> tables;
+    private final List<Table<?>> tables;
     private final Tallies tallies;
     private final Removed removed;
 
-    private View(long version, Map<String, Table<?>> tables, Tallies tallies, Removed removed) {
+    private View(long version, List<Table<?>> tables, Tallies tallies, Removed removed) {
         this.version = version;
         this.tables = tables;
         this.tallies = tallies;
@@ -55,7 +55,7 @@ public final class View {
 
     @SuppressWarnings("unchecked") // emptyTables and with put only objects of its kind into a table
     public <T extends Stored<T>> Table<T> table(Kind<T> kind) {
-        return (Table<T>) Objects.requireNonNull(tables.get(kind.name()));
+        return (Table<T>) tables.get(kind.position());
     }
 
     /// Finds any object of the state.
@@ -128,6 +128,21 @@ public final class View {
     /// Whether a service, network, secret or config with this id was removed recently.
     public <T extends Stored<T>> boolean isRemoved(Kind<T> kind, Id<T> id) {
         return removed.holds(id) && table(kind).find(id).isEmpty();
+    }
+
+    /// The nodes whose role is manager, in the order of their ids.
+    public Collection<Node> managers() {
+        return nodes().under(Indexes.BY_STANDING, Indexes.MANAGER);
+    }
+
+    /// The nodes that have a manager's address, in the order of their ids.
+    public Collection<Node> enlistedManagers() {
+        return nodes().under(Indexes.BY_STANDING, Indexes.ENLISTED);
+    }
+
+    /// The nodes that have an address of their own in a network, in the order of their ids.
+    public Collection<Node> nodesIn(Id<Network> network) {
+        return nodes().under(Indexes.BY_NETWORK, network.value());
     }
 
     /// The containers on a node that belong to no service and are attached to networks of the swarm.
@@ -304,29 +319,24 @@ public final class View {
     }
 
     private View replaced(Kind<?> kind, Table<?> table, Tallies next, Removed gone) {
-        Map<String, Table<?>> changed = new TreeMap<>(tables);
-        changed.put(kind.name(), table);
+        List<Table<?>> changed = new ArrayList<>(tables);
+        changed.set(kind.position(), table);
         return new View(version + 1, changed, next, gone);
     }
 
-    /// Creates a view from a snapshot. The objects keep their versions and times.
+    /// Completes a view to which [#kept] has added a snapshot's objects.
     ///
     /// @param latest see [Leases#latest()]
-    static View restored(
-            long version, Collection<? extends Stored<?>> objects, Map<String, Long> latest, Removed removed) {
-        View view = EMPTY;
-        for (Stored<?> object : objects) {
-            view = view.kept(object);
-        }
-        Tallies tallies = view.tallies;
+    View restored(long version, Map<String, Long> latest, Removed removed) {
         return new View(
                 version,
-                view.tables,
+                tables,
                 new Tallies(tallies.leases().remembering(latest), tallies.slots(), tallies.loads()),
                 removed);
     }
 
-    private <T extends Stored<T>> View kept(Stored<T> object) {
+    /// Adds an object of a snapshot. It keeps its version and times.
+    <T extends Stored<T>> View kept(Stored<T> object) {
         @SuppressWarnings("unchecked") // as in put
         Kind<T> kind = (Kind<T>) Kind.of(object);
         @SuppressWarnings("unchecked") // each Stored<T> is a T

@@ -24,7 +24,9 @@ class ClusterApiTest {
         int mark = target.indexOf('?');
         String path = mark < 0 ? target : target.substring(0, mark);
         String query = mark < 0 ? "" : target.substring(mark + 1);
-        return api.handle(new ApiRequest(method, path, Query.parse(query), body, ""), Swarm.view(), Swarm.STANDING);
+        ApiResult result =
+                api.handle(new ApiRequest(method, path, Query.parse(query), body, ""), Swarm.view(), Swarm.STANDING);
+        return result instanceof ApiResult.Listed listed ? listed.collected() : result;
     }
 
     private JsonNode get(String target) {

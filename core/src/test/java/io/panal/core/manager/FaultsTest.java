@@ -54,6 +54,21 @@ class FaultsTest {
                                 cluster.view.services().find(task.serviceId()).isEmpty()))
                 .isEmpty();
         isTheSameWhenReplayed();
+        hasTheOrdersOfANewLeader();
+    }
+
+    /// Orders are updated change by change; a new leader computes them from the state alone.
+    private void hasTheOrdersOfANewLeader() {
+        List<?> updated = orders();
+        cluster.changeLeader();
+        assertThat(orders()).isEqualTo(updated);
+    }
+
+    private List<?> orders() {
+        return cluster.nodes.values().stream()
+                .map(node -> node.told.orElseThrow())
+                .map(told -> List.of(told.tasks(), told.network(), told.managers()))
+                .toList();
     }
 
     private void happen(SplittableRandom chance) {

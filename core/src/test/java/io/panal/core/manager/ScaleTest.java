@@ -2,9 +2,16 @@ package io.panal.core.manager;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.panal.core.agent.Assignment;
+import io.panal.core.manager.control.Command;
+import io.panal.core.manager.turn.Agenda;
 import io.panal.core.manager.turn.Limits;
 import io.panal.core.model.Id;
+import io.panal.core.model.Node;
 import io.panal.core.model.Service;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 class ScaleTest {
@@ -19,5 +26,51 @@ class ScaleTest {
         assertThat(cluster.live(web)).hasSize(10_000);
         assertThat(cluster.view.nodes().all())
                 .allMatch(node -> cluster.view.tasksOn(node.id()).size() == 20);
+    }
+
+    @Test
+    void oneMoreTaskLeavesTheOrdersOfTheNodesOtherTasksAsTheyAre() {
+        FakeCluster cluster = FakeCluster.of(0);
+        cluster.create(FakeCluster.replicated("web", 5, "web:1"));
+        FakeNode node = cluster.settle().nodes.get(FakeCluster.MANAGER);
+        List<Assignment> before = node.told.orElseThrow().tasks();
+
+        cluster.create(FakeCluster.replicated("other", 1, "other:1"));
+        cluster.settle();
+
+        List<Assignment> after = node.told.orElseThrow().tasks();
+        assertThat(after).hasSize(6);
+        assertThat(before).hasSize(5).allMatch(former -> after.stream().anyMatch(same -> same == former));
+    }
+
+    @Test
+    void aNewLeaderOfAThousandNodesGivesThemHalfAMinuteToConnect() {
+        FakeCluster cluster = FakeCluster.of(0);
+        for (int i = 1; i < 1_000; i++) {
+            cluster.ask(new Command.AdmitNode(new Id<>("late" + i), Node.Role.WORKER, "192.168.0.2", Optional.empty()));
+        }
+        cluster.changeLeader();
+
+        assertThat(cluster.advance(Duration.ofSeconds(25)).view.nodes().all()).noneMatch(Node::isDown);
+        assertThat(cluster.advance(Duration.ofSeconds(6)).view.nodes().all())
+                .filteredOn(Node::isDown)
+                .hasSize(999);
+    }
+
+    @Test
+    void theCheckOfAllServicesPausesBetweenItsParts() {
+        FakeCluster cluster = FakeCluster.of(0);
+        cluster.create(FakeCluster.replicated("web", Limits.DEFAULT.sweepTasks() + 1, "web:1"));
+        Sweep sweep = new Sweep(Limits.DEFAULT);
+        Agenda agenda = new Agenda();
+
+        sweep.advance(cluster.view, cluster.now, agenda);
+        int first = agenda.next().orElseThrow().slots().size();
+        sweep.advance(cluster.view, cluster.now, agenda);
+        assertThat(agenda.isIdle()).isTrue();
+
+        sweep.advance(cluster.view, cluster.now.plusMillis(100), agenda);
+        assertThat(first + agenda.next().orElseThrow().slots().size())
+                .isEqualTo(cluster.view.tasks().size());
     }
 }

@@ -63,6 +63,8 @@ final class ClusterCalls {
         ApiRequest completed = isManager ? services.completed(request, view) : request;
         switch (api.handle(completed, view, standing)) {
             case ApiResult.Answered answered -> JsonBodies.answer(call, answered);
+            case ApiResult.Listed listed ->
+                JsonBodies.list(call, listed.elements().iterator());
             case ApiResult.Submit submit -> JsonBodies.answer(call, submit.outcome(swarm.submit(submit.command())));
             case ApiResult.NotMine _ -> Router.notFound(call);
         }

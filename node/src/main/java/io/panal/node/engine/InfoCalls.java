@@ -6,7 +6,6 @@ import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerState;
 import io.panal.core.api.Portraits;
 import io.panal.core.api.Standing;
-import io.panal.core.model.Node;
 import io.panal.core.store.View;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
@@ -237,7 +236,7 @@ final class InfoCalls {
 
     private static void addState(ObjectNode node, View view) {
         node.put("Nodes", view.nodes().size());
-        node.put("Managers", view.nodes().all().stream().filter(Node::isManager).count());
+        node.put("Managers", view.managers().size());
         view.cluster().ifPresent(cluster -> node.set("Cluster", Portraits.cluster(cluster)));
     }
 }

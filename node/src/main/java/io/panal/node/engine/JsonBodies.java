@@ -8,9 +8,12 @@ import io.panal.core.codec.Codec;
 import io.panal.http.Call;
 import io.panal.http.Exchange;
 import io.panal.http.HttpRefusal;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.Locale;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
@@ -19,6 +22,10 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// Reads JSON bodies and writes JSON answers.
 final class JsonBodies {
+    private static final int BUFFERED_BYTES = 64 << 10;
+    private static final int ELEMENTS_IN_A_ROW = 500;
+    private static final byte[] LIST_END = {']', '\n'};
+
     private JsonBodies() {}
 
     static ObjectNode object() {
@@ -42,6 +49,39 @@ final class JsonBodies {
             json(call, answered.status(), body.get());
         } else {
             empty(call, answered.status());
+        }
+    }
+
+    /// Answers with an array. Sends a long one while its elements are created, as fast as the client reads.
+    @SuppressWarnings("ThreadPriorityCheck") // yielding is defined for virtual threads
+    static void list(Call call, Iterator<? extends JsonNode> elements) throws IOException {
+        var first = new ByteArrayOutputStream();
+        first.write('[');
+        while (elements.hasNext() && first.size() < BUFFERED_BYTES) {
+            writeNext(elements, first);
+        }
+        if (!elements.hasNext()) {
+            first.write(LIST_END);
+            call.exchange().respondJson(200, first.toByteArray());
+            return;
+        }
+        try (OutputStream out = call.exchange().stream(200, Exchange.JSON)) {
+            first.writeTo(out);
+            for (long count = 1; elements.hasNext(); count++) {
+                writeNext(elements, out);
+                if (count % ELEMENTS_IN_A_ROW == 0) {
+                    // Java does not preempt virtual threads, and those that receive heartbeats share its few carriers.
+                    Thread.yield();
+                }
+            }
+            out.write(LIST_END);
+        }
+    }
+
+    private static void writeNext(Iterator<? extends JsonNode> elements, OutputStream to) throws IOException {
+        to.write(Codec.JSON.write(elements.next()));
+        if (elements.hasNext()) {
+            to.write(',');
         }
     }
 

@@ -53,7 +53,7 @@ record SwarmMetrics(Swarm swarm) {
                 "panal_swarm_has_leader",
                 "Whether this manager knows a leader: without one nothing changes",
                 standing.leader().isPresent() ? 1 : 0);
-        long managers = view.nodes().all().stream().filter(Node::isManager).count();
+        long managers = view.managers().size();
         long reachable = standing.reachable().size();
         out.family("panal_swarm_managers", "gauge", "Managers, as this one hears of them")
                 .sample(Map.of("state", "reachable"), reachable)

@@ -62,8 +62,7 @@ final class TaskNames {
         if (id.length() < SHORTEST_ID) {
             return Optional.empty();
         }
-        Optional<Found> task =
-                best(view.tasks().all(), each -> each.id().toString().startsWith(id));
+        Optional<Found> task = best(view.tasks().beginningWith(id), _ -> true);
         return task.isPresent() || !CONTAINER_ID.matcher(id).matches()
                 ? task
                 : best(

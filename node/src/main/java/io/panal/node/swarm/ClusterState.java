@@ -8,13 +8,15 @@ import io.panal.core.store.Snapshot;
 import io.panal.core.store.View;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.exc.JacksonIOException;
 
 /// This manager's copy of the cluster's state; notifies watchers of changes.
 public final class ClusterState implements ReplicatedState {
@@ -68,14 +70,29 @@ public final class ClusterState implements ReplicatedState {
     }
 
     @Override
-    public void snapshot(OutputStream to) throws IOException {
-        to.write(Snapshot.write(view));
+    public Frozen frozen() {
+        View now = view;
+        return to -> {
+            try (JsonGenerator generator = Codec.BINARY.writer().createGenerator(to)) {
+                Snapshot.write(now, generator);
+            } catch (JacksonIOException failed) {
+                throw failed.getCause();
+            }
+        };
+    }
+
+    private static View read(InputStream from) throws IOException {
+        try (JsonParser parser = Codec.BINARY.reader().createParser(from)) {
+            return Snapshot.read(parser);
+        } catch (JacksonIOException failed) {
+            throw failed.getCause();
+        }
     }
 
     @Override
     public void restore(InputStream from, long index) throws IOException {
         View before = view;
-        View restored = Snapshot.read(from.readAllBytes());
+        View restored = read(from);
         advance(restored);
         for (Watcher watcher : watchers) {
             watcher.applied(before, new Batch(Instant.EPOCH, List.of()), restored);

@@ -183,8 +183,7 @@ public final class ManagerRole implements AutoCloseable {
 
     /// Managers that are reachable according to the state; always includes this one.
     public List<Id<Node>> reachable() {
-        return state.view().nodes().all().stream()
-                .filter(Node::isManager)
+        return state.view().managers().stream()
                 .filter(node -> node.id().equals(self) || node.status().state() != Node.State.DOWN)
                 .map(Node::id)
                 .toList();

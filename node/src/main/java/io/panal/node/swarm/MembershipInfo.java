@@ -68,7 +68,7 @@ final class MembershipInfo {
 
     private static List<Swarm.Peer> peers(ActiveMembership now) {
         return now.manager()
-                .map(manager -> manager.view().nodes().all().stream()
+                .map(manager -> manager.view().enlistedManagers().stream()
                         .flatMap(node -> node.managerAddress().stream()
                                 .map(address -> new Swarm.Peer(node.id().value(), address)))
                         .toList())

@@ -343,8 +343,7 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     }
 
     private static String leaveWarning(ManagerRole manager) {
-        long managers =
-                manager.view().nodes().all().stream().filter(Node::isManager).count();
+        long managers = manager.view().managers().size();
         return "You are attempting to leave the swarm on a node that is participating as a manager. "
                 + (managers <= 1
                         ? "Removing the last manager erases all current state of the swarm. Use `--force` to ignore this message. "

@@ -32,6 +32,9 @@ public final class Attachments {
     }
 
     static List<Id<Network>> namedBy(ServiceSpec spec, View view) {
+        if (spec.wantedNetworks().isEmpty()) {
+            return List.of();
+        }
         return spec.wantedNetworks().stream()
                 .flatMap(target -> resolved(target.target(), view).stream())
                 .map(Network::id)

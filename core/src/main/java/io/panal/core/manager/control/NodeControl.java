@@ -106,7 +106,7 @@ final class NodeControl {
 
     /// Why a manager cannot become a worker; empty if it can.
     private static Optional<Answer> demotion(Node node, View view, NavigableSet<Id<Node>> members) {
-        long managers = view.nodes().all().stream().filter(Node::isManager).count();
+        long managers = view.managers().size();
         if (managers <= 1) {
             return Optional.of(Answers.precondition("attempting to demote the last manager of the swarm"));
         }

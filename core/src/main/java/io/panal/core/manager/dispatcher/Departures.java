@@ -9,6 +9,7 @@ import io.panal.core.model.Node;
 import io.panal.core.model.Task;
 import io.panal.core.store.View;
 import java.time.Instant;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -21,12 +22,12 @@ import java.util.TreeMap;
 final class Departures {
     private final View view;
     private final Endpoints endpoints;
-    private final NavigableMap<Id<Node>, Session> sessions;
+    private final Map<Id<Node>, Session> sessions;
     private final Limits limits;
     private final NavigableMap<Id<Network>, Long> followed = new TreeMap<>();
 
     /// For one state and its acknowledgements. Create a new instance for each use.
-    Departures(View view, Endpoints endpoints, NavigableMap<Id<Node>, Session> sessions, Limits limits) {
+    Departures(View view, Endpoints endpoints, Map<Id<Node>, Session> sessions, Limits limits) {
         this.view = view;
         this.endpoints = endpoints;
         this.sessions = sessions;
@@ -71,6 +72,8 @@ final class Departures {
     }
 
     private long followedBy(Id<Node> node) {
-        return Optional.ofNullable(sessions.get(node)).map(Session::follows).orElse(-1L);
+        return Optional.ofNullable(sessions.get(node))
+                .map(session -> session.follows(view.version()))
+                .orElse(-1L);
     }
 }

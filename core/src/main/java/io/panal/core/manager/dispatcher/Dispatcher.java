@@ -1,6 +1,7 @@
 package io.panal.core.manager.dispatcher;
 
 import io.panal.core.Jumps;
+import io.panal.core.agent.Assignments;
 import io.panal.core.manager.ManagerEffect;
 import io.panal.core.manager.ManagerEvent.Reported;
 import io.panal.core.manager.ManagerEvent.SessionOpened;
@@ -20,36 +21,41 @@ import io.panal.core.store.View;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /// Keeps the sessions of nodes: processes their heartbeats and reports, finds silent nodes, and sends each node
 /// its orders.
 public final class Dispatcher {
     /// The objects whose change may affect the nodes' orders.
     ///
+    /// @param nodes each with those of its tasks whose orders may have changed
     /// @param services changed services, and services with changed tasks
     /// @param everyNode whether the change affects the orders of all nodes
     public record Concern(
-            NavigableSet<Id<Node>> nodes,
+            Map<Id<Node>, List<Id<Task>>> nodes,
             NavigableSet<Id<Network>> networks,
             NavigableSet<Id<Service>> services,
             boolean everyNode) {}
 
     private static final String SILENT = "heartbeat failure";
 
-    private final Limits limits;
-    private final NavigableMap<Id<Node>, Session> sessions = new TreeMap<>();
-    /// Nodes whose orders must be computed, now or later.
-    private final NavigableSet<Id<Node>> stale = new TreeSet<>();
+    /// A new leader allows this time for each node's TLS handshake and reports, because all nodes connect at once. It
+    /// exceeds the default of three heartbeats from 500 nodes on.
+    private static final Duration RECONNECTION = Duration.ofMillis(30);
 
-    private final NavigableMap<Id<Node>, Instant> lastHeard = new TreeMap<>();
+    private final Limits limits;
+    private final Map<Id<Node>, Session> sessions = new LinkedHashMap<>();
+    private final OrderQueue queue = new OrderQueue();
+
+    /// Nodes with tasks that stop when other nodes have acknowledged their orders.
+    private final NavigableSet<Id<Node>> awaiting = new TreeSet<>();
+
+    private final Map<Id<Node>, Instant> lastHeard = new LinkedHashMap<>();
     /// Nodes whose hosts are dead, according to the last event about their kernels.
     private final NavigableSet<Id<Node>> dead = new TreeSet<>();
     private final Inbox inbox = new Inbox();
@@ -58,6 +64,9 @@ public final class Dispatcher {
     private Instant watched;
     private Instant resumed;
     private Jumps jumps = Jumps.NONE;
+
+    /// The version of the last state for which all affected nodes were marked.
+    private long version = -1;
     /// Before this time no node can be overdue or orphaned, so there is no need to check.
     private Instant calmUntil = Instant.EPOCH;
 
@@ -90,8 +99,8 @@ public final class Dispatcher {
     }
 
     public void opened(SessionOpened event, Instant now) {
-        sessions.put(event.node(), new Session(event.session()));
-        stale.add(event.node());
+        sessions.put(event.node(), new Session(event.node(), event.session()));
+        queue.put(event.node(), Optional.of(Instant.EPOCH));
         heard(event.node(), now);
         inbox.add(event);
     }
@@ -110,6 +119,7 @@ public final class Dispatcher {
     public void closed(Id<Node> node, String session) {
         if (isCurrent(node, session)) {
             sessions.remove(node);
+            queue.put(node, Optional.empty());
         }
     }
 
@@ -138,14 +148,14 @@ public final class Dispatcher {
         heard(node, now);
         Optional.ofNullable(sessions.get(node)).ifPresent(own -> own.acknowledged(generation));
         Departures departures = new Departures(view, endpoints, sessions, limits);
-        sessions.forEach((each, own) -> {
-            boolean goes = own.awaited().stream()
-                    .flatMap(task -> view.tasks().find(task).stream())
-                    .anyMatch(departures::isOut);
-            if (goes) {
-                stale(each, own);
-            }
-        });
+        awaiting.retainAll(sessions.keySet());
+        for (Id<Node> each : awaiting) {
+            Optional.ofNullable(sessions.get(each))
+                    .filter(own -> own.awaited().stream()
+                            .flatMap(task -> view.tasks().find(task).stream())
+                            .anyMatch(departures::isOut))
+                    .ifPresent(own -> stale(each, own));
+        }
     }
 
     public void reported(Reported event, Instant now) {
@@ -183,11 +193,11 @@ public final class Dispatcher {
     /// Adds reports to the draft, and marks silent nodes as down.
     public void reconcile(Turn turn) {
         inbox.reconcile(turn);
-        lastHeard
-                .keySet()
-                .removeIf(known -> !sessions.containsKey(known)
-                        && turn.view().nodes().find(known).isEmpty());
         if (!dead.isEmpty() || !calmUntil.isAfter(turn.now())) {
+            lastHeard
+                    .keySet()
+                    .removeIf(known -> !sessions.containsKey(known)
+                            && turn.view().nodes().find(known).isEmpty());
             callDown(turn);
             calmUntil = calm(turn.view(), turn.now());
         }
@@ -197,8 +207,8 @@ public final class Dispatcher {
     private void callDown(Turn turn) {
         Duration grace = grace(turn.view());
         for (Node node : turn.view().nodes().all()) {
-            boolean isSilent =
-                    dead.contains(node.id()) || !deadline(node, grace).isAfter(turn.now());
+            boolean isSilent = dead.contains(node.id())
+                    || !deadline(node, grace, turn.view()).isAfter(turn.now());
             if (node.status().state() != Node.State.DOWN && isSilent) {
                 turn.put(node.heard(Node.State.DOWN, SILENT));
                 // If the node is alive after all, it opens a new session.
@@ -230,14 +240,18 @@ public final class Dispatcher {
         return Orders.heartbeat(view).multipliedBy(limits.beatsMissed());
     }
 
-    private Instant deadline(Node node, Duration grace) {
-        return Stream.of(
-                        lastHeard.getOrDefault(node.id(), resumed),
-                        resumed,
-                        jumps.dated(node.meta().createdAt()))
-                .max(Instant::compareTo)
-                .orElseThrow()
-                .plus(grace);
+    private Instant deadline(Node node, Duration grace, View view) {
+        Instant heard = lastHeard.get(node.id());
+        Instant since = later(resumed, jumps.dated(node.meta().createdAt()));
+        return heard != null
+                ? later(heard, since).plus(grace)
+                : later(
+                        since.plus(grace),
+                        resumed.plus(RECONNECTION.multipliedBy(view.nodes().size())));
+    }
+
+    private static Instant later(Instant one, Instant other) {
+        return one.isAfter(other) ? one : other;
     }
 
     private Instant orphanedAt(Node node) {
@@ -273,7 +287,7 @@ public final class Dispatcher {
                     && view.guestsOn(node.id()).isEmpty()
                     && view.tasksOn(node.id()).stream().noneMatch(task -> task.isAssigned() && !task.isEnded());
             if (!isEmpty) {
-                Instant at = isDown ? orphanedAt(node) : deadline(node, grace);
+                Instant at = isDown ? orphanedAt(node) : deadline(node, grace, view);
                 first = at.isBefore(first) ? at : first;
             }
         }
@@ -282,27 +296,22 @@ public final class Dispatcher {
 
     /// When to send orders that were delayed.
     public Optional<Instant> ordersAt() {
-        Optional<Instant> first = Optional.empty();
-        for (Id<Node> node : stale) {
-            Optional<Instant> due =
-                    Optional.ofNullable(sessions.get(node)).flatMap(session -> session.dueAt(limits.orderSpacing()));
-            first = due.isEmpty() ? first : earlier(first, due.get());
-        }
-        return first;
-    }
-
-    private static Optional<Instant> earlier(Optional<Instant> known, Instant other) {
-        return known.filter(at -> at.isBefore(other)).or(() -> Optional.of(other));
+        return queue.firstAt();
     }
 
     /// Marks the nodes whose orders may have changed.
     public void changed(Concern concern, View view) {
         stale(endpoints.changed(concern.networks(), concern.services(), view));
-        stale(concern.nodes());
+        concern.nodes()
+                .forEach(
+                        (node, tasks) -> Optional.ofNullable(sessions.get(node)).ifPresent(session -> {
+                            session.tasks().changed(tasks);
+                            stale(node, session);
+                        }));
         if (concern.everyNode()) {
             sessions.forEach(this::stale);
         }
-        sessions.values().forEach(session -> session.unconcerned(view.version()));
+        version = view.version();
     }
 
     private void stale(NavigableSet<Id<Node>> nodes) {
@@ -312,13 +321,14 @@ public final class Dispatcher {
     }
 
     private void stale(Id<Node> node, Session session) {
-        session.stale();
-        stale.add(node);
+        session.stale(version);
+        queue.put(node, session.dueAt());
     }
 
     /// Marks all nodes, because it is unknown what has changed.
     public void forgetOrders() {
         endpoints.forget();
+        sessions.values().forEach(session -> session.tasks().forget());
         sessions.forEach(this::stale);
     }
 
@@ -327,14 +337,11 @@ public final class Dispatcher {
         List<ManagerEffect> effects = new ArrayList<>(partings);
         partings.clear();
         Departures departures = new Departures(view, endpoints, sessions, limits);
-        for (Id<Node> id : List.copyOf(stale)) {
+        for (Id<Node> id : queue.take(now)) {
             Session session = sessions.get(id);
-            if (session == null || session.dueAt(limits.orderSpacing()).isEmpty()) {
-                stale.remove(id);
-            } else if (session.dueAt(limits.orderSpacing())
-                    .filter(at -> !at.isAfter(now))
-                    .isPresent()) {
+            if (session != null) {
                 orders(id, session, departures, new Moment(now, jumps), view).ifPresent(effects::add);
+                queue.put(id, Optional.ofNullable(sessions.get(id)).flatMap(Session::dueAt));
             }
         }
         return effects;
@@ -353,9 +360,15 @@ public final class Dispatcher {
             session.registering();
             return Optional.empty();
         }
-        Orders.Due due =
-                Orders.of(node.get(), view, endpoints, moment.now(), task -> departures.end(task, session, moment));
-        return session.tell(due, view.version(), moment.now())
-                .map(orders -> new ManagerEffect.Assign(id, session.name(), orders));
+        session.tasks().update(view, moment.now(), task -> departures.end(task, session, moment));
+        if (session.tasks().leaving().isEmpty()) {
+            awaiting.remove(id);
+        } else {
+            awaiting.add(id);
+        }
+        Optional<Assignments> next =
+                session.tell(Orders.of(node.get(), view, endpoints, session.tasks()), view.version());
+        next.ifPresent(_ -> session.rest(queue.sent(moment.now(), limits.orderSpacing(), sessions.size())));
+        return next.map(orders -> new ManagerEffect.Assign(id, session.name(), orders));
     }
 }

@@ -5,7 +5,6 @@ import io.panal.core.agent.Assignments;
 import io.panal.core.manager.endpoints.Endpoints;
 import io.panal.core.manager.orchestrator.Preparation;
 import io.panal.core.model.Cluster;
-import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Revision;
 import io.panal.core.model.Service;
@@ -13,14 +12,9 @@ import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
 import io.panal.core.store.View;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Function;
 
 /// Computes a node's orders from the state.
 final class Orders {
@@ -41,50 +35,14 @@ final class Orders {
                 .orElse(DEFAULT_HEARTBEAT);
     }
 
-    /// @param leaving the node's tasks that should stop and whose connections other tasks take over
-    /// @param again when to compute the orders again if nothing else happens
-    record Due(Assignments assignments, Set<Id<Task>> leaving, Optional<Instant> again) {}
-
-    /// @param kept returns how long a task that should stop keeps running
-    static Due of(Node node, View view, Endpoints endpoints, Instant now, Function<Task, Instant> kept) {
-        NavigableSet<Id<Task>> leaving = new TreeSet<>();
-        NavigableSet<Id<Task>> staying = new TreeSet<>();
-        Optional<Instant> again = Optional.empty();
-        for (Task task : view.tasksOn(node.id())) {
-            if (isLeaving(task, view)) {
-                leaving.add(task.id());
-                Instant end = kept.apply(task);
-                if (end.isAfter(now)) {
-                    staying.add(task.id());
-                    again = again.filter(known -> known.isBefore(end)).or(() -> Optional.of(end));
-                }
-            }
-        }
-        return new Due(of(node, view, endpoints, staying), leaving, again);
-    }
-
-    /// Whether other tasks of its service take over the connections of a task that should stop.
-    private static boolean isLeaving(Task task, View view) {
-        return !task.isWanted()
-                && task.status().state() == TaskState.RUNNING
-                && task.networksAttachments().stream()
-                        .anyMatch(own -> !own.addresses().isEmpty())
-                && view.services().find(task.serviceId()).isPresent();
-    }
-
-    /// @param staying tasks that should stop later
-    private static Assignments of(Node node, View view, Endpoints endpoints, NavigableSet<Id<Task>> staying) {
-        List<Assignment> tasks = view.tasksOn(node.id()).stream()
-                .filter(task -> task.isAssigned() && task.status().state() != TaskState.ORPHANED)
-                .map(task -> assignment(task, staying.contains(task.id()) ? TaskState.RUNNING : desired(task), view))
-                .toList();
-        List<String> managers = view.nodes().all().stream()
+    static Assignments of(Node node, View view, Endpoints endpoints, TaskOrders tasks) {
+        List<String> managers = view.enlistedManagers().stream()
                 .flatMap(other -> other.managerAddress().stream())
                 .toList();
         return new Assignments(
                 0,
-                tasks,
-                endpoints.of(node, view),
+                tasks.assignments(),
+                endpoints.of(node, tasks.networks(), view),
                 managers,
                 heartbeat(view),
                 node.spec().role(),
@@ -96,7 +54,7 @@ final class Orders {
                 authority.caCertificate(), authority.wanted().certIssuerPublicKey());
     }
 
-    private static Assignment assignment(Task task, TaskState desired, View view) {
+    static Assignment assignment(Task task, TaskState desired, View view) {
         Revision revision = view.revisionOf(task);
         Optional<Service> service = view.services().find(task.serviceId());
         return new Assignment(
@@ -128,7 +86,7 @@ final class Orders {
 
     /// Nodes do not distinguish jobs from other services: a task that should complete is ordered to run. A task
     /// that has ended is not started again.
-    private static TaskState desired(Task task) {
+    static TaskState desired(Task task) {
         if (task.desiredState() == TaskState.COMPLETE) {
             return task.isEnded() ? TaskState.SHUTDOWN : TaskState.RUNNING;
         }

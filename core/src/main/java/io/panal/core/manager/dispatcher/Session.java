@@ -2,6 +2,7 @@ package io.panal.core.manager.dispatcher;
 
 import io.panal.core.agent.Assignments;
 import io.panal.core.model.Id;
+import io.panal.core.model.Node;
 import io.panal.core.model.Task;
 import java.time.Duration;
 import java.time.Instant;
@@ -17,7 +18,11 @@ final class Session {
 
     private final String name;
     private Optional<Assignments> told = Optional.empty();
-    private Instant lastTold = Instant.EPOCH;
+    private final TaskOrders tasks;
+
+    /// The node gets no further orders before this time.
+    private Instant restsUntil = Instant.EPOCH;
+
     private Optional<Instant> stale = Optional.of(Instant.EPOCH);
     /// The version of the state that the node's orders match.
     private long version = -1;
@@ -27,10 +32,13 @@ final class Session {
     /// The node's tasks that should stop and get no new connections from any node, and since when.
     private final NavigableMap<Id<Task>, Instant> outSince = new TreeMap<>();
 
-    private Set<Id<Task>> leaving = Set.of();
-
-    Session(String name) {
+    Session(Id<Node> node, String name) {
         this.name = name;
+        this.tasks = new TaskOrders(node);
+    }
+
+    TaskOrders tasks() {
+        return tasks;
     }
 
     String name() {
@@ -38,7 +46,10 @@ final class Session {
     }
 
     /// The node's orders may have changed.
-    void stale() {
+    ///
+    /// @param latest the version of the state before the change
+    void stale(long latest) {
+        version = matched(latest);
         stale = Optional.of(Instant.EPOCH);
     }
 
@@ -47,11 +58,9 @@ final class Session {
         stale = Optional.empty();
     }
 
-    /// The state has changed, but the node's orders have not.
-    void unconcerned(long next) {
-        if (told.isPresent() && stale.filter(Instant.EPOCH::equals).isEmpty()) {
-            version = next;
-        }
+    /// Orders that no change has marked as stale match the latest version too.
+    private long matched(long latest) {
+        return told.isPresent() && stale.filter(Instant.EPOCH::equals).isEmpty() ? Math.max(version, latest) : version;
     }
 
     void acknowledged(long generation) {
@@ -59,13 +68,17 @@ final class Session {
     }
 
     /// The version of the state that the node's kernel matches. The kernel may already contain later changes.
-    long follows() {
-        return unacknowledged.isEmpty() ? version : unacknowledged.firstEntry().getValue();
+    ///
+    /// @param latest the version of the committed state
+    long follows(long latest) {
+        return unacknowledged.isEmpty()
+                ? matched(latest)
+                : unacknowledged.firstEntry().getValue();
     }
 
     /// The node's tasks that should stop but may still get new connections.
     Set<Id<Task>> awaited() {
-        Set<Id<Task>> awaited = new TreeSet<>(leaving);
+        Set<Id<Task>> awaited = new TreeSet<>(tasks.leaving());
         awaited.removeAll(outSince.keySet());
         return awaited;
     }
@@ -81,17 +94,19 @@ final class Session {
     }
 
     /// When to compute the orders: now, later, or only after another event (empty).
-    Optional<Instant> dueAt(Duration spacing) {
-        Instant earliest = lastTold.plus(spacing);
-        return stale.map(at -> at.isAfter(earliest) ? at : earliest);
+    Optional<Instant> dueAt() {
+        return stale.map(at -> at.isAfter(restsUntil) ? at : restsUntil);
+    }
+
+    void rest(Instant until) {
+        restsUntil = until;
     }
 
     /// @return the orders to send, with the next generation; empty if nothing has changed
-    Optional<Assignments> tell(Orders.Due due, long state, Instant now) {
-        stale = due.again();
-        leaving = due.leaving();
-        outSince.keySet().retainAll(leaving);
-        Assignments wanted = due.assignments();
+    Optional<Assignments> tell(Assignments wanted, long state) {
+        version = matched(state);
+        stale = tasks.nextStop();
+        outSince.keySet().retainAll(tasks.leaving());
         // The network can contain thousands of services, so it is compared only once.
         boolean isSameNetwork =
                 told.map(Assignments::network).filter(wanted.network()::equals).isPresent();
@@ -112,7 +127,7 @@ final class Session {
         }
         version = state;
         told = Optional.of(next);
-        lastTold = now;
+
         return told;
     }
 

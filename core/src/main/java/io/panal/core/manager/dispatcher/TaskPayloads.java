@@ -24,6 +24,11 @@ final class TaskPayloads {
     /// @return base 64, by id
     static Map<String, String> of(Task task, Revision revision, View view) {
         Optional<ContainerSpec> container = revision.spec().containerSpec();
+        if (container
+                .filter(spec -> !spec.secrets().isEmpty() || !spec.configs().isEmpty())
+                .isEmpty()) {
+            return Map.of();
+        }
         List<Payload> payloads =
                 container.stream().flatMap(spec -> all(spec, view)).toList();
         Map<String, String> files = new TreeMap<>();

@@ -7,7 +7,6 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
 import io.panal.core.model.Service;
-import io.panal.core.model.Task;
 import io.panal.core.store.View;
 import java.util.List;
 import java.util.NavigableMap;
@@ -75,12 +74,13 @@ public final class Endpoints {
                 .mesh();
     }
 
-    public NetworkOrders of(Node node, View view) {
+    /// @param ofTasks the networks of the node's tasks that have not ended
+    public NetworkOrders of(Node node, NavigableSet<Id<Network>> ofTasks, View view) {
         int port = view.cluster()
                 .map(cluster -> cluster.addressing().dataPathPort())
                 .filter(own -> own > 0)
                 .orElse(DEFAULT_DATA_PATH_PORT);
-        List<Network> networks = networks(node, view).stream()
+        List<Network> networks = networks(node, ofTasks, view).stream()
                 .flatMap(id -> view.networks().find(id).stream())
                 .filter(network -> !network.isPredefined())
                 .toList();
@@ -106,15 +106,10 @@ public final class Endpoints {
     }
 
     /// The networks in which the node, its tasks or its guests have addresses.
-    private static NavigableSet<Id<Network>> networks(Node node, View view) {
-        NavigableSet<Id<Network>> networks = new TreeSet<>();
+    private static NavigableSet<Id<Network>> networks(Node node, NavigableSet<Id<Network>> ofTasks, View view) {
+        NavigableSet<Id<Network>> networks = new TreeSet<>(ofTasks);
         node.attachments().forEach(own -> networks.add(own.network()));
         view.guestsOn(node.id()).forEach(guest -> networks.add(guest.network()));
-        for (Task task : view.tasksOn(node.id())) {
-            if (task.isAssigned() && !task.isEnded()) {
-                task.networksAttachments().forEach(own -> networks.add(own.network()));
-            }
-        }
         return networks;
     }
 

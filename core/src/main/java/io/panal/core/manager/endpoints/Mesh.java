@@ -58,7 +58,7 @@ record Mesh(
     static Mesh of(Network network, View view, Optional<Former> former) {
         NavigableMap<Id<Node>, String> hosts = new TreeMap<>();
         List<Place> places = new ArrayList<>();
-        for (Node node : view.nodes().all()) {
+        for (Node node : view.nodesIn(network.id())) {
             for (Task.Attachment own : node.attachments()) {
                 if (own.network().equals(network.id())) {
                     hosts.put(node.id(), node.status().addr());

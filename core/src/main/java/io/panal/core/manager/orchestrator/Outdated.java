@@ -63,7 +63,8 @@ public final class Outdated {
     }
 
     private boolean isOnOtherNetworks(Task task) {
-        if (task.status().state() == TaskState.NEW) {
+        if (task.status().state() == TaskState.NEW
+                || (networks.isEmpty() && task.networksAttachments().isEmpty())) {
             return false;
         }
         List<Id<Network>> own = task.networksAttachments().stream()

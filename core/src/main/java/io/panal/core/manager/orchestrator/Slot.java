@@ -27,10 +27,6 @@ record Slot(Key key, List<Task> tasks, List<Task> wanted) {
     /// @param node empty for a replicated service
     /// @param iteration of a job; 0 for other services
     record Key(int number, String node, long iteration) implements Comparable<Key> {
-        private static final Comparator<Key> ORDER = Comparator.comparingLong(Key::iteration)
-                .thenComparingInt(Key::number)
-                .thenComparing(Key::node);
-
         static Key of(Task task) {
             return task.isGlobal()
                     ? new Key(
@@ -60,14 +56,17 @@ record Slot(Key key, List<Task> tasks, List<Task> wanted) {
 
         @Override
         public int compareTo(Key other) {
-            return ORDER.compare(this, other);
+            int order = Long.compare(iteration, other.iteration);
+            order = order != 0 ? order : Integer.compare(number, other.number);
+            return order != 0 ? order : node.compareTo(other.node);
         }
     }
 
     private static Slot of(Key key, List<Task> tasks) {
-        if (tasks.size() > 1) {
-            tasks.sort(BY_AGE);
+        if (tasks.size() == 1) {
+            return new Slot(key, tasks, tasks.getFirst().isWanted() ? tasks : List.of());
         }
+        tasks.sort(BY_AGE);
         return new Slot(key, tasks, tasks.stream().filter(Task::isWanted).toList());
     }
 

@@ -14,10 +14,12 @@ import java.util.Optional;
 final class Candidate {
     /// Sorts nodes by the service's recent failures, by its tasks, by all tasks, and by id. The best node comes
     /// first.
-    static final Comparator<Candidate> BEST = Comparator.<Candidate>comparingInt(own -> own.failures)
-            .thenComparingInt(own -> own.replicas)
-            .thenComparingInt(own -> own.load.tasks())
-            .thenComparing(own -> own.node.id());
+    static final Comparator<Candidate> BEST = (one, other) -> {
+        int order = Integer.compare(one.failures, other.failures);
+        order = order != 0 ? order : Integer.compare(one.replicas, other.replicas);
+        order = order != 0 ? order : Integer.compare(one.load.tasks(), other.load.tasks());
+        return order != 0 ? order : one.id().compareTo(other.id());
+    };
 
     private final Node node;
     private final int failures;

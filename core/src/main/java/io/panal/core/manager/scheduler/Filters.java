@@ -28,6 +28,10 @@ public final class Filters {
     /// Whether the node has the volume and log drivers that the spec names. If a node reports no plugins of a
     /// kind, for example because it has not connected yet, this check is skipped.
     public static boolean hasPlugins(TaskSpec spec, Node node) {
+        if (spec.logDriver().isEmpty()
+                && spec.containerSpec().filter(own -> !own.mounts().isEmpty()).isEmpty()) {
+            return true;
+        }
         return wanted(spec).allMatch(wanted -> {
             List<String> own = node.description().map(Node.Description::engine).stream()
                     .flatMap(engine -> engine.plugins().stream())

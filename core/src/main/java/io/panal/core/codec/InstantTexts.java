@@ -1,0 +1,82 @@
+package io.panal.core.codec;
+
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.OffsetDateTime;
+import java.time.ZoneOffset;
+
+/// Reads and writes instants as Go's `time.RFC3339Nano` does: without zeros at the end of the fraction.
+///
+/// Each task in the log has four of them. The usual form is handled here, because the JDK's general formatter is
+/// slow; all other forms go to the JDK.
+final class InstantTexts {
+    private static final String FORM = "0000-00-00T00:00:00.000000000";
+    private static final int POINT = FORM.indexOf('.');
+    private static final Instant FIRST = Instant.parse("0000-01-01T00:00:00Z");
+    private static final Instant LAST = Instant.parse("9999-12-31T23:59:59.999999999Z");
+
+    private InstantTexts() {}
+
+    static String text(Instant moment) {
+        if (moment.isBefore(FIRST) || moment.isAfter(LAST)) {
+            return moment.toString();
+        }
+        LocalDateTime time = LocalDateTime.ofEpochSecond(moment.getEpochSecond(), 0, ZoneOffset.UTC);
+        char[] text = (FORM + "Z").toCharArray();
+        put(time.getYear(), text, 4);
+        put(time.getMonthValue(), text, 7);
+        put(time.getDayOfMonth(), text, 10);
+        put(time.getHour(), text, 13);
+        put(time.getMinute(), text, 16);
+        put(time.getSecond(), text, POINT);
+        put(moment.getNano(), text, FORM.length());
+        int end = moment.getNano() == 0 ? POINT : FORM.length();
+        while (end > POINT && text[end - 1] == '0') {
+            end--;
+        }
+        text[end] = 'Z';
+        return new String(text, 0, end + 1);
+    }
+
+    private static void put(int number, char[] text, int end) {
+        for (int rest = number, at = end - 1; rest > 0; rest /= 10, at--) {
+            text[at] = (char) ('0' + rest % 10);
+        }
+    }
+
+    /// @throws DateTimeException if the text is no time of RFC 3339
+    static Instant parse(String text) {
+        if (!isUsual(text)) {
+            return OffsetDateTime.parse(text).toInstant();
+        }
+        return LocalDateTime.of(
+                        number(text, 0, 4),
+                        number(text, 5, 7),
+                        number(text, 8, 10),
+                        number(text, 11, 13),
+                        number(text, 14, 16),
+                        number(text, 17, POINT),
+                        number(text, POINT + 1, FORM.length()))
+                .toInstant(ZoneOffset.UTC);
+    }
+
+    private static boolean isUsual(String text) {
+        int end = text.length() - 1;
+        boolean isUsual = end >= POINT && end <= FORM.length() && text.charAt(end) == 'Z';
+        for (int at = 0; isUsual && at < end; at++) {
+            char found = text.charAt(at);
+            isUsual = FORM.charAt(at) == '0' ? found >= '0' && found <= '9' : found == FORM.charAt(at);
+        }
+        return isUsual;
+    }
+
+    /// Missing digits of the fraction count as zeros.
+    private static int number(String text, int from, int to) {
+        int number = 0;
+        for (int at = from; at < to; at++) {
+            number = number * 10 + (at < text.length() - 1 ? text.charAt(at) - '0' : 0);
+        }
+        return number;
+    }
+}

@@ -1,0 +1,143 @@
+package io.panal.core.manager.dispatcher;
+
+import io.panal.core.agent.Assignment;
+import io.panal.core.agent.Difference;
+import io.panal.core.model.Id;
+import io.panal.core.model.Network;
+import io.panal.core.model.Node;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskState;
+import io.panal.core.store.View;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+
+/// The tasks in a node's orders. Computes only those again that have changed, and those that wait to stop.
+final class TaskOrders {
+    private static final Comparator<Assignment> BY_TASK = Comparator.comparing(Assignment::task);
+
+    private final Id<Node> node;
+    private final NavigableSet<Id<Task>> changed = new TreeSet<>();
+    private final NavigableSet<Id<Task>> leaving = new TreeSet<>();
+
+    /// Only tasks that have networks and have not ended.
+    private final NavigableMap<Id<Task>, List<Task.Attachment>> attached = new TreeMap<>();
+
+    private List<Assignment> assignments = List.of();
+    private Optional<Instant> nextStop = Optional.empty();
+    private boolean isKnown;
+
+    TaskOrders(Id<Node> node) {
+        this.node = node;
+    }
+
+    /// These tasks were deleted or have changed, or their service, revision or node has.
+    void changed(Collection<Id<Task>> tasks) {
+        if (isKnown) {
+            changed.addAll(tasks);
+        }
+    }
+
+    /// Any task may have changed.
+    void forget() {
+        isKnown = false;
+    }
+
+    /// @param kept returns how long a task that should stop keeps running
+    void update(View view, Instant now, Function<Task, Instant> kept) {
+        List<Task> present = new ArrayList<>();
+        List<Id<Task>> gone = new ArrayList<>();
+        if (isKnown) {
+            changed.addAll(leaving);
+            for (Id<Task> id : changed) {
+                attached.remove(id);
+                view.tasks().find(id).filter(TaskOrders::isOrdered).ifPresentOrElse(present::add, () -> gone.add(id));
+            }
+        } else {
+            assignments = List.of();
+            attached.clear();
+            present.addAll(
+                    view.tasksOn(node).stream().filter(TaskOrders::isOrdered).toList());
+        }
+        isKnown = true;
+        changed.clear();
+        leaving.clear();
+        nextStop = Optional.empty();
+        List<Assignment> put = new ArrayList<>();
+        for (Task task : present) {
+            if (!task.isEnded() && !task.networksAttachments().isEmpty()) {
+                attached.put(task.id(), task.networksAttachments());
+            }
+            boolean stays = isLeaving(task, view) && leave(task, kept.apply(task), now);
+            Assignment next = Orders.assignment(task, stays ? TaskState.RUNNING : Orders.desired(task), view);
+            if (!contains(next)) {
+                put.add(next);
+            }
+        }
+        if (!put.isEmpty() || !gone.isEmpty()) {
+            assignments = List.copyOf(new Difference<>(put, gone).on(assignments, Assignment::task));
+        }
+    }
+
+    /// Most changes of a task are its node's own reports, which leave the order as it is.
+    private boolean contains(Assignment order) {
+        int at = Collections.binarySearch(assignments, order, BY_TASK);
+        return at >= 0 && assignments.get(at).equals(order);
+    }
+
+    private static boolean isOrdered(Task task) {
+        return task.isAssigned() && task.status().state() != TaskState.ORPHANED;
+    }
+
+    /// Whether other tasks of its service take over the connections of a task that should stop.
+    private static boolean isLeaving(Task task, View view) {
+        return !task.isWanted()
+                && task.status().state() == TaskState.RUNNING
+                && task.networksAttachments().stream()
+                        .anyMatch(own -> !own.addresses().isEmpty())
+                && view.services().find(task.serviceId()).isPresent();
+    }
+
+    /// @return whether the task keeps running for now
+    private boolean leave(Task task, Instant end, Instant now) {
+        leaving.add(task.id());
+        if (end.isAfter(now)) {
+            nextStop = nextStop.filter(known -> known.isBefore(end)).or(() -> Optional.of(end));
+        }
+        return end.isAfter(now);
+    }
+
+    /// In the order of their ids.
+    List<Assignment> assignments() {
+        return assignments;
+    }
+
+    /// The tasks that should stop and whose connections other tasks take over.
+    Set<Id<Task>> leaving() {
+        return leaving;
+    }
+
+    /// When the next of these tasks stops if nothing else happens.
+    Optional<Instant> nextStop() {
+        return nextStop;
+    }
+
+    /// The networks of the tasks that have not ended.
+    NavigableSet<Id<Network>> networks() {
+        NavigableSet<Id<Network>> networks = new TreeSet<>();
+        for (List<Task.Attachment> attachments : attached.values()) {
+            attachments.forEach(own -> networks.add(own.network()));
+        }
+        return networks;
+    }
+}
