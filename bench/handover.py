@@ -12,6 +12,9 @@ rest between two requests.
 
 --polite takes a server that, once told to stop, tells its clients with its next answer to send no more, as nginx does not.
 
+--only upgrade restarts the daemons one after the other as this tree's program, the leader last, and then goes back the same way. Create
+the lab with the former release; machines must see this tree, so it cannot lie in a home directory. Fails if a container restarts.
+
 --slow gives the tasks a second before they listen, and a health check that knows. Needs root, a lab, wrk and the docker client on
 the path. Takes three minutes; the lab is left as it was.
 """
@@ -128,11 +131,12 @@ def machine(*words, **more):
 machines = machine("ls", "-q").split()
 address = {name: machine("ip", name) for name in machines}
 managers = [name for name in machines if "manager" in name]
+exports = {name: machine("env", "--shell", "sh", name) for name in machines}
 
 
 def docker(*words, via=None, **more):
     environment = dict(os.environ)
-    for line in machine("env", "--shell", "sh", via or managers[1]).splitlines():
+    for line in exports[via or managers[1]].splitlines():
         if line.startswith("export "):
             name, value = shlex.split(line)[1].split("=", 1)
             environment[name] = value
@@ -265,6 +269,41 @@ def kill_leader():
     until("it is back", lambda: docker("node", "ls", "--format", "{{.Status}}", via=former, check=False).split().count("Ready") == len(machines))
 
 
+def containers():
+    return {name: [docker("inspect", "--format", "{{.Id}} {{.State.Pid}}", each, via=name)
+                   for each in sorted(docker("ps", "-q", "--filter", f"label=com.docker.swarm.service.name={SERVICE}", via=name).split())] for name in machines}
+
+
+def program_of(name):
+    """The directory of the program that a machine's daemon runs."""
+    return re.search("PANAL_HOME=([^\0]*)", open(f"{pid_of(name)}/environ").read())[1]
+
+
+def upgrade():
+    before, former = containers(), program_of(machines[0])
+    program = os.path.realpath(f"{ROOT}/program/target/panal")
+    if program == former:
+        sys.exit("the lab runs this program already: create it with the former release")
+    # Only one machine sees the mount; its first process starts the launcher again.
+    install = f"""printf '#!/bin/sh\\nexec {program}/panal "$@"\\n' >/root/next && chmod +x /root/next && mount --bind /root/next {former}/panal"""
+    for wanted, command in ((program, install), (former, f"umount {former}/panal")):
+        leading = leader()
+        for name in sorted(machines, key=lambda name: (name not in managers, name == leading)):
+            daemon = os.path.basename(pid_of(name))
+            run("nsenter", "-t", daemon, "-m", "-p", "sh", "-c", command)
+            os.kill(int(daemon), signal.SIGTERM)
+            until("the daemon ends", lambda: not os.path.exists(f"/proc/{daemon}"))
+            until("it is back", lambda: "active" == docker("info", "--format", "{{.Swarm.LocalNodeState}}", via=name, check=False))
+            if program_of(name) != wanted:
+                sys.exit(f"{name} runs {program_of(name)}")
+            # Both releases must work together.
+            count = 1 if f"{CALLER} 2/2" in docker("service", "ls", "--format", "{{.Name}} {{.Replicas}}") else 2
+            docker("service", "scale", "-d", f"{CALLER}={count}")
+            until("a service is scaled", lambda: f"{CALLER} {count}/{count}" in docker("service", "ls", "--format", "{{.Name}} {{.Replicas}}"))
+    if containers() != before:
+        sys.exit("containers were restarted")
+
+
 def tried(case, deed, ways):
     clients = [Client(way, kept, options.rate / len(ways) / 2) for way in ways for kept in (False, True)]
     time.sleep(2)
@@ -277,13 +316,14 @@ def tried(case, deed, ways):
         print(f"| {case} | {way} | {requests} | {sum(errors.values())} | {told} |", flush=True)
 
 
-DEEDS = {"start-first": update, "stop-first": update, "rollback": rollback, "scale-down": scale_down, "drain": drain, "leader": kill_leader}
+DEEDS = {"start-first": update, "stop-first": update, "rollback": rollback, "scale-down": scale_down, "drain": drain, "leader": kill_leader,
+         "upgrade": upgrade}
 
 
 def main():
     image = f"{re.sub('[.][0-9]+$', '.1', address[managers[0]])}:5000/nginx:latest"
     docker("network", "create", "-d", "overlay", NETWORK, check=False)
-    docker("service", "create", "-d", "--name", CALLER, "--network", NETWORK, image, "sleep", "100000", check=False)
+    docker("service", "create", "-d", "--name", CALLER, "--network", NETWORK, "--stop-grace-period", "0s", image, "sleep", "100000", check=False)
     until("the caller runs", lambda: f"{CALLER} 1/1" in docker("service", "ls", "--format", "{{.Name}} {{.Replicas}}"))
     print(f"{'slow tasks with a health check, ' if options.slow else ''}{os.cpu_count()} cores, load {open('/proc/loadavg').read().split()[0]}\n")
     print("| case | way | requests | failed | how |\n|---|---|---|---|---|")

@@ -1,12 +1,25 @@
 #!/usr/bin/env bash
 # What the leader's turns and a manager's lists cost in processor time, alone with their state: no log, no links, no nodes.
 #   bench/turn.sh place NODES TASKS [SERVICES]        all tasks of new services placed
-#   bench/turn.sh more NODES SERVICES TASKS_OF_EACH   heap of a running task, one service more, the minute's look at all
+#   bench/turn.sh more NODES SERVICES TASKS_OF_EACH   heap of a running task, one service more
 #   bench/turn.sh lists NODES SERVICES TASKS_OF_EACH  service ls, and service ps of one
+#   bench/turn.sh parts [OPTIONS_OF_JMH]              finding, applying, encoding and decoding a task; Maven fetches JMH
 set -euo pipefail
 here=$(cd "$(dirname "$0")" && pwd)
-libraries="$here/../core/target/classes:$here/../program/target/panal/lib/*"
-classes=$(mktemp -d)
-trap 'rm -r "$classes"' EXIT
-javac -proc:none -d "$classes" -cp "$libraries" "$here"/turn/src/main/java/io/panal/bench/*.java
-java -Xmx"${HEAP:-8g}" -XX:+UseSerialGC -cp "$classes:$libraries" io.panal.bench.Turns "$@"
+program=${PANAL_PROGRAM:-$here/../program/target/panal}
+jdk=$(cat "$program/jdk")/bin
+sources=$here/java/src/main/java
+work=$(mktemp -d)
+trap 'rm -r "$work"' EXIT
+path="$work:$work/*:$program/lib/*"
+source=Turns main=io.panal.bench.Turns
+if [ "${1:?place, more, lists or parts}" = parts ]; then
+    shift
+    source=Parts main=org.openjdk.jmh.Main
+    for library in org.openjdk.jmh:jmh-{core,generator-annprocess}:1.37 net.sf.jopt-simple:jopt-simple:5.0.4 org.apache.commons:commons-math3:3.6.1; do
+        (cd "$work" && mvn -B -q dependency:copy -Dartifact="$library" -DoutputDirectory=.)
+    done
+fi
+"$jdk/javac" -proc:full -implicit:class -d "$work" -cp "$path" -sourcepath "$sources" "$sources/io/panal/bench/$source.java"
+# Java runs as in the manager of a large swarm (docs/operations.md).
+"$jdk/java" -Xms"${HEAP:-4g}" -Xmx"${HEAP:-4g}" -Xmn512m -XX:+UseG1GC -XX:+UseTransparentHugePages -XX:+UseCompactObjectHeaders -cp "$path" "$main" "$@"

@@ -49,8 +49,8 @@ final class Lists {
                 ApiRequest.get(path, query),
                 view,
                 new Standing.Manager(Fleet.MANAGER, Optional.of(Fleet.MANAGER), List.of(Fleet.MANAGER)));
-        if (result instanceof ApiResult.Answered(int status, var body) && status == 200) {
-            int bytes = Codec.JSON.write(body.orElseThrow()).length;
+        if (result instanceof ApiResult.Listed(var elements)) {
+            int bytes = elements.mapToInt(each -> Codec.JSON.write(each).length + 1).sum();
             return "%.0f ms, %,d bytes".formatted((threads.getCurrentThreadCpuTime() - begin) / 1e6, bytes);
         }
         throw new IllegalStateException("%s was answered with %s".formatted(path, result));

@@ -68,15 +68,18 @@ final class Fleet {
         return new Id<>("0".repeat(25 - text.length()) + text);
     }
 
-    private static Node ready(Id<Node> id, Node.Role role, String address) {
-        Node.Description said = new Node.Description(
-                "host-" + id,
+    static Node.Description description(String hostname) {
+        return new Node.Description(
+                hostname,
                 new TaskSpec.Platform("x86_64", "linux"),
                 new TaskSpec.Resources(64 * CORE, 256 * GIB, List.of()),
                 new Node.Engine("29.0.0", Map.of(), List.of()),
                 new Node.TlsInfo("", "", ""),
                 List.of());
-        return Node.admitted(id, role, address).registered(said, address);
+        }
+
+    private static Node ready(Id<Node> id, Node.Role role, String address) {
+        return Node.admitted(id, role, address).registered(description("host-" + id), address);
     }
 
     static ServiceSpec spec(String name, long replicas) {

@@ -76,11 +76,7 @@ public final class Turns {
                         leader.turnMillis(), leader.commitMillis());
             }
         }
-        leader.forget();
-        leader.after(java.time.Duration.ofSeconds(61));
-        System.out.printf(
-                "a minute later: turns %.2f ms, commits %.2f ms%n", leader.turnMillis(), leader.commitMillis());
-    }
+        }
 
     private static long heap() {
         System.gc();

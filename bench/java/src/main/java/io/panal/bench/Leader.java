@@ -64,12 +64,6 @@ final class Leader {
         settle();
     }
 
-    void after(java.time.Duration pause) {
-        now = now.plus(pause);
-        events.add(new ManagerEvent.Woken());
-        settle();
-    }
-
     private void settle() {
         while (true) {
             while (!events.isEmpty()) {

@@ -1,0 +1,86 @@
+package io.panal.bench;
+
+import org.openjdk.jmh.annotations.Warmup;
+import org.openjdk.jmh.annotations.State;
+import org.openjdk.jmh.annotations.Setup;
+import org.openjdk.jmh.annotations.Scope;
+import org.openjdk.jmh.annotations.Param;
+import org.openjdk.jmh.annotations.OutputTimeUnit;
+import org.openjdk.jmh.annotations.OperationsPerInvocation;
+import org.openjdk.jmh.annotations.Mode;
+import org.openjdk.jmh.annotations.Measurement;
+import org.openjdk.jmh.annotations.Fork;
+import org.openjdk.jmh.annotations.BenchmarkMode;
+import org.openjdk.jmh.annotations.Benchmark;
+import java.util.concurrent.TimeUnit;
+import java.util.SplittableRandom;
+import java.util.Optional;
+import java.util.List;
+import java.time.OffsetDateTime;
+import java.time.Instant;
+import io.panal.core.store.View;
+import io.panal.core.store.Change;
+import io.panal.core.store.Batch;
+import io.panal.core.model.TaskState;
+import io.panal.core.model.Task;
+import io.panal.core.model.Id;
+import io.panal.core.codec.Codec;
+
+/// What the parts of a turn cost for one task, in a small state and in a large one.
+@State(Scope.Thread)
+@BenchmarkMode(Mode.AverageTime)
+@OutputTimeUnit(TimeUnit.MICROSECONDS)
+@Warmup(iterations = 3, time = 1)
+@Measurement(iterations = 3, time = 1)
+@Fork(1)
+public class Parts {
+    private static final int CHANGES = 1_000;
+
+    @Param({"10000", "300000"})
+    public int tasks;
+
+    private final SplittableRandom chance = new SplittableRandom(1);
+    private View view = View.EMPTY;
+    private List<Task> all = List.of();
+    private Batch batch = new Batch(Instant.EPOCH, List.of());
+    private byte[] entry = {};
+
+    @Setup
+    public void fill() {
+        view = new Fleet(1_000).running(tasks / 100, 100).view();
+        all = List.copyOf(view.tasks().all());
+        batch = stopping();
+        entry = Codec.BINARY.write(batch);
+    }
+
+    private Batch stopping() {
+        return new Batch(
+                Fleet.BEGIN,
+                chance.ints(CHANGES, 0, tasks)
+                        .<Change>mapToObj(at -> new Change.Put(all.get(at).wanted(TaskState.SHUTDOWN)))
+                        .toList());
+    }
+
+    @Benchmark
+    public Optional<Task> find() {
+        return view.tasks().find(all.get(chance.nextInt(tasks)).id());
+    }
+
+    @Benchmark
+    @OperationsPerInvocation(CHANGES)
+    public View apply() {
+        return view.after(stopping());
+    }
+
+    @Benchmark
+    @OperationsPerInvocation(CHANGES)
+    public byte[] encode() {
+        return Codec.BINARY.write(batch);
+    }
+
+    @Benchmark
+    @OperationsPerInvocation(CHANGES)
+    public Batch decode() {
+        return Codec.BINARY.read(entry, Batch.class);
+    }
+}

@@ -1,0 +1,188 @@
+package io.panal.bench;
+
+import io.panal.kernel.time.Deadline;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.Executors;
+
+import java.util.Map;
+import java.util.List;
+import java.util.HexFormat;
+import java.util.HashMap;
+import java.util.ArrayList;
+import java.time.Instant;
+import java.time.Duration;
+import java.nio.charset.StandardCharsets;
+import io.panal.core.model.TaskStatus;
+import io.panal.core.model.TaskState;
+import io.panal.core.model.Task;
+import io.panal.core.model.Node;
+import io.panal.core.model.Id;
+import io.panal.core.codec.Codec;
+import io.panal.core.agent.Upward;
+import io.panal.core.agent.Report;
+import io.panal.core.agent.NetworkOrders;
+import io.panal.core.agent.Downward;
+import io.panal.core.agent.Assignments;
+import io.panal.core.agent.Assignment;
+import io.panal.consensus.link.NodeServices;
+import io.panal.consensus.link.NodeLink;
+import io.panal.consensus.link.CertificateRequests;
+import io.panal.consensus.link.ByteStream;
+import io.panal.consensus.identity.SigningRequest;
+import io.panal.consensus.identity.JoinToken;
+import io.panal.consensus.identity.Identity;
+
+/// Workers that run no containers. Each joins with the token, has its own certificate and TLS connection, sends
+/// heartbeats, and reports a task as running as soon as it is ordered.
+///
+/// `NODES TOKEN MANAGER...`; prints the numbers of connected nodes and of ended sessions every second.
+public final class SimulatedNodes {
+    private static final Duration HEARTBEAT = Duration.ofSeconds(5);
+    private static final int JOINING_AT_ONCE = 16;
+    private static final AtomicInteger CONNECTED = new AtomicInteger();
+    private static final AtomicInteger ENDED = new AtomicInteger();
+
+    private SimulatedNodes() {}
+
+    public static void main(String[] arguments) throws InterruptedException {
+        JoinToken token = JoinToken.parse(arguments[1]).orElseThrow();
+        List<String> managers = List.of(arguments).subList(2, arguments.length);
+        var joining = Executors.newFixedThreadPool(JOINING_AT_ONCE, Thread.ofVirtual().factory());
+        for (int i = 0; i < Integer.parseInt(arguments[0]); i++) {
+            int number = i;
+            joining.execute(() -> uninterrupted(() -> new Worker(number, token, managers).start()));
+        }
+        while (!System.out.checkError()) {
+            System.out.println(CONNECTED.get() + " " + ENDED.get());
+            Thread.sleep(Duration.ofSeconds(1));
+        }
+    }
+
+    private interface Blocking {
+        void run() throws InterruptedException;
+    }
+
+    private static void uninterrupted(Blocking work) {
+        try {
+            work.run();
+        } catch (InterruptedException interrupted) {
+            throw new IllegalStateException("nobody interrupts a simulated node", interrupted);
+        }
+    }
+
+    private static final class Worker implements NodeServices {
+        private final Node.Description description;
+        private final String address;
+        private final NodeLink link;
+        private final BlockingQueue<Upward> outgoing = new LinkedBlockingQueue<>();
+        private final Map<Id<Task>, Report> reported = new HashMap<>();
+        private NetworkOrders network = NetworkOrders.NONE;
+        private volatile boolean isWelcome;
+
+        Worker(int number, JoinToken token, List<String> managers) throws InterruptedException {
+            description = Fleet.description("simulated-" + number);
+            address = "192.168.%d.%d".formatted(128 + number / 250, 1 + number % 250);
+            byte[] arrival = Codec.JSON.write(new Node.Arrival(description, Node.Availability.ACTIVE, address));
+            var joined = CertificateRequests.join(managers.getFirst(), SigningRequest.newKey(), token, new String(arrival, StandardCharsets.UTF_8), Duration.ofMinutes(2));
+            if (!(joined instanceof CertificateRequests.Joined.Admitted admitted)) {
+                throw new IllegalStateException("node %d could not join: %s".formatted(number, joined));
+            }
+            link = new NodeLink(new Identity(admitted.credentials()), () -> managers, same -> same, this);
+        }
+
+        void start() {
+            link.start();
+            Thread.startVirtualThread(() -> uninterrupted(this::sendMessages));
+        }
+
+        /// Has its own thread, as in a real node: sending may wait until the received messages are read.
+        private void sendMessages() throws InterruptedException {
+            Deadline beat = Deadline.after(HEARTBEAT);
+            while (true) {
+                Upward message = outgoing.poll(beat.left().toNanos(), TimeUnit.NANOSECONDS);
+                if (message != null) {
+                    link.send(Codec.BINARY.write(message));
+                }
+                if (beat.isOver()) {
+                    beat = Deadline.after(HEARTBEAT);
+                    if (isWelcome) {
+                        send(new Upward.Beat());
+                    }
+                }
+            }
+        }
+
+        private void send(Upward message) {
+            outgoing.add(message);
+        }
+
+        @Override
+        public void connected(String manager) {
+            CONNECTED.incrementAndGet();
+            outgoing.clear();
+            send(new Upward.Hello(description, address, ""));
+        }
+
+        @Override
+        public void disconnected(String why) {
+            isWelcome = false;
+            CONNECTED.decrementAndGet();
+            ENDED.incrementAndGet();
+            System.err.println("session ended reason=" + why);
+        }
+
+        @Override
+        public void message(byte[] message) {
+            switch (Codec.BINARY.read(message, Downward.class)) {
+                case Downward.Welcome _ -> {
+                    isWelcome = true;
+                    report(List.copyOf(reported.values()));
+                }
+                case Downward.Orders(String _, Assignments all) -> {
+                    send(new Upward.Connected(all.generation()));
+                    obey(all.tasks());
+                }
+                case Downward.Changes(String _, var changes) -> {
+                    if (!changes.overlays().isEmpty() || !changes.rest().network().equals(network)) {
+                        network = changes.rest().network();
+                        send(new Upward.Connected(changes.rest().generation()));
+                    }
+                    changes.tasks().gone().forEach(reported::remove);
+                    obey(changes.tasks().put());
+                }
+                case Downward.Hosted _, Downward.OfImages _, Downward.Released _ -> {}
+            }
+        }
+
+        private void obey(List<Assignment> orders) {
+            List<Report> news = new ArrayList<>();
+            for (Assignment order : orders) {
+                TaskState state = order.desired().compareTo(TaskState.RUNNING) > 0 ? TaskState.SHUTDOWN : order.desired();
+                Report known = reported.get(order.task());
+                if (known == null || known.status().state() != state) {
+                    byte[] container = new byte[32];
+                    ThreadLocalRandom.current().nextBytes(container);
+                    news.add(new Report(order.task(), TaskStatus.of(Instant.now(), state, "started")
+                            .inContainer(new TaskStatus.ContainerStatus(HexFormat.of().formatHex(container), 4711, 0))));
+                    reported.put(order.task(), news.getLast());
+                }
+            }
+            report(news);
+        }
+
+        private void report(List<Report> reports) {
+            if (!reports.isEmpty()) {
+                send(new Upward.Reports(reports));
+            }
+        }
+
+        @Override
+        public void streamOpened(String kind, byte[] request, ByteStream stream) {
+            stream.abort("a simulated node has no containers");
+        }
+    }
+}

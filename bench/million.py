@@ -1,0 +1,221 @@
+#!/usr/bin/env python3
+"""Millions of tasks on thousands of simulated nodes, with three real managers.
+
+The managers are daemons as they are installed: processes, Ratis, fsync. Each node joins with the token and has its own certificate,
+address and TLS connection; it runs no container, and reports a task as running when it is ordered. Tasks have no networks.
+After all tasks run, these steps follow:
+
+    lists      service ls, service ps, one more service, and the list of all tasks
+    snapshot   all managers write a snapshot while a client writes
+    leader     kill -9 of the leader, until a write succeeds and until all nodes are back; no task may be replaced
+    join       a new manager replaces the killed one and receives the state
+
+Needs root, a built tree, nft, a JDK 25 and, for the defaults, 20 GB of memory. Everything runs in network namespaces of its own.
+Ends with 1 if a step fails or takes longer than --patience.
+"""
+import argparse, glob, http.client, itertools, os, statistics, subprocess, sys, threading, time
+from concurrent.futures import ThreadPoolExecutor
+
+from managers import API, PROGRAM, ROOT, Manager, Swarm, Unix, call, panal, run, until
+
+options = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+options.add_argument("--nodes", type=int, default=6100)
+options.add_argument("--tasks", type=int, default=2_000_000)
+options.add_argument("--services", type=int, default=10_000)
+options.add_argument("--heap", default="4g", help="of each manager; empty for the daemon's default")
+options.add_argument("--steps", default="lists,snapshot,leader,join")
+options.add_argument("--patience", type=int, default=900, help="seconds for each step")
+options.add_argument("--keep-log", default="", metavar="DIRECTORY")
+chosen = options.parse_args()
+JDK = open(f"{PROGRAM}/jdk").read().strip() + "/bin"
+numbers = itertools.count()
+
+
+def say(text):
+    print(text, flush=True)
+
+
+def timed(work):
+    begin = time.monotonic()
+    work()
+    return time.monotonic() - begin
+
+
+def processor_seconds(process):
+    fields = open(f"/proc/{process.pid}/stat").read().rsplit(")", 1)[1].split()
+    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+
+
+def download(manager, target):
+    """Reads an answer without parsing it, and returns its size."""
+    connection = Unix(manager.socket, chosen.patience)
+    connection.request("GET", API + target)
+    answer = connection.getresponse()
+    if answer.status != 200:
+        raise RuntimeError(f"{target}: {answer.status} {answer.read()}")
+    return sum(map(len, iter(lambda: answer.read(1 << 20), b"")))
+
+
+def create(manager, name, replicas):
+    call(manager.socket, "POST", "/services/create", {"Name": name, "Mode": {"Replicated": {"Replicas": replicas}}, "TaskTemplate": {
+        "ContainerSpec": {"Image": "nginx:1.27"}, "Resources": {"Reservations": {"NanoCPUs": 10_000_000, "MemoryBytes": 4 << 20}}}})
+
+
+def write(manager):
+    return call(manager.socket, "POST", "/configs/create", {"Name": f"write-{next(numbers)}", "Data": "eA=="})
+
+
+def running(manager):
+    return sum(each["ServiceStatus"]["RunningTasks"] for each in call(manager.socket, "GET", "/services?status=true"))
+
+
+class Nodes:
+    """The process with the simulated nodes."""
+
+    def __init__(self, swarm):
+        self.connected = self.ended = 0
+        inside = ["nsenter", f"--net=/run/netns/{swarm.name}"]
+        run(*inside, "ip", "link", "set", "lo", "up")
+        run(*inside, "ip", "addr", "add", "192.168.78.254/24", "dev", "switch")
+        run(*inside, "ip", "route", "add", "local", "192.168.128.0/17", "dev", "lo")
+        # Managers limit the handshakes of each address, so connections come from as many addresses as there are nodes.
+        sources = ", ".join(f"{i} : 192.168.{128 + i // 250}.{1 + i % 250}" for i in range(chosen.nodes))
+        subprocess.run([*inside, "nft", "-f", "-"], check=True, text=True, input=f"""table ip nodes {{
+            chain out {{ type nat hook postrouting priority 100
+                ip saddr 192.168.78.254 tcp dport 2377 snat to numgen inc mod {chosen.nodes} map {{ {sources} }}
+            }}
+        }}\n""")
+        sources = f"{ROOT}/bench/java/src/main/java"
+        run(f"{JDK}/javac", "-proc:none", "-d", swarm.work, "-cp", f"{PROGRAM}/lib/*", "-sourcepath", sources, f"{sources}/io/panal/bench/SimulatedNodes.java")
+        token = call(swarm.managers[0].socket, "GET", "/swarm")["JoinTokens"]["Worker"]
+        self.process = subprocess.Popen([
+            *inside, f"{JDK}/java", "-XX:+UseSerialGC", "-Xms3g", "-Xmx3g", "-Xmn400m", "-XX:+UseTransparentHugePages", "-XX:+UseCompactObjectHeaders",
+            "-cp", f"{swarm.work}:{PROGRAM}/lib/*", "io.panal.bench.SimulatedNodes", str(chosen.nodes), token,
+            *(f"{manager.address}:2377" for manager in swarm.managers)],
+            stdout=subprocess.PIPE, stderr=open(f"{chosen.keep_log or swarm.work}/nodes.log", "w"), text=True, start_new_session=True)
+        # Daemons raise their priority; nodes that get no processor beside them would miss their heartbeats.
+        if os.path.exists(group := f"/proc/{self.process.pid}/autogroup"):
+            with open(group, "w") as priority:
+                priority.write("-10")
+        threading.Thread(target=self.follow, daemon=True).start()
+
+    def follow(self):
+        for line in self.process.stdout:
+            self.connected, self.ended = map(int, line.split())
+
+    def await_all(self):
+        return until("all nodes are connected", lambda: self.connected == chosen.nodes, chosen.patience)
+
+
+def start_tasks(swarm, nodes):
+    leader, each = swarm.leader(), chosen.tasks // chosen.services
+    processes = [leader.process, *(other.process for other in swarm.managers if other != leader), nodes.process]
+    before, begin = [processor_seconds(process) for process in processes], time.monotonic()
+    clients = ThreadPoolExecutor(16)
+    requests = [clients.submit(create, leader, f"service-{i}", each) for i in range(chosen.services)]
+    try:
+        while (count := running(leader)) < each * chosen.services:
+            took = time.monotonic() - begin
+            print(f"  {took:4.0f} s: {count:,} tasks run, {nodes.connected:,} nodes are connected", file=sys.stderr, flush=True)
+            for request in filter(lambda request: request.done(), requests):
+                request.result()
+            if took > chosen.patience:
+                raise RuntimeError(f"only {count:,} tasks run after {took:.0f} s")
+            time.sleep(min(15, max(1, (chosen.tasks - count) / 20_000)))
+    finally:
+        clients.shutdown(cancel_futures=True)
+    took = time.monotonic() - begin
+    say(f"{count:,} tasks of {chosen.services:,} services run after {took:.0f} s, {count / took:,.0f} a second; {nodes.ended} sessions ended")
+    say("processor seconds: leader {:.0f}, followers {:.0f} and {:.0f}, nodes {:.0f}".format(
+        *(processor_seconds(process) - former for process, former in zip(processes, before))))
+
+
+def lists(swarm, nodes):
+    leader = swarm.leader()
+    for name, work in {
+        "service ls": lambda: download(leader, "/services?status=true"),
+        "service ps": lambda: download(leader, '/tasks?filters={"service":["service-0"]}'),
+        "one more service": lambda: create(leader, f"more-{next(numbers)}", 1),
+    }.items():
+        say(f"{name}: {1000 * statistics.median(timed(work) for _ in range(15)):.0f} ms")
+    begin = time.monotonic()
+    say(f"all tasks: {download(leader, '/tasks') / 1e6:,.0f} MB in {time.monotonic() - begin:.0f} s")
+
+
+def snapshot(swarm, nodes):
+    def interval(entries):
+        cluster = call(leader.socket, "GET", "/swarm")
+        cluster["Spec"]["Raft"].update(SnapshotInterval=entries, LogEntriesForSlowFollowers=1)
+        call(leader.socket, "POST", f"/swarm/update?version={cluster['Version']['Index']}", cluster["Spec"])
+
+    def written():
+        return set(glob.glob(f"{swarm.work}/*/data/**/sm/snapshot.*.md5", recursive=True))
+
+    leader, former, begin, writes = swarm.leader(), written(), time.monotonic(), []
+    interval(1)
+    write(leader)
+    interval(10_000)
+    while len(written() - former) < len(swarm.managers):
+        if time.monotonic() - begin > chosen.patience:
+            raise RuntimeError("not all managers wrote a snapshot")
+        writes.append(timed(lambda: write(leader)))
+        time.sleep(0.2)
+    size = max(os.path.getsize(name.removesuffix(".md5")) for name in written() - former)
+    say(f"three snapshots of {size / 1e6:,.0f} MB: {time.monotonic() - begin:.0f} s; slowest of {len(writes)} writes meanwhile {max(writes, default=0):.2f} s")
+
+
+def leader(swarm, nodes):
+    killed = swarm.leader()
+    other = next(manager for manager in swarm.managers if manager != killed)
+    ended, begin = nodes.ended, time.monotonic()
+    killed.kill()
+    until("a write", lambda: write(other), chosen.patience)
+    say(f"leader killed: a write succeeds after {time.monotonic() - begin:.1f} s")
+    until("the nodes notice it", lambda: nodes.ended >= ended + chosen.nodes)
+    nodes.await_all()
+    say(f"all nodes are back after {time.monotonic() - begin:.0f} s; {nodes.ended - ended - chosen.nodes} further sessions ended")
+    if download(other, '/tasks?filters={"desired-state":["shutdown"]}') > len("[]\n"):
+        raise RuntimeError("tasks were replaced")
+    say("no task was replaced")
+
+
+def join(swarm, nodes):
+    living = next(manager for manager in swarm.managers if manager.process.poll() is None)
+    token = call(living.socket, "GET", "/swarm")["JoinTokens"]["Manager"]
+    fresh = Manager(swarm, 4)
+    fresh.start()
+    swarm.managers.append(fresh)
+    until("the daemon answers", lambda: call(fresh.socket, "GET", "/_ping"))
+    wanted, begin = running(living), time.monotonic()
+    try:
+        call(fresh.socket, "POST", "/swarm/join", {"ListenAddr": "0.0.0.0:2377", "AdvertiseAddr": fresh.address, "Availability": "drain",
+            "RemoteAddrs": [living.address + ":2377"], "JoinToken": token})
+    except RuntimeError as late:
+        if "continue in the background" not in str(late):
+            raise
+    until("the new manager knows all tasks", lambda: running(fresh) >= wanted, chosen.patience)
+    say(f"a new manager has the state after {time.monotonic() - begin:.0f} s")
+
+
+def main():
+    steps = {step.__name__: step for step in (lists, snapshot, leader, join)}
+    wanted = [steps.get(name) or options.error(f"no step is called {name}") for name in chosen.steps.split(",") if name]
+    os.environ["PANAL_DAEMON_HEAP"] = chosen.heap
+    swarm = Swarm("panal-million", panal, chosen.keep_log)
+    try:
+        swarm.form()
+        first = swarm.managers[0]
+        for node in call(first.socket, "GET", "/nodes"):
+            call(first.socket, "POST", f"/nodes/{node['ID']}/update?version={node['Version']['Index']}", {**node["Spec"], "Availability": "drain"})
+        nodes = Nodes(swarm)
+        say(f"{chosen.nodes:,} nodes joined in {nodes.await_all():.0f} s")
+        for step in (start_tasks, *wanted):
+            step(swarm, nodes)
+    except (OSError, RuntimeError, http.client.HTTPException) as failure:
+        sys.exit(f"failed: {failure}")
+    finally:
+        swarm.close()
+
+
+if __name__ == "__main__":
+    main()
