@@ -4,12 +4,15 @@ import io.panal.core.api.ApiRequest;
 import io.panal.core.api.ApiResult;
 import io.panal.core.api.ClusterApi;
 import io.panal.core.api.Standing;
+import io.panal.core.manager.control.Answer;
 import io.panal.core.store.View;
 import io.panal.http.Call;
 import io.panal.http.Router;
 import io.panal.network.local.LocalNetworks;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.util.List;
+import java.util.stream.Stream;
 
 /// Passes requests about the cluster to [ClusterApi], and its commands to the leader.
 final class ClusterCalls {
@@ -20,9 +23,11 @@ final class ClusterCalls {
     private final SecureRandom random = new SecureRandom();
     private final ClusterApi api;
     private final ServiceBodies services;
+    private final MovedTags tags;
 
-    ClusterCalls(Swarm swarm, LocalNetworks local) {
+    ClusterCalls(Swarm swarm, LocalNetworks local, MovedTags tags) {
         this.swarm = swarm;
+        this.tags = tags;
         services = new ServiceBodies(random, local);
         api = new ClusterApi(this::freshName, swarm.keys());
     }
@@ -61,13 +66,23 @@ final class ClusterCalls {
         Standing standing = isManager ? swarm.standing() : asked;
         // A node that is no manager refuses the request whatever its body says.
         ApiRequest completed = isManager ? services.completed(request, view) : request;
-        switch (api.handle(completed, view, standing)) {
+        MovedTags.Followed followed =
+                tags.follow(completed, call.exchange().header("User-Agent").orElse(""), view);
+        switch (api.handle(followed.request(), view, standing)) {
             case ApiResult.Answered answered -> JsonBodies.answer(call, answered);
             case ApiResult.Listed listed ->
                 JsonBodies.list(call, listed.elements().iterator());
-            case ApiResult.Submit submit -> JsonBodies.answer(call, submit.outcome(swarm.submit(submit.command())));
+            case ApiResult.Submit submit ->
+                JsonBodies.answer(call, submit.outcome(warned(swarm.submit(submit.command()), followed.warnings())));
             case ApiResult.NotMine _ -> Router.notFound(call);
         }
+    }
+
+    private static Answer warned(Answer answer, List<String> more) {
+        return answer instanceof Answer.Done(String id, long version, List<String> own)
+                ? new Answer.Done(
+                        id, version, Stream.concat(own.stream(), more.stream()).toList())
+                : answer;
     }
 
     private static ApiRequest request(Call call, String body) {

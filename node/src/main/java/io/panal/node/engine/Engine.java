@@ -53,14 +53,15 @@ public final class Engine implements Handler, AutoCloseable {
     private final InvitationCalls invitations;
 
     public Engine(Parts parts, Host host) {
-        var cluster = new ClusterCalls(parts.swarm(), host.networks().local());
+        var services = new ServiceImages(parts.swarm(), host.images());
+        var registries = new RegistryCalls(parts.registries(), services);
+        var cluster = new ClusterCalls(parts.swarm(), host.networks().local(), new MovedTags(registries::resolve));
         router = new Router(cluster::otherwise);
         new VersionCalls(parts.facts(), parts.swarm()).routes(router);
         new MembershipCalls(parts.swarm(), new FormerSwarmNetworks(host.containers(), host.networks())).routes(router);
         new ServiceLogCalls(parts.swarm(), parts.logs()).routes(router);
         new EventCalls(parts.events(), Clock.systemUTC()).routes(router);
-        var services = new ServiceImages(parts.swarm(), host.images());
-        new RegistryCalls(parts.registries(), services).routes(router);
+        registries.routes(router);
         new SwarmRegistryCalls(host.registry(), parts.swarm()).routes(router);
         invitations = new InvitationCalls(parts.swarm());
         invitations.routes(router);

@@ -33,14 +33,21 @@ final class RegistryCalls {
         router.on("GET", "/distribution/{name...}/json", this::distribution).on("POST", "/auth", this::login);
     }
 
-    private void distribution(Call call) throws IOException {
-        Reference name = reference(call.name("name"));
-        Puller.Resolved resolved;
+    /// The image that a name means in its registry, or else on this manager.
+    ///
+    /// @throws HttpRefusal if neither has it
+    Puller.Resolved resolve(Reference name, String registryAuth) throws IOException {
         try {
-            resolved = puller.resolve(new Puller.Order(name, credentials(call)));
+            return puller.resolve(new Puller.Order(name, credentials(registryAuth)));
         } catch (RegistryException failure) {
-            resolved = services.resolve(name).orElseThrow(() -> refusal(failure));
+            return services.resolve(name).orElseThrow(() -> refusal(failure));
         }
+    }
+
+    private void distribution(Call call) throws IOException {
+        Puller.Resolved resolved = resolve(
+                reference(call.name("name")),
+                call.exchange().header("X-Registry-Auth").orElse(""));
         ObjectNode node = JsonBodies.object();
         ObjectNode descriptor = node.putObject("Descriptor");
         descriptor.put("mediaType", resolved.target().mediaType());
