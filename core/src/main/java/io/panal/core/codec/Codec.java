@@ -39,6 +39,7 @@ import tools.jackson.databind.module.SimpleModule;
 import tools.jackson.databind.ser.std.StdSerializer;
 import tools.jackson.databind.type.LogicalType;
 import tools.jackson.dataformat.smile.SmileMapper;
+import tools.jackson.dataformat.smile.SmileWriteFeature;
 
 /// Converts records to JSON, as the Engine API writes it, and to Smile for the log, snapshots and links.
 ///
@@ -49,7 +50,10 @@ public final class Codec {
     public static final Codec JSON = new Codec(configured(JsonMapper.builder()));
 
     /// The compact binary format, with the same field names.
-    public static final Codec BINARY = new Codec(configured(SmileMapper.builder()));
+    ///
+    /// Half of a surrogate pair, which JSON can express and UTF-8 cannot, becomes U+FFFD, as in Docker.
+    public static final Codec BINARY =
+            new Codec(configured(SmileMapper.builder().enable(SmileWriteFeature.LENIENT_UTF_ENCODING)));
 
     private static final Spelling SPELLING = new Spelling();
 

@@ -10,6 +10,7 @@ import io.panal.core.model.ServiceSpec;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -87,5 +88,17 @@ class CodecTest {
 
     private static byte[] bytes(String text) {
         return text.getBytes(StandardCharsets.UTF_8);
+    }
+
+    /// A leader that cannot write a batch stops.
+    @Test
+    void halfACharacterIsStoredAsAReplacement() {
+        for (String form : List.of("%s", "a%sb", "x".repeat(9000) + "%s")) {
+            for (char half : List.of(Character.MIN_HIGH_SURROGATE, Character.MIN_LOW_SURROGATE)) {
+                byte[] stored = Codec.BINARY.write(List.of(form.formatted(half)));
+
+                assertThat(Codec.BINARY.readList(stored, String.class)).containsExactly(form.formatted("\uFFFD"));
+            }
+        }
     }
 }

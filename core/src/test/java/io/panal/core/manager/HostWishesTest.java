@@ -75,6 +75,8 @@ class HostWishesTest {
             host  | {"IpcMode":"container:db"}                  | IpcMode "container:db" is not available for services
             host  | {"NetworkMode":"host"}                      | use a network, such as "host"
             host  | {"ShmSize":-1}                              | ShmSize cannot be negative
+            host  | {"Devices":[null]}                          | contains null
+            hooks | {"pre_stop":[{"command":["\\ud800"]}]}      | text that is not valid Unicode
             hooks | {"pre_start":[{}]}                          | a hook has no command
             hooks | {"pre_stop":[{"command":["a"],"image":"b"}]} | only pre_start has image
             """)

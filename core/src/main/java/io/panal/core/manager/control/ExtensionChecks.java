@@ -1,5 +1,6 @@
 package io.panal.core.manager.control;
 
+import io.panal.core.codec.Codec;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.HostWishes;
 import io.panal.core.model.Service;
@@ -9,6 +10,7 @@ import io.panal.core.model.ServiceExtensions.Hooks;
 import io.panal.core.model.ServiceExtensions.Schedule;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.ServiceSpec.Mode;
+import io.panal.core.model.TaskExtensions;
 import io.panal.core.schedule.Cron;
 import io.panal.core.store.View;
 import java.util.ArrayDeque;
@@ -39,6 +41,7 @@ final class ExtensionChecks {
                 .schedule()
                 .flatMap(schedule -> schedule(schedule, spec.mode()))
                 .or(() -> circle(spec.name(), extensions, view))
+                .or(() -> extensions.ofTask().flatMap(ExtensionChecks::storable))
                 .or(() -> hooks(extensions.hooks()))
                 .or(() -> host(extensions.host()))
                 .or(() -> extensions
@@ -97,6 +100,15 @@ final class ExtensionChecks {
         }
         path.addFirst(name);
         return String.join(" depends on ", path);
+    }
+
+    /// The leader reads the labels again and again, and they must equal what the log has stored of them.
+    private static Optional<String> storable(TaskExtensions wanted) {
+        return Codec.BINARY
+                        .read(Codec.BINARY.write(wanted), TaskExtensions.class)
+                        .equals(wanted)
+                ? Optional.empty()
+                : Optional.of("a hook or host option contains null, or text that is not valid Unicode");
     }
 
     private static Optional<String> hooks(Hooks hooks) {
