@@ -80,7 +80,9 @@ final class RemoteTasks {
         try (ByteStream stream = connect(there.node(), isInspection(exchange))) {
             send(exchange, there.target(), stream);
             try (Duplex client = exchange.takeOver()) {
-                relay(client, stream, exchange.path().endsWith("/exec") ? Optional.of(there.node()) : Optional.empty());
+                Optional<Id<Node>> executor =
+                        exchange.path().endsWith("/exec") ? Optional.of(there.node()) : Optional.empty();
+                relay(client, stream, executor, exchange.header("Upgrade").isPresent());
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -167,9 +169,10 @@ final class RemoteTasks {
     }
 
     /// @param executor node whose answer contains the id of a new command
-    private void relay(Duplex client, ByteStream stream, Optional<Id<Node>> executor)
+    private void relay(Duplex client, ByteStream stream, Optional<Id<Node>> executor, boolean isUpgrade)
             throws IOException, InterruptedException {
-        Thread input = Thread.ofVirtual().name("remote-input").start(() -> sendInput(client.input(), stream));
+        Thread input =
+                Thread.ofVirtual().name("remote-input").start(() -> sendInput(client.input(), stream, isUpgrade));
         try {
             OutputStream output = client.output();
             var beginning = new StringBuilder();
@@ -199,10 +202,18 @@ final class RemoteTasks {
         return true;
     }
 
-    private static void sendInput(InputStream input, ByteStream stream) {
+    /// Passes on what the client sends after its request.
+    ///
+    /// Without an upgrade, that is its next request to this manager, perhaps with a secret: a compromised node can
+    /// make the client reuse the connection, because it writes the answer's headers.
+    static void sendInput(InputStream input, ByteStream stream, boolean isUpgrade) {
         try {
             byte[] piece = new byte[PIECE_BYTES];
             for (int read = input.read(piece); read >= 0; read = input.read(piece)) {
+                if (!isUpgrade) {
+                    stream.abort("a connection to another node serves only one request");
+                    return;
+                }
                 stream.send(Arrays.copyOf(piece, read));
             }
             stream.end();
