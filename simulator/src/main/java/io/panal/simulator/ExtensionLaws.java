@@ -2,6 +2,7 @@ package io.panal.simulator;
 
 import io.panal.core.model.Service;
 import io.panal.core.model.Service.JobStatus;
+import io.panal.core.model.ServiceExtensions.Condition;
 import io.panal.core.model.ServiceExtensions.Dependency;
 import io.panal.core.model.ServiceExtensions.Schedule;
 import io.panal.core.model.ServiceSpec.Mode;
@@ -17,8 +18,8 @@ import java.util.Optional;
 final class ExtensionLaws {
     private ExtensionLaws() {}
 
-    /// The first task of a revision is given a node once every replica runs of each service that it cannot do
-    /// without.
+    /// The first task of a revision is given a node once every replica has reached the condition, in each service
+    /// that it cannot do without.
     static void whatATaskDependsOnRunsFirst(View before, Task now, View after) {
         boolean isFirst = now.status().state() == TaskState.ASSIGNED
                 && before.tasksFrom(now.origin().revision()).stream().noneMatch(Task::isAssigned);
@@ -30,23 +31,32 @@ final class ExtensionLaws {
                 .map(service -> service.spec().extensions().dependsOn())
                 .orElse(Map.of());
         wanted.forEach((name, dependency) -> {
-            if (dependency.isRequired() && !runs(name, after)) {
+            if (dependency.isRequired() && !runs(name, dependency.condition(), after)) {
                 throw new BrokenLaw("what a task depends on runs first: task %s of %s has a node, and %s does not run"
                         .formatted(now.id(), now.serviceId(), name));
             }
         });
     }
 
-    private static boolean runs(String name, View view) {
+    private static boolean runs(String name, Condition condition, View view) {
         Optional<Service> service = view.serviceNamed(name);
         long wanted = service.map(Service::spec)
                 .map(spec -> spec.mode() instanceof Mode.Replicated replicated ? replicated.count() : 1L)
                 .orElse(Long.MAX_VALUE);
         return service.stream()
                         .flatMap(own -> view.tasksOf(own.id()).stream())
-                        .filter(task -> task.status().state() == TaskState.RUNNING)
+                        .filter(task -> meets(task.status().state(), condition))
                         .count()
                 >= wanted;
+    }
+
+    private static boolean meets(TaskState state, Condition condition) {
+        return switch (condition) {
+            case SERVICE_STARTED ->
+                state == TaskState.STARTING || state == TaskState.RUNNING || state == TaskState.COMPLETE;
+            case SERVICE_HEALTHY -> state == TaskState.RUNNING;
+            case SERVICE_COMPLETED_SUCCESSFULLY -> state == TaskState.COMPLETE;
+        };
     }
 
     /// A job with a schedule begins anew only after one of its times, and once for it.

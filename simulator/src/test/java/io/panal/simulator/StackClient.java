@@ -16,6 +16,7 @@ import io.panal.cli.deploy.StackDeployment;
 import io.panal.cli.deploy.TargetStack;
 import io.panal.cli.json.Json;
 import io.panal.cli.json.JsonObject;
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -107,6 +108,14 @@ final class StackClient {
         return cli(List.of()).run(List.of(words), environment(), streams());
     }
 
+    /// Runs `panal stack deploy` with a compose file.
+    int deploy(String file, String... options) {
+        List<String> words = new ArrayList<>(List.of("stack", "deploy", "-f", "-", STACK));
+        words.addAll(List.of(options));
+        var input = new ByteArrayInputStream(file.getBytes(StandardCharsets.UTF_8));
+        return cli(List.of()).run(words, environment(), streams(input));
+    }
+
     private int run(Command.Action action) {
         CommandUsage usage = CommandUsage.of("panal act", "", "Act", "", CommandUsage.Arity.NONE);
         return cli(List.of(new Command.Leaf(usage, action))).run(List.of("act"), environment(), streams());
@@ -117,8 +126,12 @@ final class StackClient {
     }
 
     private Streams streams() {
+        return streams(InputStream.nullInputStream());
+    }
+
+    private Streams streams(InputStream input) {
         var out = new PrintStream(printed, true, StandardCharsets.UTF_8);
-        return new Streams(InputStream.nullInputStream(), out, out, false);
+        return new Streams(input, out, out, false);
     }
 
     private Cli cli(List<Command> more) {

@@ -1,0 +1,69 @@
+package io.panal.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.model.Service;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// The stacks in `examples/stacks` on a simulated swarm.
+class ExampleStacksTest {
+    private static final String VARIABLES = "--env-file=src/test/resources/compose/examples.env";
+
+    private final SimulatedSwarm swarm = SimulatedSwarm.of(new World(1), 3, 1);
+    private final StackClient client = new StackClient(swarm, swarm.machines().getFirst());
+
+    static List<Path> stacks() throws IOException {
+        try (Stream<Path> files = Files.list(Path.of("..", "examples", "stacks"))) {
+            return files.sorted().toList();
+        }
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("stacks")
+    void isDeployedUpdatedAndRemoved(Path stack) throws IOException {
+        for (String label : List.of("forge=true", "queue=true", "database=primary")) {
+            client.panal("node", "update", "--label-add", label, "docker-swarm-worker-1");
+        }
+        // Only its image tells a simulated task to end, so the one job gets an image of its own.
+        swarm.images().say("job", new ImageBehaviour.Fate.Exits(0, Duration.ofSeconds(1)));
+        String file = Files.readString(stack).replaceFirst("(queues:\\s+image: )\\S+", "$1job:1");
+
+        assertThat(deploy(file)).contains("POST /services/create");
+        assertThat(deploy(file.replaceAll("(?m)^ +image: \\S+", "$0-next")))
+                .hasSameSizeAs(swarm.view().services().all());
+
+        assertThat(client.panal("stack", "rm", "shop")).as(client.printed()).isZero();
+        swarm.settle();
+        assertThat(swarm.view().tasks().all()).isEmpty();
+    }
+
+    /// Deploys twice: the second time finds that everything runs, and changes nothing.
+    ///
+    /// @return the requests that changed something
+    private List<String> deploy(String file) {
+        assertThat(client.deploy(file, VARIABLES, "--detach"))
+                .as(client.printed())
+                .isZero();
+        List<String> changes = client.changes();
+        while (swarm.view().services().all().stream().anyMatch(ExampleStacksTest::isUpdating)) {
+            assertThat(swarm.world().now()).isBefore(World.BEGINNING.plus(Duration.ofMinutes(10)));
+            swarm.world().advance(Duration.ofSeconds(5));
+        }
+        assertThat(client.deploy(file, VARIABLES)).as(client.printed()).isZero();
+        assertThat(client.changes()).isEmpty();
+        return changes;
+    }
+
+    private static boolean isUpdating(Service service) {
+        return service.updateStatus()
+                .filter(update -> update.completedAt().isEmpty())
+                .isPresent();
+    }
+}
