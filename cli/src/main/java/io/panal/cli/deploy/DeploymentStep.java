@@ -7,6 +7,11 @@ sealed interface DeploymentStep {
     /// Kind and name of the object, such as `service shop_web`.
     String subject();
 
+    /// The specification that a service gets; empty for other steps.
+    default JsonObject spec() {
+        return JsonObject.empty();
+    }
+
     /// Creates a network, secret or config.
     ///
     /// @param former the version that this one replaces; empty if there is none

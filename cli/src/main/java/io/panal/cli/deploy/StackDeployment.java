@@ -119,20 +119,27 @@ public final class StackDeployment {
         for (List<DeploymentStep> steps : List.of(changes.parts(), changes.gone())) {
             List<Outcome> outcomes = all(steps);
             refuse(outcomes);
-            if (hasTrouble(outcomes)) {
+            if (needsAnotherPass(outcomes)) {
                 return false;
             }
         }
-        List<Outcome> services = all(changes.services());
-        // A service may need a port that another one has just released.
-        for (List<DeploymentStep> refused = refused(services); !refused.isEmpty(); refused = refused(services)) {
-            List<Outcome> again = all(refused);
-            if (refused(again).size() == refused.size()) {
-                refuse(again);
+        return send(new ServiceOrder(changes.services())) && tidy(changes.unused());
+    }
+
+    /// Repeats refused steps as long as others succeed: a service may need a port that another one releases.
+    ///
+    /// @return whether all are done; otherwise another pass is needed
+    private boolean send(ServiceOrder services) throws CommandFailure, IOException {
+        while (!services.isEmpty()) {
+            List<Outcome> outcomes = all(services.next());
+            if (needsAnotherPass(outcomes)) {
+                return false;
             }
-            services = again;
+            if (!services.advance(outcomes) && !services.advance(all(services.portHolders(outcomes)))) {
+                refuse(outcomes);
+            }
         }
-        return !hasTrouble(services) && tidy(changes.unused());
+        return true;
     }
 
     private List<Outcome> all(List<DeploymentStep> steps) throws IOException {
@@ -180,8 +187,10 @@ public final class StackDeployment {
         session.out().println(verb + step.subject());
     }
 
-    private static boolean hasTrouble(List<Outcome> outcomes) {
-        return outcomes.stream().anyMatch(outcome -> outcome.failure().isPresent());
+    private static boolean needsAnotherPass(List<Outcome> outcomes) {
+        return outcomes.stream()
+                .flatMap(outcome -> outcome.trouble().stream())
+                .anyMatch(kind -> kind != FailureKind.REFUSED);
     }
 
     private static List<DeploymentStep> refused(List<Outcome> outcomes) {

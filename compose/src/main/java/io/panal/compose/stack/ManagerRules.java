@@ -4,8 +4,10 @@ import io.panal.core.api.ServiceRules;
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.ContainerSpec.ConfigReference;
 import io.panal.core.model.ContainerSpec.SecretReference;
+import io.panal.core.model.ServiceExtensions;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.TaskSpec;
+import java.util.Optional;
 
 /// Applies the managers' rules to a plan, so that errors have a line and appear before anything is created.
 final class ManagerRules {
@@ -17,7 +19,18 @@ final class ManagerRules {
         String name = spec.name().substring(project.name().length() + 1);
         String kind = project.root().part("services").has(name) ? "services" : "jobs";
         ServiceRules.refusal(complete(spec))
+                .or(() -> labelRefusal(project.root().part(kind).part(name)))
                 .ifPresent(why -> project.root().part(kind).refuse(name, why));
+    }
+
+    /// Checks Panal's own labels if the user wrote some by hand.
+    private static Optional<String> labelRefusal(ProjectPart service) {
+        try {
+            var _ = ServiceExtensions.of(service.part("deploy").pairs("labels"));
+            return Optional.empty();
+        } catch (ServiceExtensions.Malformed wrong) {
+            return Optional.ofNullable(wrong.getMessage());
+        }
     }
 
     /// The same with ids for configs and secrets, because the rules need them and the plan has none.

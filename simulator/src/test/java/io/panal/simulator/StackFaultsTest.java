@@ -1,0 +1,120 @@
+package io.panal.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.model.Service;
+import io.panal.core.model.TaskState;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// `panal stack deploy` when tasks fail, requests are lost or other people interfere.
+class StackFaultsTest {
+    private final SimulatedSwarm swarm = SimulatedSwarm.of(new World(1), 1, 2);
+    private final StackClient client = new StackClient(swarm, swarm.machines().getFirst());
+
+    @BeforeEach
+    void describeImages() {
+        swarm.images().say("job", new ImageBehaviour.Fate.Exits(0, Duration.ofSeconds(3)));
+        swarm.images().say("bad", new ImageBehaviour.Fate.Exits(7, Duration.ofSeconds(3)));
+        swarm.images().say("sick", new ImageBehaviour.Fate.Checked(Optional.empty(), Optional.empty()));
+    }
+
+    private void succeeds(String file) {
+        assertThat(client.deploy(file)).as(client.printed()).isZero();
+    }
+
+    /// @return what the command printed
+    private String fails(String file) {
+        int status = client.deploy(file, "--timeout=40s");
+        String printed = client.printed();
+        assertThat(status).as(printed).isEqualTo(1);
+        return printed;
+    }
+
+    /// The images of a service's running tasks.
+    private List<String> running(String name) {
+        Service service = swarm.view().serviceNamed(name).orElseThrow();
+        return swarm.view().tasksOf(service.id()).stream()
+                .filter(task -> task.status().state() == TaskState.RUNNING)
+                .flatMap(task -> swarm.view().revisionOf(task).spec().containerSpec().stream())
+                .map(container -> container.image().replaceAll("@.*", ""))
+                .toList();
+    }
+
+    /// Acts just before the request that is the `number`th with `part` in its path.
+    private void before(int number, String part, StackClient.Meddling act) {
+        var seen = new AtomicInteger();
+        client.meddle((all, request) -> {
+            if (request.contains(part) && seen.incrementAndGet() == number) {
+                act.before(all, request);
+            }
+        });
+    }
+
+    @Test
+    void aNewVersionDoesNotStartBeforeItsMigrationHasSucceeded() {
+        String file = """
+                services:
+                  app: {image: "%s", depends_on: {migration: {condition: service_completed_successfully}}}
+                  migration: {image: "%s", restart: "no"}
+                """;
+        succeeds(file.formatted("app:1", "job:1"));
+
+        assertThat(fails(file.formatted("app:2", "bad:2"))).contains("non-zero exit (7)");
+
+        assertThat(running("shop_app")).containsExactly("app:1");
+    }
+
+    @ParameterizedTest(name = "{0}, required {1}")
+    @CsvSource({"replicated, true", "replicated, false", "global, true"})
+    void aDependencyThatNeverBecomesHealthyIsNamed(String mode, boolean required) {
+        String printed = fails("""
+                services:
+                  app: {image: app, deploy: {mode: %s}, depends_on: {db: {condition: service_healthy, required: %s}}}
+                  db: {image: sick}
+                """.formatted(mode, required));
+
+        assertThat(printed).contains("pending, waits for service shop_db to be healthy");
+        assertThat(running("shop_app")).isEmpty();
+    }
+
+    @Test
+    void aLostUpdateIsRepeatedWhileAPortMoves() {
+        String file = """
+                services:
+                  a: {image: app, ports: ["%d:80"]}
+                  b: {image: app, ports: ["%d:80"]}
+                  c: {image: "%s"}
+                """;
+        succeeds(file.formatted(8080, 8081, "app:1"));
+        before(3, "/update", (_, _) -> {
+            throw new IOException("connection reset");
+        });
+
+        succeeds(file.formatted(8081, 8082, "app:2"));
+
+        assertThat(running("shop_c")).containsExactly("app:2");
+    }
+
+    @Test
+    void aPortMovesToAServiceFromOneThatDependsOnIt() {
+        String file = "services: {app: {image: app, depends_on: [db], ports: [%s]}, db: {image: db, ports: [%s]}}";
+        succeeds(file.formatted("'80:80'", ""));
+
+        succeeds(file.formatted("", "'80:80'"));
+    }
+
+    @Test
+    void aWrongLabelIsRefusedBeforeAnythingChanges() {
+        assertThat(fails("services: {app: {image: app, deploy: {labels: {io.panal.depends-on: db}}}}"))
+                .contains(":1:", "label io.panal.depends-on cannot be read");
+        assertThat(client.changes()).isEmpty();
+    }
+}
