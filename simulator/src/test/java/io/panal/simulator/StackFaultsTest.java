@@ -72,6 +72,19 @@ class StackFaultsTest {
         assertThat(running("shop_app")).containsExactly("app:1");
     }
 
+    @Test
+    void nobodyWaitsForAMigrationThatHasFailedForGood() {
+        int status = client.deploy("""
+                services:
+                  proxy: {image: app, depends_on: [app]}
+                  app: {image: app, depends_on: {migration: {condition: service_completed_successfully}}}
+                  migration: {image: bad, restart: "no"}
+                """);
+
+        assertThat(status).isEqualTo(1);
+        assertThat(swarm.world().now()).isBefore(World.BEGINNING.plusSeconds(120));
+    }
+
     @ParameterizedTest(name = "{0}, required {1}")
     @CsvSource({"replicated, true", "replicated, false", "global, true"})
     void aDependencyThatNeverBecomesHealthyIsNamed(String mode, boolean required) {
@@ -109,6 +122,48 @@ class StackFaultsTest {
         succeeds(file.formatted("'80:80'", ""));
 
         succeeds(file.formatted("", "'80:80'"));
+    }
+
+    @Test
+    void anUpdateThatWasBegunEarlierAndIsRolledBackIsNoSuccess() {
+        String file = "services: {app: {image: '%s', deploy: {update_config: {failure_action: rollback}}}}";
+        succeeds(file.formatted("app:1"));
+        client.deploy(file.formatted("bad:2"), "--detach");
+
+        assertThat(fails(file.formatted("bad:2"))).contains("rolled back");
+
+        succeeds(file.formatted("app:1"));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "service update -d --image app:3 shop_app, another client changed service shop_app",
+        "service rm shop_app,                      another client removed service shop_app"
+    })
+    void aServiceThatSomebodyReplacesDuringTheWaitIsNoSuccess(String command, String message) {
+        var other = new StackClient(swarm, swarm.machines().getFirst());
+        before(1, "/tasks", (_, _) -> other.panal(command.split(" ")));
+
+        assertThat(fails("services: {app: {image: 'app:1'}}")).contains(message);
+    }
+
+    @Test
+    void aGlobalServiceIsAwaitedOnAllNodes() {
+        String file = "services: {app: {image: '%s', deploy: {mode: global, update_config: {delay: 20s}}}}";
+        succeeds(file.formatted("app:1"));
+
+        succeeds(file.formatted("app:2"));
+
+        assertThat(running("shop_app")).containsExactly("app:2", "app:2", "app:2");
+    }
+
+    @Test
+    void anUpdateThatWaitsSaysForWhat() {
+        String file = "services: {app: {image: '%s', depends_on: {db: {condition: service_healthy}}}, db: {image: %s}}";
+        succeeds(file.formatted("app:1", "db"));
+
+        assertThat(fails(file.formatted("app:2", "sick")))
+                .contains("shop_app: waits for service shop_db to be healthy");
     }
 
     @Test

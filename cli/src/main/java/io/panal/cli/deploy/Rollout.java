@@ -14,10 +14,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// Waits until all tasks of a stack run, and watches changed services for their monitoring period.
 public final class Rollout {
@@ -26,6 +29,7 @@ public final class Rollout {
     private static final int MOST_LINES = 20;
     private static final int LONGEST_ERROR = 75;
     private static final int INTERRUPTED = 130;
+    private static final Pattern WAITS = Pattern.compile("waits for service (\\S+)");
 
     private final Session session;
     private final EngineClient engine;
@@ -35,6 +39,9 @@ public final class Rollout {
     private final Display display;
     private final Map<String, String> shown = new HashMap<>();
     private final Map<String, Duration> doneSince = new HashMap<>();
+    /// The canonical specifications of changed services when they were first seen.
+    private final Map<String, JsonObject> deployed = new TreeMap<>();
+
     private Duration answered;
 
     private Rollout(Session session, String stack, Set<String> changed, Duration patience, Display display)
@@ -42,7 +49,7 @@ public final class Rollout {
         this.session = session;
         this.engine = session.engine();
         this.stack = stack;
-        this.changed = changed;
+        this.changed = new HashSet<>(changed);
         this.answered = session.elapsed();
         this.deadline = answered.plus(patience);
         this.display = display;
@@ -73,6 +80,28 @@ public final class Rollout {
         long wanted() {
             return standings.values().stream().mapToLong(ProgressState::wanted).sum();
         }
+
+        /// Whether the service has failed for good, or waits for one that has.
+        boolean isLost(String name) {
+            Set<String> visited = new HashSet<>();
+            for (String at = name; standings.containsKey(at) && visited.add(at); ) {
+                ProgressState standing = standings.get(at);
+                if (!standing.failure().isEmpty()) {
+                    return true;
+                }
+                at = awaited(services.getOrDefault(at, JsonObject.empty()), standing);
+            }
+            return false;
+        }
+
+        /// The name of the service for which its tasks or its update wait; empty if there is none.
+        private static String awaited(JsonObject service, ProgressState standing) {
+            Matcher waits = WAITS.matcher(
+                    standing.lacking().isEmpty()
+                            ? service.text("UpdateStatus.Message")
+                            : standing.lacking().getFirst().getFirst().text("Status.Err"));
+            return waits.lookingAt() ? waits.group(1) : "";
+        }
     }
 
     private boolean look() throws CommandFailure, IOException {
@@ -88,13 +117,14 @@ public final class Rollout {
             }
             throw failure;
         }
+        refuseReplaced(seen.services());
         boolean isOver = true;
         boolean isWell = true;
         for (Map.Entry<String, ProgressState> entry : seen.standings().entrySet()) {
             ProgressState standing = entry.getValue();
             boolean isStable = isStable(seen.services().getOrDefault(entry.getKey(), JsonObject.empty()), standing);
             isWell &= standing.isDone();
-            isOver &= isStable || !standing.failure().isEmpty();
+            isOver &= isStable || seen.isLost(entry.getKey());
         }
         // If everything runs already, the last line is enough.
         if (!isOver || !isWell || !shown.isEmpty()) {
@@ -116,6 +146,30 @@ public final class Rollout {
         return false;
     }
 
+    /// Tasks that somebody else has asked for in the meantime say nothing about this deployment.
+    private void refuseReplaced(Map<String, JsonObject> services) throws CommandFailure {
+        for (String name : changed) {
+            JsonObject service = services.get(name);
+            if (service == null) {
+                throw CommandFailure.because(
+                        "another client removed service %s during this deployment".formatted(name));
+            }
+            JsonObject now = CanonicalSpec.of(service.tree("Spec"), Map.of());
+            JsonObject first = deployed.computeIfAbsent(name, _ -> now);
+            if (!isRolledBack(service) && !first.tree("TaskTemplate").equals(now.tree("TaskTemplate"))) {
+                throw StackDeployment.overtaken(service, first, now);
+            }
+        }
+    }
+
+    private static boolean isRolledBack(JsonObject service) {
+        return service.text("UpdateStatus.State").startsWith("rollback");
+    }
+
+    private static boolean isUpdating(JsonObject service) {
+        return service.text("UpdateStatus.State").equals("updating");
+    }
+
     private static String counted(long count, String thing) {
         return count + " " + thing + (count == 1 ? "" : "s");
     }
@@ -123,9 +177,13 @@ public final class Rollout {
     private Seen see() throws IOException {
         Map<String, JsonObject> services = new TreeMap<>(Text.NATURAL);
         Map<String, List<JsonObject>> tasks = new HashMap<>();
-        for (JsonObject service :
-                engine.list(CurrentStack.labelled("/services", stack).toString())) {
+        for (JsonObject service : engine.list(
+                CurrentStack.labelled("/services", stack).with("status", true).toString())) {
             services.put(service.text("Spec.Name"), service);
+            // An interrupted deployment may have begun this update.
+            if (isUpdating(service)) {
+                changed.add(service.text("Spec.Name"));
+            }
         }
         var filters = Map.of("label", List.of(CurrentStack.LABEL + "=" + stack), "_up-to-date", List.of("true"));
         for (JsonObject task :
@@ -143,9 +201,7 @@ public final class Rollout {
     /// A service that was rolled back runs, but not as the file describes it.
     private ProgressState standing(JsonObject service, List<JsonObject> tasks, Set<String> active) {
         ProgressState standing = ProgressState.of(service, tasks, active);
-        boolean isRolledBack = changed.contains(service.text("Spec.Name"))
-                && service.text("UpdateStatus.State").startsWith("rollback");
-        return isRolledBack
+        return changed.contains(service.text("Spec.Name")) && isRolledBack(service)
                 ? new ProgressState(
                         standing.running(),
                         standing.wanted(),
@@ -168,7 +224,7 @@ public final class Rollout {
         long monitor = service.number("Spec.UpdateConfig.Monitor");
         Duration period = monitor == 0 ? MONITOR : Duration.ofNanos(monitor);
         Duration since = doneSince.computeIfAbsent(name, _ -> session.elapsed());
-        return session.elapsed().minus(since).compareTo(period) >= 0;
+        return !isUpdating(service) && session.elapsed().minus(since).compareTo(period) >= 0;
     }
 
     private void show(Seen seen) {
@@ -203,9 +259,11 @@ public final class Rollout {
         lines.add(
                 "stack %s does not run completely: %d of %d tasks run".formatted(stack, seen.running(), seen.wanted()));
         for (Map.Entry<String, ProgressState> entry : seen.standings().entrySet()) {
+            JsonObject service = seen.services().getOrDefault(entry.getKey(), JsonObject.empty());
             if (!entry.getValue().isDone()) {
-                lines.addAll(
-                        reasons.of(seen.services().getOrDefault(entry.getKey(), JsonObject.empty()), entry.getValue()));
+                lines.addAll(reasons.of(service, entry.getValue()));
+            } else if (!isStable(service, entry.getValue())) {
+                lines.add(entry.getKey() + ": its tasks run, but their monitoring period has not ended");
             }
         }
         return String.join("\n", lines);

@@ -239,15 +239,19 @@ public final class StackDeployment {
                         ? before
                         : CanonicalSpec.of(before.tree("Spec"), now.present().networks());
                 if (!former.equals(update.former())) {
-                    throw CommandFailure.because(
-                            ("another client changed service %s at %s during this deployment:\n%s\n"
-                                            + "Deploy again to apply the compose file.")
-                                    .formatted(
-                                            name,
-                                            update.service().text("UpdatedAt"),
-                                            String.join("\n", Differences.ofServices(former, update.former()))));
+                    throw overtaken(update.service(), former, update.former());
                 }
             }
         }
+    }
+
+    /// Says what another client has changed, between two canonical specifications.
+    static CommandFailure overtaken(JsonObject service, JsonObject former, JsonObject now) {
+        return CommandFailure.because(
+                "another client changed service %s at %s during this deployment:\n%s\nDeploy again to apply the compose file."
+                        .formatted(
+                                service.text("Spec.Name"),
+                                service.text("UpdatedAt"),
+                                String.join("\n", Differences.ofServices(former, now))));
     }
 }

@@ -31,9 +31,12 @@ public record ProgressState(long running, long wanted, List<List<JsonObject>> la
         if (mode.has("ReplicatedJob") || mode.has("GlobalJob")) {
             return job(service, tasks);
         }
-        Map<String, List<JsonObject>> places = places(tasks);
+        Map<String, List<JsonObject>> places = places(tasks, mode.has("Global"));
+        // During an update, some nodes have no task of the current specification yet.
         long wanted = mode.has("Global")
-                ? places.values().stream().filter(ProgressState::isWanted).count()
+                ? Math.max(
+                        service.number("ServiceStatus.DesiredTasks"),
+                        places.values().stream().filter(ProgressState::isWanted).count())
                 : mode.has("Replicated.Replicas") ? mode.number("Replicated.Replicas") : 1;
         long running = 0;
         List<List<JsonObject>> lacking = new ArrayList<>();
@@ -81,12 +84,15 @@ public record ProgressState(long running, long wanted, List<List<JsonObject>> la
             return new ProgressState(0, 0, List.of(), "");
         }
         long iteration = service.number("JobStatus.JobIteration.Index");
-        Map<String, List<JsonObject>> places = places(tasks.stream()
-                .filter(task -> task.number("JobIteration.Index") == iteration)
-                .toList());
-        long wanted = service.has("Spec.Mode.GlobalJob")
-                ? places.size()
-                : Math.max(1, service.number("Spec.Mode.ReplicatedJob.TotalCompletions"));
+        boolean isGlobal = service.has("Spec.Mode.GlobalJob");
+        Map<String, List<JsonObject>> places = places(
+                tasks.stream()
+                        .filter(task -> task.number("JobIteration.Index") == iteration)
+                        .toList(),
+                isGlobal);
+        JsonObject job = service.tree("Spec.Mode.ReplicatedJob");
+        long total = job.has("TotalCompletions") ? job.number("TotalCompletions") : 1;
+        long wanted = isGlobal ? places.size() : total;
         long completed = 0;
         List<List<JsonObject>> lacking = new ArrayList<>();
         String failure = "";
@@ -103,11 +109,11 @@ public record ProgressState(long running, long wanted, List<List<JsonObject>> la
     }
 
     /// Tasks by slot, or by node for global services, newest first.
-    private static Map<String, List<JsonObject>> places(List<JsonObject> tasks) {
+    private static Map<String, List<JsonObject>> places(List<JsonObject> tasks, boolean isGlobal) {
         Map<String, List<JsonObject>> places = new TreeMap<>();
         for (JsonObject task : tasks) {
             if (States.isKnown(task)) {
-                String place = task.number("Slot") == 0 ? task.text("NodeID") : "%09d".formatted(task.number("Slot"));
+                String place = isGlobal ? task.text("NodeID") : "%09d".formatted(task.number("Slot"));
                 places.computeIfAbsent(place, _ -> new ArrayList<>()).add(task);
             }
         }

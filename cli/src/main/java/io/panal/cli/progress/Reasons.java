@@ -25,14 +25,18 @@ public final class Reasons {
 
     /// Returns a line for each missing task. If no node accepts a task, a line for each node follows.
     ///
-    /// @return empty if all tasks run
+    /// @return empty if all tasks run and no update is in progress
     public List<String> of(JsonObject service, ProgressState standing) throws IOException {
         List<String> lines = new ArrayList<>();
         String name = service.text("Spec.Name");
         if (!standing.failure().isEmpty()) {
             lines.add(name + ": " + standing.failure());
         }
-        boolean homeless = standing.lacking().isEmpty() && standing.running() < standing.wanted();
+        boolean isUpdating = service.text("UpdateStatus.State").equals("updating");
+        if (isUpdating) {
+            lines.add(name + ": " + service.text("UpdateStatus.Message"));
+        }
+        boolean homeless = !isUpdating && standing.lacking().isEmpty() && standing.running() < standing.wanted();
         for (List<JsonObject> place : standing.lacking()
                 .subList(0, Math.min(LONGEST, standing.lacking().size()))) {
             lines.add(name + "." + placeOf(place.getFirst()) + ": " + reason(place));

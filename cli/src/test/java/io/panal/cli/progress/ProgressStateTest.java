@@ -41,6 +41,8 @@ class ProgressStateTest {
             {"Global": {}}                  | 0 a running running, 0 b running preparing    | 1 | 2 | false | false
             {"ReplicatedJob": {"TotalCompletions": 2}} | 1 a complete complete, 2 a complete running | 1 | 2 | false | false
             {"ReplicatedJob": {"TotalCompletions": 1}} | 1 a complete failed                | 0 | 1 | false | true
+            {"ReplicatedJob": {"TotalCompletions": 1}} | 0 a shutdown failed, 0 b complete running | 0 | 1 | false | false
+            {"ReplicatedJob": {"TotalCompletions": 0}} | ``                                 | 0 | 0 | true  | false
             """)
     void aServiceIsDoneWhenAllThatIsWantedRunsOrIsFinished(
             String mode, String tasks, long running, long wanted, boolean isDone, boolean isLost) throws IOException {
