@@ -166,6 +166,18 @@ class StackFaultsTest {
                 .contains("shop_app: waits for service shop_db to be healthy");
     }
 
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            encrypted: "", com.docker.network.driver.mtu: 1400
+            com.docker.network.driver.overlay.vxlanid_list: 5000
+            """)
+    void aNetworkWithOptionsIsDeployedTwice(String options) {
+        String file = "{services: {app: {image: app}}, networks: {default: {driver_opts: {%s}}}}".formatted(options);
+        succeeds(file);
+
+        succeeds(file);
+    }
+
     @Test
     void aWrongLabelIsRefusedBeforeAnythingChanges() {
         assertThat(fails("services: {app: {image: app, deploy: {labels: {io.panal.depends-on: db}}}}"))

@@ -8,6 +8,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 
 /// Finds what the swarm would refuse, before anything is changed.
 final class EarlyRefusals {
@@ -82,9 +83,11 @@ final class EarlyRefusals {
             compare(member, Boolean.toString(wanted.isTrue(member)), Boolean.toString(own.isTrue(member)), differences);
         }
         compare("Driver", driver(wanted), driver(own), differences);
-        Map<String, String> options = new HashMap<>(own.strings("Options"));
+        Map<String, String> options = new TreeMap<>(own.strings("Options"));
+        Map<String, String> wantedOptions = new TreeMap<>(wanted.strings("Options"));
         options.remove(VXLAN);
-        compare("Options", wanted.strings("Options").toString(), options.toString(), differences);
+        wantedOptions.remove(VXLAN);
+        compare("Options", wantedOptions.toString(), options.toString(), differences);
         Set<String> subnets = new HashSet<>();
         own.trees("IPAM.Config").forEach(subnet -> subnets.add(subnet.text("Subnet")));
         for (JsonObject subnet : wanted.trees("IPAM.Config")) {
