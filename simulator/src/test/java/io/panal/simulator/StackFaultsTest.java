@@ -179,6 +179,20 @@ class StackFaultsTest {
     }
 
     @Test
+    void aRightThatIsNotAllowedIsRefusedBeforeAnythingChanges() {
+        String file =
+                "services: {app: {image: app}, probe: {image: app, pid: host}, vpn: {image: app, privileged: true}}";
+
+        assertThat(fails(file)).contains("shop_probe", "shop_vpn", "panal swarm update --allow pid,privileged");
+        assertThat(client.changes()).isEmpty();
+
+        client.panal("swarm", "update", "--allow", "pid,privileged");
+        succeeds(file);
+        client.panal("swarm", "update", "--allow", "");
+        succeeds(file);
+    }
+
+    @Test
     void aWrongLabelIsRefusedBeforeAnythingChanges() {
         assertThat(fails("services: {app: {image: app, deploy: {labels: {io.panal.depends-on: db}}}}"))
                 .contains(":1:", "label io.panal.depends-on cannot be read");

@@ -1,6 +1,10 @@
 package io.panal.cli.deploy;
 
+import io.panal.cli.client.ParallelRequests;
 import io.panal.cli.json.JsonObject;
+import io.panal.core.model.Cluster.ClusterSpec;
+import io.panal.core.model.ServiceExtensions;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.HashMap;
@@ -9,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// Finds what the swarm would refuse, before anything is changed.
 final class EarlyRefusals {
@@ -38,6 +43,37 @@ final class EarlyRefusals {
             if (service != null) {
                 mode(spec, service, refusals);
             }
+        }
+        return refusals;
+    }
+
+    /// Finds the services that need rights on their hosts which the swarm does not allow.
+    ///
+    /// @return a line for each, and one command that allows all; empty if nothing is missing
+    static List<String> rights(ParallelRequests requests, List<DeploymentStep> services) throws IOException {
+        Map<String, Set<String>> needed = new TreeMap<>();
+        for (DeploymentStep step : services) {
+            ServiceExtensions.of(step.spec().strings("Labels"))
+                    .ofTask()
+                    .ifPresent(task -> needed.put(step.subject(), task.needed()));
+        }
+        if (needed.isEmpty()) {
+            return List.of();
+        }
+        ParallelRequests.Work<JsonObject> swarm = engine -> engine.get("/swarm");
+        Set<String> allowed = ClusterSpec.allowed(
+                requests.<JsonObject>all(List.of(swarm)).getFirst().strings("Spec.Labels"));
+        Set<String> all = new TreeSet<>(allowed);
+        List<String> refusals = new ArrayList<>();
+        needed.forEach((service, rights) -> {
+            rights.removeAll(allowed);
+            all.addAll(rights);
+            if (!rights.isEmpty()) {
+                refusals.add(service + ": this swarm does not allow services to use " + String.join(", ", rights));
+            }
+        });
+        if (!refusals.isEmpty()) {
+            refusals.add("To allow it, type: panal swarm update --allow " + String.join(",", all));
         }
         return refusals;
     }

@@ -27,8 +27,8 @@ record StackChanges(CurrentStack present, Changes changes, List<String> refusals
         pinned.specs().forEach(spec -> settle(spec, present, holders));
         List<String> warnings = new ArrayList<>(EarlyRefusals.remarks(present, target));
         warnings.addAll(pinned.warnings());
-        return new StackChanges(
-                present, Changes.between(present, target, holders, pinned.specs(), prune), List.of(), warnings);
+        Changes changes = Changes.between(present, target, holders, pinned.specs(), prune);
+        return new StackChanges(present, changes, EarlyRefusals.rights(requests, changes.services()), warnings);
     }
 
     /// Fills in the secrets and configs, and keeps the counter of `service update --force`.

@@ -140,6 +140,11 @@ public record Cluster(
 
         /// The names of the [HostWishes] that services may use; empty unless an administrator has allowed some.
         public NavigableSet<String> allowed() {
+            return allowed(labels);
+        }
+
+        /// The same from a swarm's labels.
+        public static NavigableSet<String> allowed(Map<String, String> labels) {
             return Arrays.stream(labels.getOrDefault(ALLOWED, "").split(","))
                     .map(String::strip)
                     .filter(subject -> !subject.isEmpty())
