@@ -192,6 +192,22 @@ class StackFaultsTest {
         succeeds(file);
     }
 
+    @ParameterizedTest(name = "{1}: {2}")
+    @CsvSource(delimiter = '|', textBlock = """
+            image: app | image: app, shm_size: 1g                    | its tasks are replaced
+            image: app | image: app, post_start: [{command: warm}]   | its tasks are replaced
+            image: app | image: app, deploy: {labels: {team: blue}}  | its tasks keep running
+            image: app | image: app, deploy: {placement: {constraints: [node.role==worker]}} | its tasks are replaced on nodes that no longer fit
+            image: job, deploy: {mode: global-job} | image: job, deploy: {mode: global-job, labels: {a: b}} | it runs again
+            """)
+    void aDryRunSaysWhatBecomesOfTheTasks(String former, String next, String fate) {
+        succeeds("services: {app: {%s}}".formatted(former));
+
+        client.deploy("services: {app: {%s}}".formatted(next), "--dry-run");
+
+        assertThat(client.printed()).startsWith("~ service shop_app: " + fate + "\n");
+    }
+
     @Test
     void aWrongLabelIsRefusedBeforeAnythingChanges() {
         assertThat(fails("services: {app: {image: app, deploy: {labels: {io.panal.depends-on: db}}}}"))

@@ -1,6 +1,7 @@
 package io.panal.cli.deploy;
 
 import io.panal.cli.json.JsonObject;
+import io.panal.core.model.ServiceExtensions;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -8,6 +9,8 @@ import java.util.Objects;
 
 /// Describes what a deployment would change.
 final class Preview {
+    private static final String CONSTRAINTS = "TaskTemplate.Placement.Constraints";
+
     private final StringBuilder out = new StringBuilder();
 
     private Preview() {}
@@ -60,12 +63,27 @@ final class Preview {
     }
 
     private static String tasks(DeploymentStep.Update update) {
-        return replacesTasks(update) ? "its tasks are replaced" : "its tasks keep running";
+        if (update.service().has("JobStatus")) {
+            return extensions(update.wanted()).schedule().isPresent() ? "from its next run on" : "it runs again";
+        }
+        if (replacesTasks(update)) {
+            return "its tasks are replaced";
+        }
+        return update.former().texts(CONSTRAINTS).containsAll(update.wanted().texts(CONSTRAINTS))
+                ? "its tasks keep running"
+                : "its tasks are replaced on nodes that no longer fit";
+    }
+
+    private static ServiceExtensions extensions(JsonObject spec) {
+        return ServiceExtensions.readable(spec.strings("Labels"));
     }
 
     /// Whether the update replaces running tasks. Placement and further ingress ports do not.
     private static boolean replacesTasks(DeploymentStep.Update update) {
         return !Objects.equals(template(update.former()), template(update.wanted()))
+                || !extensions(update.former())
+                        .ofTask()
+                        .equals(extensions(update.wanted()).ofTask())
                 || !ports(update.former(), "host").equals(ports(update.wanted(), "host"))
                 || (ports(update.former(), "").isEmpty()
                         && !ports(update.wanted(), "").isEmpty());

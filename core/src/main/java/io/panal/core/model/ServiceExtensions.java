@@ -66,7 +66,7 @@ public record ServiceExtensions(
     }
 
     /// The same of labels that were never checked: those that cannot be read are passed over.
-    static ServiceExtensions readable(Map<String, String> labels) {
+    public static ServiceExtensions readable(Map<String, String> labels) {
         Map<String, String> readable = new TreeMap<>();
         for (String name : SUBJECTS) {
             String text = labels.get(name);
