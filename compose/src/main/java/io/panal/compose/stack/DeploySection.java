@@ -26,8 +26,8 @@ final class DeploySection {
         return switch (deploy.text("mode").orElse(completes ? "replicated-job" : "replicated")) {
             case "replicated" -> new Mode.Replicated(replicas);
             case "replicated-job" -> new Mode.ReplicatedJob(replicas, replicas);
-            case "global" -> onEachNode(deploy, new Mode.Global());
-            case "global-job" -> onEachNode(deploy, new Mode.GlobalJob());
+            case "global" -> onEachNode(service, new Mode.Global());
+            case "global-job" -> onEachNode(service, new Mode.GlobalJob());
             case String other -> {
                 deploy.refuse(
                         "mode", "\"%s\" is not replicated, global, replicated-job or global-job".formatted(other));
@@ -45,9 +45,12 @@ final class DeploySection {
         return replicas.or(() -> scale);
     }
 
-    private static Mode onEachNode(ProjectPart deploy, Mode mode) {
+    private static Mode onEachNode(ProjectPart service, Mode mode) {
+        ProjectPart deploy = service.part("deploy");
         if (deploy.has(REPLICAS)) {
             deploy.refuse(REPLICAS, "a global service has one task on each node: remove `replicas`");
+        } else if (service.has("scale")) {
+            service.refuse("scale", "a global service has one task on each node: remove `scale`");
         }
         return mode;
     }

@@ -55,7 +55,7 @@ final class PlannedServices {
         root.named("jobs").forEach((name, part) -> {
             if (root.part("services").has(name)) {
                 root.part("jobs").refuse(name, "a service has the same name");
-            } else if (part.part("triggers").has("schedule")) {
+            } else if (!part.part("triggers").parts("schedule").isEmpty()) {
                 scheduled.put(name, part);
             } else if (part.part("triggers").says("manual")) {
                 part.remark(
@@ -63,7 +63,7 @@ final class PlannedServices {
                         "the job is not deployed, because it only runs when you start it: `docker compose run %s`"
                                 .formatted(name));
             } else {
-                part.refuse("triggers", "set a schedule, such as `schedule: \"0 3 * * *\"`");
+                part.refuse("triggers", "set a schedule, such as `schedule: [\"0 3 * * *\"]`");
             }
         });
         return scheduled;

@@ -14,8 +14,12 @@ final class RestartSection {
     /// @param completes whether other services wait for its completion
     static Optional<RestartPolicy> plan(ProjectPart service, boolean completes) {
         ProjectPart deploy = service.part("deploy");
+        Optional<RestartPolicy> simple = simple(service);
         Optional<RestartPolicy> policy =
-                deploy.has("restart_policy") ? Optional.of(policy(deploy.part("restart_policy"))) : simple(service);
+                deploy.has("restart_policy") ? Optional.of(policy(deploy.part("restart_policy"))) : simple;
+        if (simple.isPresent() && !condition(simple).equals(condition(policy))) {
+            service.remark("restart", "`deploy.restart_policy` replaces it: set `condition` there");
+        }
         boolean never = policy.flatMap(RestartPolicy::condition)
                 .filter(Condition.ANY::equals)
                 .isPresent();
@@ -25,6 +29,10 @@ final class RestartSection {
                     "another service waits for its completion, but a service that always restarts never completes: use on-failure");
         }
         return policy;
+    }
+
+    private static Condition condition(Optional<RestartPolicy> policy) {
+        return policy.flatMap(RestartPolicy::condition).orElse(Condition.ANY);
     }
 
     private static RestartPolicy policy(ProjectPart own) {

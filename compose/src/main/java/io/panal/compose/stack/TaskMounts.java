@@ -26,7 +26,13 @@ final class TaskMounts {
     }
 
     private static Optional<Mount> mount(ProjectPart part, Project project) {
-        return switch (part.text("type").orElse("volume")) {
+        String type = part.text("type").orElse("volume");
+        for (String other : List.of("bind", "volume", "tmpfs")) {
+            if (!other.equals(type) && part.has(other)) {
+                part.remark(other, "these options have no effect on a mount of type " + type);
+            }
+        }
+        return switch (type) {
             case "bind" -> Optional.of(bind(part));
             case "volume" -> volume(part, project.volumes());
             case "tmpfs" -> Optional.of(MemoryMounts.ofVolume(part));

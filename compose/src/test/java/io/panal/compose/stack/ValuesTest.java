@@ -71,6 +71,7 @@ class ValuesTest {
             links: ["b:a"]                              | services.a.links: service a already has the name "a"
             domainname: example.org                     | services.a.domainname: set `hostname` too
             deploy: {mode: global, replicas: 2}         | services.a.deploy.replicas: a global service has one task on each node
+            deploy: {mode: global}, scale: 2            | services.a.scale: a global service has one task on each node
             deploy: {mode: global-job, update_config: {delay: 1s}} | services.a.deploy.update_config: jobs have no rolling updates
             deploy: {placement: {constraints: [ssd]}}   | services.a.deploy.placement.constraints: "ssd": constraint expected one operator
             tmpfs: ["/run:size=much"]                   | services.a.tmpfs: "size=much" has no valid value
@@ -83,6 +84,29 @@ class ValuesTest {
                                 .singleElement()
                                 .asString()
                                 .contains(wanted));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            volumes: [{type: bind, source: /a, target: /a, volume: {subpath: b}}] | no effect on a mount of type bind
+            restart: "no", deploy: {restart_policy: {delay: 3s}}                  | `deploy.restart_policy` replaces it
+            """)
+    void aKeyThatAnotherOneCancelsIsNotDroppedSilently(String keys, String wanted) {
+        assertThat(ofService(keys))
+                .isInstanceOfSatisfying(
+                        Planning.Planned.class,
+                        planned -> assertThat(planned.remarks())
+                                .singleElement()
+                                .asString()
+                                .contains(wanted));
+    }
+
+    @Test
+    void aJobWithAnEmptyScheduleIsRefused() {
+        String yaml = "{services: {a: {image: x}}, jobs: {purge: {image: x, triggers: {schedule: [%s]}}}}";
+
+        assertThat(plan(yaml.formatted(""), Map.of())).isInstanceOf(Planning.Refused.class);
+        assertThat(plan(yaml.formatted("'0 3 * * *'"), Map.of())).isInstanceOf(Planning.Planned.class);
     }
 
     @Test
