@@ -10,8 +10,11 @@ import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
+import io.panal.core.store.Batch;
+import io.panal.core.store.Change;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -173,5 +176,19 @@ class SchedulesTest {
         cluster.advance(Duration.ofMinutes(30));
         assertThat(runsOf(job)).isEqualTo(2);
         assertThat(cluster.view.tasksOf(job)).hasSize(4);
+    }
+
+    @Test
+    void aTimeZoneThatOnlyTheFormerLeaderKnewDoesNotStopTheNext() {
+        Id<Service> job = cluster.create(job("done:1", "{\"cron\":\"* * * * *\"}"));
+        Service known = cluster.service(job);
+        ServiceSpec newer = job("done:1", "{\"cron\":\"* * * * *\",\"time_zone\":\"Europe/Newtown\"}");
+        cluster.view = cluster.view.after(
+                new Batch(cluster.now, List.of(new Change.Put(known.respecified(newer, known.revision())))));
+
+        cluster.changeLeader();
+        cluster.advance(Duration.ofMinutes(2));
+
+        assertThat(runsOf(job)).isZero();
     }
 }

@@ -34,13 +34,19 @@ final class Schedules {
         if (schedule.isEmpty() || service.jobStatus().isEmpty()) {
             return Plan.NOTHING;
         }
+        Cron cron;
+        try {
+            cron = Cron.of(schedule.get().cron(), schedule.get().timeZone());
+        } catch (Cron.Malformed _) {
+            // The leader that accepted the job may have known newer time zones. Its runs count as missed.
+            return Plan.NOTHING;
+        }
         Plan.Draftsman plan = turn.plan();
         Instant shown = turn.shown();
         JobStatus status = service.jobStatus().get();
         Instant settled = status.settledUntil()
                 .filter(until -> !until.isAfter(shown.plus(CORRECTION)))
                 .orElse(shown);
-        Cron cron = Cron.of(schedule.get().cron(), schedule.get().timeZone());
         boolean isDue = cron.next(settled).filter(time -> !time.isAfter(shown)).isPresent();
         boolean isUnsettled = !status.settledUntil().equals(Optional.of(settled));
         if ((isDue || isUnsettled) && plan.hasRoom()) {
