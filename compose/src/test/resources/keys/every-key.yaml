@@ -261,7 +261,6 @@ services:
       - source: there
     secrets:
       - source: from-file
-      - source: from-driver
       - source: there
     volumes:
       - type: volume
@@ -362,10 +361,6 @@ configs:
 secrets:
   from-file:
     file: raw.env
-  from-driver:
-    driver: vault
-    driver_opts:
-      path: keys
   there:
     external: true
   key:

@@ -73,3 +73,8 @@ networks:
 models:
   small:
     model: example/small
+secrets:
+  from-driver:
+    driver: vault
+    driver_opts:
+      path: keys

@@ -41,10 +41,9 @@ final class Contents {
         return secrets.wanted().stream()
                 .map(name -> {
                     ProjectPart part = secrets.part(name);
-                    Optional<LogDriverLike> driver =
-                            part.text("driver").map(own -> new LogDriverLike(own, part.pairs("driver_opts")));
-                    String data = driver.isPresent() ? "" : contents.data(part, SECRET_BYTES);
-                    return new SecretSpec(secrets.fullName(name), secrets.labels(part), data, driver, templating(part));
+                    String data = contents.data(part, SECRET_BYTES);
+                    return new SecretSpec(
+                            secrets.fullName(name), secrets.labels(part), data, Optional.empty(), templating(part));
                 })
                 .toList();
     }

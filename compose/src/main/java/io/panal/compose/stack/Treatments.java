@@ -32,7 +32,8 @@ public final class Treatments {
             volumes.*: name external driver driver_opts labels | honoured | a node creates the volume for the first task that mounts it
             configs.*: name external labels template_driver | honoured | like the options of `docker config create`
             configs.*: content environment file | honoured | content of the config
-            secrets.*: name external labels driver driver_opts template_driver | honoured | like the options of `docker secret create`
+            secrets.*: name external labels template_driver | honoured | like the options of `docker secret create`
+            secrets.*: driver driver_opts | refused | Panal has no plugins for secrets: use `file` or `environment`
             secrets.*: environment file | honoured | content of the secret
             """;
 
