@@ -285,4 +285,13 @@ class StackDeploymentTest {
         assertThat(client.printed())
                 .contains("a task failed, and its restart policy allows no other", "non-zero exit (7)");
     }
+
+    @Test
+    void aChangedSecretIsShownWithoutItsContent() {
+        client.send(new StackText().file(ObjectKind.SECRET, "key", "former").target(), false);
+
+        assertThat(client.preview(
+                        new StackText().file(ObjectKind.SECRET, "key", "next").target()))
+                .matches("~ secret shop_key_[0-9a-f]{8}: a new version of shop_key\n- secret shop_key\n");
+    }
 }
