@@ -97,8 +97,10 @@ final class DaemonInfo {
         out.add("  CA Configuration:");
         out.add("   Expiry Duration:", human(spec.number("CAConfig.NodeCertExpiry")));
         out.add("   Force Rotate:", spec.number("CAConfig.ForceRotate"));
-        for (JsonObject external : spec.trees("CAConfig.ExternalCAs")) {
+        if (!spec.trees("CAConfig.ExternalCAs").isEmpty()) {
             out.add("   External CAs:");
+        }
+        for (JsonObject external : spec.trees("CAConfig.ExternalCAs")) {
             out.add("     " + external.text("Protocol") + ": " + external.text("URL"));
         }
         out.add("  Autolock Managers:", spec.isTrue("EncryptionConfig.AutoLockManagers"));
