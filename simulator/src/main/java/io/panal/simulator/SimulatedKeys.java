@@ -2,7 +2,9 @@ package io.panal.simulator;
 
 import io.panal.core.api.KeyMaker;
 import io.panal.core.model.Cluster;
+import io.panal.core.model.ExternalCa;
 import io.panal.core.model.Node;
+import java.util.List;
 import java.util.function.Supplier;
 
 /// Keys without cryptography: unique names.
@@ -10,14 +12,16 @@ record SimulatedKeys(Supplier<String> freshName) implements KeyMaker {
     static final String SUBJECT = "CN=swarm-ca";
 
     @Override
-    public Cluster.Rotation rotation(Cluster.Authority present, String certificate, String key) {
+    public Cluster.Rotation rotation(
+            Cluster.Authority present, String certificate, String key, List<ExternalCa> externals) {
         String name = freshName.get();
         return new Cluster.Rotation(
                 "root " + name,
                 "key " + name,
                 "root " + name + " by " + present.caCertificate(),
                 new Cluster.JoinTokens("SWMTKN-1-worker-" + name, "SWMTKN-1-manager-" + name),
-                new Node.TlsInfo("root " + name, SUBJECT, "public " + name));
+                new Node.TlsInfo("root " + name, SUBJECT, "public " + name),
+                "");
     }
 
     @Override

@@ -111,10 +111,11 @@ public final class SimulatedSwarm {
                 Cluster.ClusterSpec.DEFAULT,
                 new Cluster.Authority(
                         "",
-                        "",
+                        "key",
                         new Cluster.JoinTokens("SWMTKN-1-simulated-worker", "SWMTKN-1-simulated-manager"),
                         new Node.TlsInfo("", "", ""),
-                        Optional.empty()),
+                        Optional.empty(),
+                        ""),
                 new Cluster.Addressing(List.of(), SUBNET_SIZE, DATA_PATH_PORT),
                 Optional.empty());
     }

@@ -45,7 +45,7 @@ final class Fleet {
                 Meta.UNSTAMPED,
                 Cluster.ClusterSpec.DEFAULT,
                 new Cluster.Authority(
-                        "", "", new Cluster.JoinTokens("w", "m"), new Node.TlsInfo("", "", ""), Optional.empty()),
+                        "", "", new Cluster.JoinTokens("w", "m"), new Node.TlsInfo("", "", ""), Optional.empty(), ""),
                 new Cluster.Addressing(List.of(), 24, 4789),
                 Optional.empty()));
         put(ready(MANAGER, Node.Role.MANAGER, "192.168.0.1").managingAt("192.168.0.1:2377"));

@@ -7,6 +7,7 @@ import io.panal.core.api.KeyMaker;
 import io.panal.core.api.Standing;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Cluster;
+import io.panal.core.model.ExternalCa;
 import io.panal.core.store.View;
 import java.lang.management.ManagementFactory;
 import java.util.List;
@@ -18,7 +19,8 @@ final class Lists {
 
     private static final KeyMaker NO_KEYS = new KeyMaker() {
         @Override
-        public Cluster.Rotation rotation(Cluster.Authority present, String certificate, String key) {
+        public Cluster.Rotation rotation(
+                Cluster.Authority present, String certificate, String key, List<ExternalCa> externals) {
             throw new IllegalStateException("lists need no certificate");
         }
 

@@ -75,6 +75,13 @@ final class SwarmAuthority implements Command.Action {
             throw CommandFailure.because("the --ca-key flag requires that a --ca-cert flag and/or --external-ca flag "
                     + "be provided as well");
         }
+        if (arguments.has("external-ca") && !arguments.has("ca-cert")) {
+            throw CommandFailure.because(
+                    "--external-ca needs --ca-cert with the external CA's root; to keep the present root, use swarm update --external-ca");
+        }
+        if (arguments.has("ca-cert") && !arguments.has("ca-key") && !arguments.has("external-ca")) {
+            throw CommandFailure.because("--ca-cert needs --ca-key or --external-ca");
+        }
         Settings.applyAuthority(arguments, spec);
         JsonObject authority = spec.make("CAConfig");
         authority.put("ForceRotate", authority.number("ForceRotate") + 1);

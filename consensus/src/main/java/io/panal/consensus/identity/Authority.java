@@ -16,12 +16,15 @@ import java.time.Instant;
 import java.util.Date;
 import java.util.List;
 import java.util.stream.Stream;
+import javax.security.auth.x500.X500Principal;
+import org.bouncycastle.asn1.pkcs.PKCSObjectIdentifiers;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x500.X500NameBuilder;
 import org.bouncycastle.asn1.x500.style.BCStyle;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
 import org.bouncycastle.asn1.x509.Extension;
+import org.bouncycastle.asn1.x509.ExtensionsGenerator;
 import org.bouncycastle.asn1.x509.GeneralName;
 import org.bouncycastle.asn1.x509.GeneralNames;
 import org.bouncycastle.asn1.x509.KeyPurposeId;
@@ -32,6 +35,7 @@ import org.bouncycastle.cert.jcajce.JcaX509ExtensionUtils;
 import org.bouncycastle.cert.jcajce.JcaX509v3CertificateBuilder;
 import org.bouncycastle.operator.OperatorCreationException;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
+import org.bouncycastle.pkcs.jcajce.JcaPKCS10CertificationRequestBuilder;
 
 /// The swarm's certificate authority: signs nodes' certificates.
 ///
@@ -57,7 +61,8 @@ public final class Authority {
     /// Creates a self-signed root with a new key.
     public static Authority create(Instant now) {
         KeyPair pair = SigningRequest.newKey();
-        var name = new X500Name("CN=swarm-ca");
+        // A PrintableString, as cfssl writes when it signs this root: Go compares names byte by byte.
+        var name = X500Name.getInstance(new X500Principal("CN=swarm-ca").getEncoded());
         try {
             var builder = builder(name, name, pair.getPublic(), now, ROOT_VALIDITY);
             addAuthoritysExtensions(builder, pair.getPublic());
@@ -76,8 +81,7 @@ public final class Authority {
     }
 
     /// Signs another root, so that nodes that trust only this one accept certificates of the other.
-    public X509Certificate endorse(Authority other, Instant now) {
-        X509Certificate next = other.certificate;
+    public X509Certificate endorse(X509Certificate next, Instant now) {
         try {
             var builder = builder(
                     name(certificate),
@@ -93,6 +97,20 @@ public final class Authority {
             return signed(builder, key);
         } catch (IOException | GeneralSecurityException e) {
             throw new IllegalStateException("the swarm's root cannot sign the next one", e);
+        }
+    }
+
+    /// Writes the request with which an external CA signs this root.
+    String endorsementRequest() throws IOException {
+        var extensions = new ExtensionsGenerator();
+        extensions.addExtension(Extension.basicConstraints, true, new BasicConstraints(true));
+        try {
+            var request = new JcaPKCS10CertificationRequestBuilder(name(certificate), certificate.getPublicKey())
+                    .addAttribute(PKCSObjectIdentifiers.pkcs_9_at_extensionRequest, extensions.generate())
+                    .build(new JcaContentSignerBuilder(Credentials.signatureOf(key.getAlgorithm())).build(key));
+            return Pem.text("CERTIFICATE REQUEST", request.getEncoded());
+        } catch (OperatorCreationException e) {
+            throw new IllegalStateException("the next root cannot sign", e);
         }
     }
 
@@ -127,11 +145,6 @@ public final class Authority {
 
     public X509Certificate certificate() {
         return certificate;
-    }
-
-    public boolean isValid(Instant now) {
-        return !now.isBefore(certificate.getNotBefore().toInstant())
-                && now.isBefore(certificate.getNotAfter().toInstant());
     }
 
     public String certificateText() {
@@ -184,6 +197,11 @@ public final class Authority {
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException("the swarm's root cannot sign", e);
         }
+    }
+
+    /// Checks a result of [#sign].
+    public boolean hasSigned(String statement, byte[] signed) {
+        return Credentials.isSigned(certificate.getPublicKey(), statement, signed);
     }
 
     private Duration bounded(Instant now, Duration validity) {

@@ -93,7 +93,7 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509
         return roots.stream().anyMatch(root -> isSigned(root.getPublicKey(), statement, signed));
     }
 
-    private static boolean isSigned(PublicKey root, String statement, byte[] signed) {
+    static boolean isSigned(PublicKey root, String statement, byte[] signed) {
         try {
             Signature signature = Signature.getInstance(signatureOf(root.getAlgorithm()));
             signature.initVerify(root);

@@ -36,6 +36,11 @@ final class TrustedRoots {
         validator.checkClientTrusted(chain, type);
     }
 
+    /// For HTTPS, where it also checks the server's name.
+    X509TrustManager validator() {
+        return validator;
+    }
+
     X509Certificate[] accepted() {
         return validator.getAcceptedIssuers();
     }

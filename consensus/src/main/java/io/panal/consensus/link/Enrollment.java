@@ -7,6 +7,7 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BiFunction;
 
 /// Decides which nodes get a certificate; the caller issues it.
 ///
@@ -43,6 +44,19 @@ public interface Enrollment {
         record Admitted(Authority authority, NodeName name, Duration validity, List<X509Certificate> trusted)
                 implements Verdict {
             public Admitted {
+                trusted = List.copyOf(trusted);
+            }
+        }
+
+        /// An external CA must sign first.
+        ///
+        /// @param signing receives the node's request as PEM and its key, may take seconds, and decides
+        record Delegated(BiFunction<String, PublicKey, Verdict> signing) implements Verdict {}
+
+        /// The node gets the certificate that an external CA has signed.
+        record Signed(List<X509Certificate> chain, List<X509Certificate> trusted) implements Verdict {
+            public Signed {
+                chain = List.copyOf(chain);
                 trusted = List.copyOf(trusted);
             }
         }

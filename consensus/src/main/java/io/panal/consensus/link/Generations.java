@@ -7,13 +7,14 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 
 /// Informs managers that the swarm was recreated without them. They believe only a statement that the swarm's root
-/// has signed; every member of the log has its key.
+/// has signed; every member of the log has its key. If only an external CA has it, another key in the log stands in.
 public final class Generations {
     /// There is no former generation, so nobody needs a proof.
     private static final long FIRST = 1;
 
     private final Identity identity;
     private final Supplier<Optional<Authority>> root;
+    private final Supplier<Optional<Authority>> standIn;
     private final LongConsumer outcast;
     private volatile Optional<Proven> given = Optional.empty();
 
@@ -30,11 +31,17 @@ public final class Generations {
     }
 
     /// @param root root that every node trusts, the same object while it stays the same; empty while the state
-    ///   has none
+    ///   lacks it or its key
+    /// @param standIn the key that signs instead; empty if the swarm has the root's key
     /// @param outcast receives the generation that was created without this manager; must not block
-    public Generations(Identity identity, Supplier<Optional<Authority>> root, LongConsumer outcast) {
+    public Generations(
+            Identity identity,
+            Supplier<Optional<Authority>> root,
+            Supplier<Optional<Authority>> standIn,
+            LongConsumer outcast) {
         this.identity = identity;
         this.root = root;
+        this.standIn = standIn;
         this.outcast = outcast;
     }
 
@@ -48,7 +55,8 @@ public final class Generations {
     ///
     /// Created once for each generation and root.
     byte[] proof(long generation) {
-        Optional<Authority> signer = generation == FIRST ? Optional.empty() : root.get();
+        Optional<Authority> signer =
+                generation == FIRST ? Optional.empty() : root.get().or(standIn);
         if (signer.isEmpty()) {
             return new byte[0];
         }
@@ -66,10 +74,15 @@ public final class Generations {
     ///
     /// @return whether its generation is proven and newer than this manager's, which then has to stop
     boolean isOvertaken(long own, long said, byte[] proof) {
-        if (said <= own || !identity.credentials().isSignedByRoot(statement(said), proof)) {
+        if (said <= own || !isProven(statement(said), proof)) {
             return false;
         }
         outcast.accept(said);
         return true;
+    }
+
+    private boolean isProven(String statement, byte[] proof) {
+        return identity.credentials().isSignedByRoot(statement, proof)
+                || standIn.get().filter(key -> key.hasSigned(statement, proof)).isPresent();
     }
 }

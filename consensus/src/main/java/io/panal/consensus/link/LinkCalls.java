@@ -77,19 +77,24 @@ final class LinkCalls {
                 .map(key -> issue(
                         enrollment.enroll(
                                 new Enrollment.Applicant(key.publicKey(), token, arrival, caller.remoteAddress())),
-                        key))
+                        key,
+                        text))
                 .orElseGet(() -> new IssuedCertificate.Refused("the certificate request cannot be read"))
                 .encoded();
     }
 
     byte[] renew(NodeName peer, byte[] request) throws IOException {
         String text = LinkProtocol.readText(LinkProtocol.reader(request));
+        return read(text)
+                .map(key -> issue(renewal(peer), key, text))
+                .orElseGet(() -> new IssuedCertificate.Refused("the certificate request cannot be read"))
+                .encoded();
+    }
+
+    private Enrollment.Verdict renewal(NodeName peer) {
         signing.lock();
         try {
-            return read(text)
-                    .map(key -> issue(enrollment.renew(peer), key))
-                    .orElseGet(() -> new IssuedCertificate.Refused("the certificate request cannot be read"))
-                    .encoded();
+            return enrollment.renew(peer);
         } finally {
             signing.unlock();
         }
@@ -113,7 +118,10 @@ final class LinkCalls {
         }
     }
 
-    private IssuedCertificate issue(Enrollment.Verdict verdict, SigningRequest key) {
+    private IssuedCertificate issue(Enrollment.Verdict verdict, SigningRequest key, String request) {
+        if (verdict instanceof Enrollment.Verdict.Delegated delegated) {
+            return answered(delegated.signing().apply(request, key.publicKey()));
+        }
         if (verdict instanceof Enrollment.Verdict.Admitted admitted) {
             X509Certificate certificate = signed(admitted, key);
             return new IssuedCertificate.Granted(
@@ -126,6 +134,9 @@ final class LinkCalls {
         return switch (verdict) {
             case Enrollment.Verdict.Admitted admitted ->
                 throw new IllegalStateException("nothing was signed for " + admitted.name());
+            case Enrollment.Verdict.Delegated _ -> throw new IllegalStateException("the external CA was not asked");
+            case Enrollment.Verdict.Signed signed ->
+                new IssuedCertificate.Granted(Pem.text(signed.chain()), Pem.text(signed.trusted()));
             case Enrollment.Verdict.Refused(String why) -> new IssuedCertificate.Refused(why);
             case Enrollment.Verdict.Elsewhere(String address) -> new IssuedCertificate.Elsewhere(address);
             case Enrollment.Verdict.Later(String why) -> new IssuedCertificate.Later(why);

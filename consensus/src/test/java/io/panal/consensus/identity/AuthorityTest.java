@@ -140,7 +140,7 @@ class AuthorityTest {
     @Test
     void certificatesOfTheNextRootAreAcceptedWithEitherRoot() throws Exception {
         Authority next = Authority.create(now);
-        Authority signer = next.endorsedBy(List.of(authority.endorse(next, now)));
+        Authority signer = next.endorsedBy(List.of(authority.endorse(next.certificate(), now)));
         KeyPair key = SigningRequest.newKey();
         var name = new NodeName("b", NodeRole.MANAGER, "c");
         var leaf = signer.issue(new SigningRequest(key.getPublic()), name, now, Authority.NODE_VALIDITY);

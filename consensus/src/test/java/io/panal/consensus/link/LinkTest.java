@@ -125,7 +125,10 @@ class LinkTest {
             this.id = id;
             identity = identity(id, NodeRole.MANAGER);
             generations = new Generations(
-                    identity, () -> Optional.of(authority), generation -> heard.add("outcast by " + generation));
+                    identity,
+                    () -> Optional.of(authority),
+                    Optional::empty,
+                    generation -> heard.add("outcast by " + generation));
             links = new LinkServer(this, this, generations);
             portNumber = freePort();
             managers.add(this);

@@ -1,6 +1,8 @@
 package io.panal.core.api;
 
 import io.panal.core.model.Cluster;
+import io.panal.core.model.ExternalCa;
+import java.util.List;
 
 /// Creates keys and certificates, because core has no random numbers and no cryptography.
 public interface KeyMaker {
@@ -8,9 +10,17 @@ public interface KeyMaker {
     /// that contain its digest.
     ///
     /// @param certificate PEM of the root certificate to use; empty to create one
-    /// @param key PEM of its key; empty if `certificate` is empty
+    /// @param key PEM of its key; empty if `certificate` is empty, or if only an external CA has the key
+    /// @param externals may sign for the present root if the swarm lacks its key
     /// @throws ApiRefusal if they cannot be read or do not match
-    Cluster.Rotation rotation(Cluster.Authority present, String certificate, String key);
+    Cluster.Rotation rotation(Cluster.Authority present, String certificate, String key, List<ExternalCa> externals);
+
+    /// Has a trial certificate signed, so that the swarm never begins to depend on servers that do not work.
+    ///
+    /// @throws ApiRefusal if no server of the signing root returns a usable certificate
+    default void tryOut(Cluster.Authority authority, List<ExternalCa> externals) {
+        throw ApiRefusal.invalid("a simulated swarm cannot reach an external CA");
+    }
 
     /// Creates an unlock key as users see it: `SWMKEY-1-` and 256 bits in base 64.
     String unlockKey();

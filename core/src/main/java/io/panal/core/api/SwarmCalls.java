@@ -59,14 +59,17 @@ final class SwarmCalls {
                     throw ApiRefusal.invalid("services cannot be allowed \"%s\": choose from %s"
                             .formatted(unknown, String.join(", ", TaskExtensions.SUBJECTS)));
                 });
+        ExternalCas.checkForm(spec.caConfig().externalCas());
+        Optional<Cluster.Rotation> rotation = rotation(ask, cluster, spec, certificate, key);
+        Cluster.ClusterSpec settled = ExternalCas.settled(cluster, spec, rotation, ask.keys());
         Cluster.JoinTokens present = cluster.authority().joinTokens();
         var fresh = new Command.FreshKeys(
                 new Cluster.JoinTokens(
                         ask.query().isSet("rotateWorkerToken") ? rotated(present.worker(), ask) : "",
                         ask.query().isSet("rotateManagerToken") ? rotated(present.manager(), ask) : ""),
-                rotation(ask, cluster, spec, certificate, key),
+                rotation,
                 unlockKey(ask, cluster, spec));
-        return new Submit(new Command.UpdateCluster(version, spec, fresh), _ -> Answered.empty(200));
+        return new Submit(new Command.UpdateCluster(version, settled, fresh), _ -> Answered.empty(200));
     }
 
     /// Removes a secret value from the settings, so that it is neither stored nor shown with them.
@@ -81,19 +84,23 @@ final class SwarmCalls {
 
     private static Optional<Cluster.Rotation> rotation(
             Ask ask, Cluster cluster, Cluster.ClusterSpec spec, String certificate, String key) {
-        if (!spec.caConfig().externalCas().isEmpty()) {
-            throw new ApiRefusal(501, "external certificate authorities are not supported");
-        }
         if (certificate.isEmpty() && !key.isEmpty()) {
             throw ApiRefusal.invalid("if a signing CA key is provided, the signing CA cert must also be provided");
         }
-        if (key.isEmpty() && !certificate.isEmpty()) {
-            throw ApiRefusal.invalid("the signing CA cert needs its key: external CAs are not supported");
+        if (key.isEmpty()
+                && !certificate.isEmpty()
+                && spec.caConfig().externalCas().isEmpty()) {
+            throw ExternalCas.noSigner();
         }
         boolean isForced =
                 spec.caConfig().forceRotate() != cluster.spec().caConfig().forceRotate();
         return isForced || !certificate.isEmpty()
-                ? Optional.of(ask.keys().rotation(cluster.authority(), certificate, key))
+                ? Optional.of(ask.keys()
+                        .rotation(
+                                cluster.authority(),
+                                certificate,
+                                key,
+                                cluster.spec().caConfig().externalCas()))
                 : Optional.empty();
     }
 

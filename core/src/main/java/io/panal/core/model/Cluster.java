@@ -34,6 +34,15 @@ public record Cluster(
         return new Cluster(id, meta, spec, next, addressing, unlockKey);
     }
 
+    /// Ends the change to the next root, and forgets the external CAs of the former one.
+    public Cluster rotated() {
+        Authority next = authority.rotated();
+        List<ExternalCa> kept = spec.caConfig().externalCas().stream()
+                .filter(external -> external.caCert().equals(next.caCertificate()))
+                .toList();
+        return reauthorised(next).respecified(spec.signedBy(kept));
+    }
+
     public Cluster lockedWith(Optional<String> key) {
         return new Cluster(id, meta, spec, authority, addressing, key);
     }
@@ -44,33 +53,52 @@ public record Cluster(
     }
 
     /// @param caCertificate PEM; the root certificate that every node trusts
-    /// @param caKey PEM; never shown by the API
+    /// @param caKey PEM; never shown by the API; empty if only an external CA has it
     /// @param tlsInfo of this root certificate
     /// @param rotation the change to another root certificate; empty if none is in progress
+    /// @param generationKey PEM of a certificate and key that sign the log's generations if `caKey` is empty
     public record Authority(
             String caCertificate,
             String caKey,
             JoinTokens joinTokens,
             Node.TlsInfo tlsInfo,
-            Optional<Rotation> rotation) {
+            Optional<Rotation> rotation,
+            String generationKey) {
 
         /// Starts a change to another root certificate, which signs all new certificates from now on. Cancels an
-        /// earlier change.
+        /// earlier change. A change to the present root only gives its key to the swarm, or takes it away.
         public Authority rotating(Rotation next) {
             boolean isBack = next.caCertificate().equals(caCertificate);
-            return new Authority(
-                    caCertificate, caKey, joinTokens, tlsInfo, isBack ? Optional.empty() : Optional.of(next));
+            return isBack
+                    ? new Authority(
+                            caCertificate, next.caKey(), joinTokens, tlsInfo, Optional.empty(), next.generationKey())
+                    : new Authority(caCertificate, caKey, joinTokens, tlsInfo, Optional.of(next), generationKey);
         }
 
         /// Ends the change, after every node has received a certificate signed by the next root.
         public Authority rotated() {
             Rotation next = rotation.orElseThrow(() -> new IllegalStateException("no rotation is under way"));
             return new Authority(
-                    next.caCertificate(), next.caKey(), next.joinTokens(), next.tlsInfo(), Optional.empty());
+                    next.caCertificate(),
+                    next.caKey(),
+                    next.joinTokens(),
+                    next.tlsInfo(),
+                    Optional.empty(),
+                    next.generationKey());
         }
 
         public Authority admittingWith(JoinTokens tokens) {
-            return new Authority(caCertificate, caKey, tokens, tlsInfo, rotation);
+            return new Authority(caCertificate, caKey, tokens, tlsInfo, rotation, generationKey);
+        }
+
+        /// PEM of the root that signs new certificates.
+        public String signingRoot() {
+            return rotation.map(Rotation::caCertificate).orElse(caCertificate);
+        }
+
+        /// Whether the swarm has the key of [#signingRoot].
+        public boolean hasSigningKey() {
+            return !rotation.map(Rotation::caKey).orElse(caKey).isEmpty();
         }
 
         /// What the nodes' certificates should show: the present root, and the issuer that signs now.
@@ -86,7 +114,12 @@ public record Cluster(
     ///     only the present one accept it
     /// @param joinTokens tokens that contain the digest of the next root certificate
     public record Rotation(
-            String caCertificate, String caKey, String crossSigned, JoinTokens joinTokens, Node.TlsInfo tlsInfo) {}
+            String caCertificate,
+            String caKey,
+            String crossSigned,
+            JoinTokens joinTokens,
+            Node.TlsInfo tlsInfo,
+            String generationKey) {}
 
     public record JoinTokens(String worker, String manager) {}
 
@@ -138,6 +171,11 @@ public record Cluster(
             labels = Labels.sorted(labels);
         }
 
+        public ClusterSpec signedBy(List<ExternalCa> externals) {
+            var next = new CaConfig(caConfig.nodeCertExpiry(), externals, caConfig.forceRotate());
+            return new ClusterSpec(name, labels, orchestration, raft, dispatcher, next, taskDefaults, encryptionConfig);
+        }
+
         /// The names of the [HostWishes] that services may use; empty unless an administrator has allowed some.
         public NavigableSet<String> allowed() {
             return allowed(labels);
@@ -180,7 +218,7 @@ public record Cluster(
     @JsonInclude(Include.NON_EMPTY)
     public record CaConfig(
             Optional<Duration> nodeCertExpiry,
-            @JsonProperty("ExternalCAs") List<Map<String, Object>> externalCas,
+            @JsonProperty("ExternalCAs") List<ExternalCa> externalCas,
             @Unsigned @JsonInclude(Include.NON_DEFAULT) long forceRotate) {
         public CaConfig {
             externalCas = List.copyOf(externalCas);

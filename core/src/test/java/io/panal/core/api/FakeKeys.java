@@ -1,19 +1,23 @@
 package io.panal.core.api;
 
 import io.panal.core.model.Cluster;
+import io.panal.core.model.ExternalCa;
 import io.panal.core.model.Node;
+import java.util.List;
 
 /// Creates readable texts instead of keys.
 final class FakeKeys implements KeyMaker {
     @Override
-    public Cluster.Rotation rotation(Cluster.Authority present, String certificate, String key) {
+    public Cluster.Rotation rotation(
+            Cluster.Authority present, String certificate, String key, List<ExternalCa> externals) {
         String next = certificate.isEmpty() ? "after " + present.caCertificate() : certificate;
         return new Cluster.Rotation(
                 next,
                 "key of " + next,
                 next + " by " + present.caCertificate(),
                 new Cluster.JoinTokens("worker token of " + next, "manager token of " + next),
-                new Node.TlsInfo(next, "subject", "public key of " + next));
+                new Node.TlsInfo(next, "subject", "public key of " + next),
+                "");
     }
 
     @Override

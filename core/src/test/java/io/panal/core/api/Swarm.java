@@ -75,7 +75,8 @@ final class Swarm {
                                 "KEY",
                                 new Cluster.JoinTokens("SWMTKN-1-digest-worker", "SWMTKN-1-digest-manager"),
                                 new Node.TlsInfo("PEM", "subject", "key"),
-                                Optional.empty()),
+                                Optional.empty(),
+                                ""),
                         new Cluster.Addressing(List.of(), 24, 4789),
                         Optional.empty()),
                 Node.admitted(MANAGER, Node.Role.MANAGER, "192.168.66.100")

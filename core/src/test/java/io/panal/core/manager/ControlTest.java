@@ -377,7 +377,7 @@ class ControlTest {
         FakeCluster cluster = FakeCluster.of(1);
         var next = new Node.TlsInfo("next", "subject", "key");
         var tokens = new Cluster.JoinTokens("w2", "m2");
-        var rotation = new Cluster.Rotation("next", "secret", "next by present", tokens, next);
+        var rotation = new Cluster.Rotation("next", "secret", "next by present", tokens, next, "");
 
         update(
                 cluster,
@@ -395,7 +395,7 @@ class ControlTest {
 
         cluster.renewed(new Id<>("node1"), next);
         Cluster.Authority after = cluster.view.cluster().orElseThrow().authority();
-        assertThat(after).isEqualTo(new Cluster.Authority("next", "secret", tokens, next, Optional.empty()));
+        assertThat(after).isEqualTo(new Cluster.Authority("next", "secret", tokens, next, Optional.empty(), ""));
         cluster.settle();
         assertThat(cluster.nodes.get(MANAGER).told.orElseThrow().trust())
                 .isEqualTo(new Assignments.Trust("next", "key"));

@@ -75,7 +75,8 @@ final class FakeCluster {
                                 "",
                                 new Cluster.JoinTokens("w", "m"),
                                 new Node.TlsInfo("", "", ""),
-                                Optional.empty()),
+                                Optional.empty(),
+                                ""),
                         new Cluster.Addressing(List.of(), 24, 4789),
                         Optional.empty()),
                 Node.admitted(MANAGER, Node.Role.MANAGER, "192.168.0.1").managingAt("192.168.0.1:2377")));

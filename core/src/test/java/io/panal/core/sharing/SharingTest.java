@@ -331,7 +331,7 @@ class SharingTest {
                 Meta.UNSTAMPED,
                 spec,
                 new Cluster.Authority(
-                        "", "", new Cluster.JoinTokens("", ""), new Node.TlsInfo("", "", ""), Optional.empty()),
+                        "", "", new Cluster.JoinTokens("", ""), new Node.TlsInfo("", "", ""), Optional.empty(), ""),
                 new Cluster.Addressing(List.of(), 24, 4789),
                 Optional.empty())));
         hear(new SharingEvent.Woken(view));

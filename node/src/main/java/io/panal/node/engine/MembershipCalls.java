@@ -80,6 +80,12 @@ final class MembershipCalls {
         if (!(body.path("Spec") instanceof ObjectNode asked)) {
             return Optional.empty();
         }
+        if (!asked.at("/CAConfig/SigningCACert").asString("").isEmpty()
+                || !asked.at("/CAConfig/SigningCAKey").asString("").isEmpty()) {
+            throw new HttpRefusal(
+                    400,
+                    "a new swarm takes no signing CA cert or key: create it, then run docker swarm ca --rotate --ca-cert FILE");
+        }
         ObjectNode whole = (ObjectNode) Codec.JSON.tree(Cluster.ClusterSpec.DEFAULT);
         overlay(whole, asked);
         if (body.path("AutoLockManagers").asBoolean(false)) {
@@ -93,9 +99,6 @@ final class MembershipCalls {
     }
 
     private static Cluster.ClusterSpec usable(Cluster.ClusterSpec spec) throws HttpRefusal {
-        if (!spec.caConfig().externalCas().isEmpty()) {
-            throw new HttpRefusal(501, "external certificate authorities are not supported");
-        }
         if (spec.caConfig()
                 .nodeCertExpiry()
                 .filter(expiry -> expiry.compareTo(LEAST_EXPIRY) < 0)

@@ -349,7 +349,7 @@ final class ActiveMembership implements AutoCloseable {
     }
 
     /// If a manager's certificate expired while all managers were off, no other manager accepts it. It then issues
-    /// itself a new one with the swarm's key from its log.
+    /// itself a new one with the swarm's key from its log, or asks the external CA.
     private Optional<Credentials> selfIssued() {
         Credentials own = identity.credentials();
         Optional<Cluster> cluster = manager.filter(_ -> own.expired(Instant.now()))
@@ -357,10 +357,23 @@ final class ActiveMembership implements AutoCloseable {
         if (cluster.isEmpty()) {
             return Optional.empty();
         }
-        return Optional.of(signed(cluster.get(), identity.name(), own.roots()));
+        try {
+            return Optional.of(signed(cluster.get(), identity.name(), own.roots()));
+        } catch (IOException failed) {
+            LOG.log(
+                    WARNING,
+                    () -> "could not replace the expired certificate; will try again reason=" + failed.getMessage());
+            return Optional.empty();
+        }
     }
 
-    private static Credentials signed(Cluster cluster, NodeName name, List<X509Certificate> roots) {
+    private Credentials signed(Cluster cluster, NodeName name, List<X509Certificate> roots) throws IOException {
+        if (!cluster.authority().hasSigningKey()) {
+            return SwarmKeys.external(
+                            cluster.authority(), cluster.spec().caConfig().externalCas(), Optional.of(identity))
+                    .orElseThrow()
+                    .credentials(name, roots);
+        }
         Authority signer = SwarmKeys.signer(cluster.authority());
         KeyPair key = SigningRequest.newKey();
         X509Certificate next = signer.issue(
@@ -462,7 +475,7 @@ final class ActiveMembership implements AutoCloseable {
         Credentials own = signed(
                 cluster,
                 new NodeName(details.nodeId(), NodeRole.MANAGER, details.clusterId()),
-                List.of(SwarmKeys.root(cluster.authority()).certificate()));
+                SwarmKeys.certificates(cluster.authority().caCertificate()));
         identity.replace(own);
         certificates.save(own);
     }

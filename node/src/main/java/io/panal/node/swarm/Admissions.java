@@ -1,6 +1,8 @@
 package io.panal.node.swarm;
 
 import io.panal.consensus.identity.Authority;
+import io.panal.consensus.identity.ExternalAuthority;
+import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.JoinToken;
 import io.panal.consensus.identity.NodeName;
 import io.panal.consensus.identity.NodeRole;
@@ -11,16 +13,19 @@ import io.panal.core.manager.control.Command;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
 /// Admits nodes that present a valid join token of the cluster's state.
 final class Admissions implements Enrollment {
     private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final int EXTERNAL_CALLS_MAX = 8;
     private static final String WRONG_TOKEN = "A valid join token is necessary to join this cluster";
     private static final String NO_LEADER = "the swarm has no leader at the moment";
 
@@ -28,10 +33,18 @@ final class Admissions implements Enrollment {
     private final KnownRoot root;
     private final ManagerRuntime runtime;
     private final Supplier<Optional<String>> leaderAddress;
+    private final Optional<Identity> identity;
+    private final Semaphore externalCalls = new Semaphore(EXTERNAL_CALLS_MAX);
 
-    Admissions(ClusterState state, KnownRoot root, ManagerRuntime runtime, Supplier<Optional<String>> leaderAddress) {
+    /// @param identity what this manager shows to an external CA
+    Admissions(
+            ClusterState state,
+            Optional<Identity> identity,
+            ManagerRuntime runtime,
+            Supplier<Optional<String>> leaderAddress) {
         this.state = state;
-        this.root = root;
+        this.identity = identity;
+        root = new KnownRoot(state);
         this.runtime = runtime;
         this.leaderAddress = leaderAddress;
     }
@@ -39,7 +52,7 @@ final class Admissions implements Enrollment {
     /// During a rotation nodes still trust the former root, which has signed the next one.
     @Override
     public List<X509Certificate> roots() {
-        return root.now().map(Authority::certificate).stream().toList();
+        return root.certificate().stream().toList();
     }
 
     /// Every manager can check tokens, so callers without one are neither sent to the leader nor told its address.
@@ -85,7 +98,7 @@ final class Admissions implements Enrollment {
         // The id comes from the key, so a node that repeats its request gets the same id.
         Id<Node> id = new Id<>(Ids.of(applicant.key()));
         return admitted(
-                ask(new Command.AdmitNode(id, model(role.get()), applicant.remoteAddress(), arrival)),
+                () -> ask(new Command.AdmitNode(id, model(role.get()), applicant.remoteAddress(), arrival)),
                 cluster.get(),
                 new NodeName(id.value(), role.get(), cluster.get().id().value()));
     }
@@ -136,19 +149,41 @@ final class Admissions implements Enrollment {
             return new Verdict.Later("node %s is still a member of the managers' log".formatted(peer.nodeId()));
         }
         return admitted(
-                new Answer.Done(peer.nodeId(), 0, List.of()),
+                () -> new Answer.Done(peer.nodeId(), 0, List.of()),
                 cluster.get(),
                 new NodeName(peer.nodeId(), role, cluster.get().id().value()));
     }
 
-    private Verdict admitted(Answer answer, Cluster cluster, NodeName name) {
+    /// An external CA signs before the admission, so that its failure leaves no node in the swarm's state.
+    private Verdict admitted(Supplier<Answer> admission, Cluster cluster, NodeName name) {
+        Optional<ExternalAuthority> external = SwarmKeys.external(
+                cluster.authority(), cluster.spec().caConfig().externalCas(), identity);
+        if (external.isEmpty()) {
+            Duration validity = cluster.spec().caConfig().nodeCertExpiry().orElse(Authority.NODE_VALIDITY);
+            return verdict(
+                    admission.get(),
+                    new Verdict.Admitted(SwarmKeys.signer(cluster.authority()), name, validity, roots()));
+        }
+        return new Verdict.Delegated((request, key) -> {
+            if (!externalCalls.tryAcquire()) {
+                return new Verdict.Later("too many nodes are waiting for the external CA");
+            }
+            try {
+                var signed = new Verdict.Signed(external.get().issue(request, key, name), roots());
+                return state.view().cluster().map(Cluster::authority).equals(Optional.of(cluster.authority()))
+                        ? verdict(admission.get(), signed)
+                        : new Verdict.Later("the swarm's root or tokens have just changed");
+            } catch (IOException failed) {
+                return new Verdict.Refused(String.valueOf(failed.getMessage()));
+            } finally {
+                externalCalls.release();
+            }
+        });
+    }
+
+    private static Verdict verdict(Answer answer, Verdict granted) {
         return switch (answer) {
-            case Answer.Done _ ->
-                new Verdict.Admitted(
-                        SwarmKeys.signer(cluster.authority()),
-                        name,
-                        cluster.spec().caConfig().nodeCertExpiry().orElse(Authority.NODE_VALIDITY),
-                        roots());
+            case Answer.Done _ -> granted;
             case Answer.Refused(String why) -> new Verdict.Refused(why);
             case Answer.Denied(String why) -> new Verdict.Refused(why);
             case Answer.Conflict(String why) -> new Verdict.Refused(why);

@@ -92,9 +92,10 @@ public final class ManagerRole implements AutoCloseable {
         this.links = links;
         runtime = new ManagerRuntime(self, state, new OwnLog(), endings.broken());
         requests = new LeaderRequests(this, runtime, links, leadership);
-        generations = new Generations(identity, root::now, endings.leftOut());
+        generations = new Generations(
+                identity, root::now, () -> root.standIn(identity.credentials().roots()), endings.leftOut());
         server = new LinkServer(
-                new Admissions(state, root, runtime, this::leaderAddress),
+                new Admissions(state, Optional.of(identity), runtime, this::leaderAddress),
                 new ManagerCalls(state, runtime, this::leaderAddress, this::confirmLeadership),
                 generations);
         liveness = new HostLiveness(self, server.connections(), runtime::kernelsAnswered);

@@ -16,10 +16,12 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Meta;
 import io.panal.core.model.Node;
 import io.panal.http.HttpRefusal;
+import io.panal.kernel.crypto.Pem;
 import io.panal.node.engine.Swarm;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.KeyPair;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -47,17 +49,30 @@ final class SwarmEntry {
     }
 
     static Cluster cluster(Swarm.Init order, MembershipFile.Details details, Authority authority) {
-        Cluster.ClusterSpec spec = order.spec().orElse(Cluster.ClusterSpec.DEFAULT);
+        return cluster(order, details, stored(authority.certificate(), authority.keyText()));
+    }
+
+    /// @param key PEM; empty if only an external CA has it
+    static Cluster.Authority stored(X509Certificate root, String key) {
+        return new Cluster.Authority(
+                Pem.text(List.of(root)),
+                key,
+                SwarmKeys.tokens(root),
+                TlsFacts.of(root),
+                Optional.empty(),
+                key.isEmpty() ? SwarmKeys.generationKey() : "");
+    }
+
+    static Cluster cluster(Swarm.Init order, MembershipFile.Details details, Cluster.Authority authority) {
+        Cluster.ClusterSpec asked = order.spec().orElse(Cluster.ClusterSpec.DEFAULT);
+        Cluster.ClusterSpec spec = asked.signedBy(asked.caConfig().externalCas().stream()
+                .map(external -> external.signingFor(authority.caCertificate()))
+                .toList());
         return new Cluster(
                 new Id<>(details.clusterId()),
                 Meta.UNSTAMPED,
                 spec,
-                new Cluster.Authority(
-                        authority.certificateText(),
-                        authority.keyText(),
-                        SwarmKeys.tokens(authority),
-                        TlsFacts.of(authority.certificate()),
-                        Optional.empty()),
+                authority,
                 new Cluster.Addressing(
                         order.addressPools(),
                         order.subnetSize(),

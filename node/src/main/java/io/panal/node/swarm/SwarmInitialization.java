@@ -3,13 +3,20 @@ package io.panal.node.swarm;
 import static java.lang.System.Logger.Level.INFO;
 
 import io.panal.consensus.identity.Authority;
+import io.panal.consensus.identity.Credentials;
 import io.panal.consensus.identity.Identity;
+import io.panal.consensus.identity.NodeName;
+import io.panal.consensus.identity.NodeRole;
+import io.panal.core.api.ApiRefusal;
+import io.panal.core.api.ExternalCas;
 import io.panal.core.api.Standing;
 import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.model.Cluster;
 import io.panal.http.HttpRefusal;
 import io.panal.node.engine.Swarm;
 import java.io.IOException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -47,7 +54,16 @@ final class SwarmInitialization {
 
     /// Recreates the swarm with this node as the only manager; keeps all acknowledged changes that its log holds.
     private String recreate(Swarm.Init order, ActiveMembership former) throws IOException, InterruptedException {
-        boolean wasManager = former.manager().isPresent();
+        if (order.spec()
+                .filter(spec -> !spec.caConfig().externalCas().isEmpty())
+                .isPresent()) {
+            throw new HttpRefusal(
+                    400,
+                    "--force-new-cluster keeps the swarm's CA: leave out --external-ca, and run docker swarm update --external-ca afterwards");
+        }
+        // If an external CA made an earlier attempt fail, the log is open but the certificate is still a worker's.
+        boolean wasManager =
+                former.manager().isPresent() && former.identity().name().role() == NodeRole.MANAGER;
         ManagerRole manager = former.reopenFormerLog()
                 .orElseThrow(() ->
                         new HttpRefusal(503, new Standing.Worker().refusal().orElseThrow()));
@@ -113,9 +129,43 @@ final class SwarmInitialization {
         return order.spec().flatMap(spec -> spec.caConfig().nodeCertExpiry()).orElse(Authority.NODE_VALIDITY);
     }
 
+    /// A new swarm and the credentials of its first manager.
+    record Founding(Cluster cluster, Credentials credentials) {}
+
+    static Founding founding(Swarm.Init order, MembershipFile.Details details) throws IOException {
+        Optional<X509Certificate> external;
+        try {
+            external = order.spec().flatMap(ExternalCas::firstRoot).map(SwarmKeys::givenRoot);
+        } catch (ApiRefusal refusal) {
+            throw new HttpRefusal(refusal.status(), refusal.message());
+        }
+        if (external.isEmpty()) {
+            Authority own = Authority.create(Instant.now());
+            return new Founding(
+                    SwarmEntry.cluster(order, details, own), SwarmEntry.first(own, details, validity(order)));
+        }
+        Cluster cluster = SwarmEntry.cluster(order, details, SwarmEntry.stored(external.get(), ""));
+        var name = new NodeName(details.nodeId(), NodeRole.MANAGER, details.clusterId());
+        try {
+            return new Founding(
+                    cluster,
+                    SwarmKeys.external(
+                                    cluster.authority(),
+                                    cluster.spec().caConfig().externalCas(),
+                                    Optional.empty())
+                            .orElseThrow()
+                            .credentials(name, List.of(external.get())));
+        } catch (IOException failed) {
+            throw new HttpRefusal(
+                    400,
+                    failed.getMessage()
+                            + ". The first manager has no certificate yet: if the CA demands one, create the swarm without --external-ca, then run docker swarm ca --rotate --ca-cert FILE --external-ca ...");
+        }
+    }
+
     private void begin(Swarm.Init order, MembershipFile.Details details) throws IOException, InterruptedException {
-        Authority authority = Authority.create(Instant.now());
-        Identity identity = new Identity(SwarmEntry.first(authority, details, validity(order)));
+        Founding founding = founding(order, details);
+        Identity identity = new Identity(founding.credentials());
         boolean made = false;
         try {
             ActiveMembership begun = membership.open(details, identity);
@@ -125,8 +175,7 @@ final class SwarmInitialization {
             }
             Answer answer = manager.submit(
                     new Command.CreateCluster(
-                            SwarmEntry.cluster(order, details, authority),
-                            SwarmEntry.self(details, begun.description(), order.availability())),
+                            founding.cluster(), SwarmEntry.self(details, begun.description(), order.availability())),
                     PATIENCE);
             if (!(answer instanceof Answer.Done)) {
                 throw new HttpRefusal(500, "could not create the swarm: " + answer);

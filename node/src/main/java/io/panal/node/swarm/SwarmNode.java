@@ -46,7 +46,6 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     private static final Duration WRITE_PATIENCE = Duration.ofSeconds(20);
     private static final Duration RESTORE_PATIENCE = Duration.ofSeconds(20);
 
-    private final SwarmKeys keys = new SwarmKeys();
     private final SwarmMembership membership;
     private final SwarmInitialization initialization;
     private final JoinAttempt joinAttempt;
@@ -130,7 +129,7 @@ public final class SwarmNode implements Swarm, AutoCloseable {
 
     @Override
     public KeyMaker keys() {
-        return keys;
+        return new SwarmKeys(() -> membership.inside().map(ActiveMembership::identity));
     }
 
     @Override

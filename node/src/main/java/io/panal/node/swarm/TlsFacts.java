@@ -6,6 +6,7 @@ import io.panal.kernel.crypto.Pem;
 import java.security.cert.X509Certificate;
 import java.util.Base64;
 import java.util.List;
+import javax.security.auth.x500.X500Principal;
 
 /// The swarm's certificates as the API shows them.
 final class TlsFacts {
@@ -16,7 +17,7 @@ final class TlsFacts {
 
     /// For a root that signs certificates.
     static Node.TlsInfo of(X509Certificate root) {
-        return facts(Pem.text(List.of(root)), root);
+        return facts(Pem.text(List.of(root)), root.getSubjectX500Principal(), root);
     }
 
     /// For a node: its trusted roots and the issuer of its certificate.
@@ -30,14 +31,15 @@ final class TlsFacts {
                                 .equals(root.getSubjectX500Principal()))
                         .findFirst()
                         .orElse(credentials.roots().getFirst());
-        return facts(credentials.rootsText(), issuer);
+        // An external CA may have encoded the name differently when it signed the next root.
+        return facts(credentials.rootsText(), credentials.certificate().getIssuerX500Principal(), issuer);
     }
 
-    private static Node.TlsInfo facts(String roots, X509Certificate issuer) {
+    private static Node.TlsInfo facts(String roots, X500Principal name, X509Certificate issuer) {
         Base64.Encoder base64 = Base64.getEncoder();
         return new Node.TlsInfo(
                 roots,
-                base64.encodeToString(issuer.getSubjectX500Principal().getEncoded()),
+                base64.encodeToString(name.getEncoded()),
                 base64.encodeToString(issuer.getPublicKey().getEncoded()));
     }
 }

@@ -5,9 +5,11 @@ import io.panal.core.api.Standing;
 import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
 import io.panal.core.model.Cluster;
+import io.panal.core.model.ExternalCa;
 import io.panal.core.store.View;
 import io.panal.http.HttpRefusal;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 /// The swarm membership of a node outside a swarm.
@@ -16,7 +18,8 @@ final class NoSwarm implements Swarm {
     public KeyMaker keys() {
         return new KeyMaker() {
             @Override
-            public Cluster.Rotation rotation(Cluster.Authority present, String certificate, String key) {
+            public Cluster.Rotation rotation(
+                    Cluster.Authority present, String certificate, String key, List<ExternalCa> externals) {
                 throw new IllegalStateException("nobody rotates outside a swarm");
             }
 

@@ -118,7 +118,7 @@ final class SharingCluster implements AutoCloseable {
         labelled.putObject("Labels").put(ClusterSpec.REGISTRY, keeper);
         ClusterSpec spec = Codec.JSON.bind(labelled, ClusterSpec.class);
         Cluster.Authority nobody = new Cluster.Authority(
-                "", "", new Cluster.JoinTokens("", ""), new Node.TlsInfo("", "", ""), Optional.empty());
+                "", "", new Cluster.JoinTokens("", ""), new Node.TlsInfo("", "", ""), Optional.empty(), "");
         put(new Change.Put(new Cluster(
                 new Id<>("town"),
                 Meta.UNSTAMPED,

@@ -30,7 +30,7 @@ class AdmissionsTest {
     private final ClusterState state = new ClusterState();
     private final Set<Id<Node>> members = new HashSet<>();
     private final ManagerRuntime runtime = new ManagerRuntime(new Id<>("self"), state, new Members(), _ -> {});
-    private final Admissions admissions = new Admissions(state, new KnownRoot(state), runtime, Optional::empty);
+    private final Admissions admissions = new Admissions(state, Optional.empty(), runtime, Optional::empty);
 
     private final class Members implements ManagerRuntime.Log {
         @Override

@@ -151,7 +151,7 @@ public final class ClusterControl {
                         .filter(said -> said.tlsInfo().isIssuedAs(next))
                         .isPresent());
         if (isEveryNodes) {
-            turn.put(cluster.get().reauthorised(cluster.get().authority().rotated()));
+            turn.put(cluster.get().rotated());
         }
     }
 }

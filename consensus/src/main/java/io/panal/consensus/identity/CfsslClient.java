@@ -1,0 +1,116 @@
+package io.panal.consensus.identity;
+
+import io.panal.core.codec.Codec;
+import io.panal.kernel.crypto.Pem;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpResponse.BodyHandlers;
+import java.security.GeneralSecurityException;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import tools.jackson.databind.JsonNode;
+
+/// Calls cfssl's `sign` over TLS, within limits of time and size. Does not check the certificate that it returns.
+final class CfsslClient {
+    private static final int ANSWER_BYTES_MAX = 64 << 10;
+    private static final int QUOTE_MAX = 200;
+
+    private final SSLContext tls;
+
+    /// @param root must have signed the server's own certificate
+    /// @param caller empty to send no certificate
+    CfsslClient(X509Certificate root, Optional<Identity> caller) {
+        try {
+            tls = SSLContext.getInstance("TLS");
+            tls.init(
+                    caller.stream().map(Identity::keys).toArray(KeyManager[]::new),
+                    new TrustManager[] {new TrustedRoots(List.of(root)).validator()},
+                    null);
+        } catch (GeneralSecurityException e) {
+            throw new IllegalStateException("every JDK has TLS", e);
+        }
+    }
+
+    X509Certificate sign(String url, Map<String, Object> request, Duration limit) throws IOException {
+        HttpResponse<byte[]> response = post(url, Codec.JSON.write(request), limit);
+        JsonNode answer;
+        try {
+            answer = Codec.JSON.parse(response.body());
+        } catch (Codec.Malformed malformed) {
+            throw new IOException(
+                    "its answer (status %d) is not JSON; the URL usually ends with /api/v1/cfssl/sign"
+                            .formatted(response.statusCode()),
+                    malformed);
+        }
+        if (response.statusCode() != 200 || !answer.path("success").asBoolean(false)) {
+            String why = answer.at("/errors/0/message").asString("").replaceAll("\\p{Cc}", " ");
+            throw new IOException("it refused with status %d: %s"
+                    .formatted(response.statusCode(), why.substring(0, Math.min(why.length(), QUOTE_MAX))));
+        }
+        return Pem.certificates(answer.at("/result/certificate").asString("")).stream()
+                .findFirst()
+                .orElseThrow(() -> new IOException("its answer contains no certificate"));
+    }
+
+    private HttpResponse<byte[]> post(String url, byte[] body, Duration limit) throws IOException {
+        HttpClient client = HttpClient.newBuilder()
+                .sslContext(tls)
+                .version(HttpClient.Version.HTTP_1_1)
+                .proxy(HttpClient.Builder.NO_PROXY)
+                .build();
+        try {
+            HttpRequest request = HttpRequest.newBuilder(URI.create(url))
+                    .header("Content-Type", "application/json")
+                    .POST(HttpRequest.BodyPublishers.ofByteArray(body))
+                    .build();
+            // The request's own timeout would not cover the answer's body.
+            return client.sendAsync(request, BodyHandlers.limiting(BodyHandlers.ofByteArray(), ANSWER_BYTES_MAX))
+                    .get(limit.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (IllegalArgumentException e) {
+            throw new IOException("the URL is invalid", e);
+        } catch (TimeoutException e) {
+            throw new IOException("it did not answer within %d ms".formatted(limit.toMillis()), e);
+        } catch (ExecutionException e) {
+            throw new IOException(reason(e), e);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted");
+        } finally {
+            client.shutdownNow();
+        }
+    }
+
+    private static String reason(ExecutionException failure) {
+        String said = "";
+        for (Throwable cause = failure.getCause(); cause != null; cause = cause.getCause()) {
+            said = String.valueOf(cause.getMessage());
+            if (cause instanceof ConnectException) {
+                return "cannot connect to it";
+            }
+            if (cause instanceof CertificateException) {
+                return "its TLS certificate must name its host and be signed by the root for which it signs (%s)"
+                        .formatted(said);
+            }
+            if (said.contains("exceeds capacity")) {
+                return "its answer is larger than %d KiB".formatted(ANSWER_BYTES_MAX >> 10);
+            }
+        }
+        return "the connection failed (%s); check that it uses TLS and accepts this manager's certificate"
+                .formatted(said);
+    }
+}

@@ -1,0 +1,115 @@
+package io.panal.core.api;
+
+import io.panal.core.model.Cluster;
+import io.panal.core.model.ExternalCa;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Checks the external CAs of a request; each method throws [ApiRefusal] for what the swarm would not use.
+public final class ExternalCas {
+    /// They share the time that a node waits for its certificate.
+    private static final int SERVERS_MAX = 8;
+
+    private static final String BEGIN = "-----BEGIN";
+
+    private ExternalCas() {}
+
+    /// Returns the root certificate of a new swarm; empty if the swarm creates its own.
+    public static Optional<String> firstRoot(Cluster.ClusterSpec spec) {
+        List<ExternalCa> externals = spec.caConfig().externalCas();
+        if (externals.isEmpty()) {
+            return Optional.empty();
+        }
+        checkForm(externals);
+        checkExpiry(Cluster.ClusterSpec.DEFAULT, spec);
+        String root = externals.getFirst().caCert();
+        if (root.isBlank() || !externals.stream().allMatch(external -> isSame(external.caCert(), root))) {
+            throw ApiRefusal.invalid(
+                    "a new swarm needs the root certificate of its external CA: give the same cacert=FILE in each --external-ca. Older docker clients do not send it; with these, create the swarm without --external-ca, then run docker swarm ca --rotate --ca-cert FILE --external-ca ...");
+        }
+        return Optional.of(root);
+    }
+
+    static void checkForm(List<ExternalCa> externals) {
+        if (externals.size() > SERVERS_MAX) {
+            throw ApiRefusal.invalid("a swarm can have at most %d external CAs".formatted(SERVERS_MAX));
+        }
+        for (ExternalCa external : externals) {
+            if (!external.protocol().equalsIgnoreCase(ExternalCa.CFSSL)) {
+                throw ApiRefusal.invalid(
+                        "the external CA's protocol must be cfssl, not \"%s\"".formatted(external.protocol()));
+            }
+            if (!external.url().matches("https://[^\\s/@]+(/\\S*)?")) {
+                throw ApiRefusal.invalid(
+                        "the external CA's URL must use https and contain no login, as in https://HOST:8888/api/v1/cfssl/sign");
+            }
+            if (!external.options().isEmpty()) {
+                throw ApiRefusal.invalid("an external CA takes only protocol, url and cacert: remove "
+                        + String.join(", ", external.options().keySet()));
+            }
+        }
+    }
+
+    /// Returns the settings to store, in which each external CA names its root.
+    ///
+    /// Asks only servers that change, so that users can change other settings while the CA is down.
+    static Cluster.ClusterSpec settled(
+            Cluster cluster, Cluster.ClusterSpec spec, Optional<Cluster.Rotation> rotation, KeyMaker keys) {
+        Cluster.Authority next = rotation.map(cluster.authority()::rotating).orElse(cluster.authority());
+        List<ExternalCa> former = cluster.spec().caConfig().externalCas();
+        List<ExternalCa> externals = matched(spec.caConfig().externalCas(), former, next);
+        List<String> urls = ExternalCa.urls(externals, next.signingRoot());
+        if (urls.isEmpty() && !next.hasSigningKey()) {
+            throw noSigner();
+        }
+        if (!urls.isEmpty()) {
+            checkExpiry(cluster.spec(), spec);
+            boolean losesKey = rotation.isPresent() && !next.hasSigningKey();
+            if (losesKey || !urls.equals(ExternalCa.urls(former, next.signingRoot()))) {
+                keys.tryOut(next, externals);
+            }
+        }
+        return spec.signedBy(externals);
+    }
+
+    static ApiRefusal noSigner() {
+        return ApiRefusal.invalid(
+                "the signing CA cert needs its key or an external CA that signs with it: use docker swarm ca --rotate --ca-cert FILE with --ca-key or --external-ca");
+    }
+
+    /// Clients send back the servers that they have read, so those of a cancelled rotation are no error.
+    private static List<ExternalCa> matched(
+            List<ExternalCa> asked, List<ExternalCa> former, Cluster.Authority authority) {
+        var matched = new ArrayList<ExternalCa>();
+        for (ExternalCa external : asked) {
+            Optional<String> root = Stream.of(authority.signingRoot(), authority.caCertificate())
+                    .filter(known -> external.caCert().isEmpty() || isSame(external.caCert(), known))
+                    .findFirst();
+            if (root.isEmpty() && !former.contains(external)) {
+                throw ApiRefusal.invalid(
+                        "the cacert of the external CA %s is not the swarm's root: to change the root, run docker swarm ca --rotate --ca-cert FILE --external-ca ..."
+                                .formatted(external.url()));
+            }
+            root.map(external::signingFor).ifPresent(matched::add);
+        }
+        return matched;
+    }
+
+    private static void checkExpiry(Cluster.ClusterSpec former, Cluster.ClusterSpec next) {
+        if (!next.caConfig().nodeCertExpiry().equals(former.caConfig().nodeCertExpiry())) {
+            throw ApiRefusal.invalid(
+                    "the external CA decides when certificates expire: set the expiry in its signing profile instead of --cert-expiry");
+        }
+    }
+
+    private static boolean isSame(String certificate, String other) {
+        return bare(certificate).equals(bare(other));
+    }
+
+    /// PEM files may begin with a description, and differ in their line ends.
+    private static String bare(String pem) {
+        return pem.substring(Math.max(0, pem.indexOf(BEGIN))).replaceAll("\\s", "");
+    }
+}
