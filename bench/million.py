@@ -10,7 +10,7 @@ After all tasks run, these steps follow:
     leader     kill -9 of the leader, until a write succeeds and until all nodes are back; no task may be replaced
     join       a new manager replaces the killed one and receives the state
 
-Needs root, a built tree, nft, a JDK 25 and, for the defaults, 20 GB of memory. Everything runs in network namespaces of its own.
+Needs root, a built tree, nft, a JDK 25 and, for the defaults, 22 GB of memory. Everything runs in network namespaces of its own.
 Ends with 1 if a step fails or takes longer than --patience.
 """
 import argparse, glob, http.client, itertools, os, statistics, subprocess, sys, threading, time
@@ -22,7 +22,7 @@ options = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.
 options.add_argument("--nodes", type=int, default=6100)
 options.add_argument("--tasks", type=int, default=2_000_000)
 options.add_argument("--services", type=int, default=10_000)
-options.add_argument("--heap", default="4g", help="of each manager; empty for the daemon's default")
+options.add_argument("--heap", default="5g", help="of each manager; empty for the daemon's default")
 options.add_argument("--steps", default="lists,snapshot,leader,join")
 options.add_argument("--patience", type=int, default=900, help="seconds for each step")
 options.add_argument("--keep-log", default="", metavar="DIRECTORY")

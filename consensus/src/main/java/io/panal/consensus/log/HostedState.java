@@ -115,8 +115,8 @@ final class HostedState extends BaseStateMachine {
             return;
         }
         File file = snapshot.getFile().getPath().toFile();
-        try (var in = new BufferedInputStream(
-                new SealedInput(ahead.orElseGet(keys::keys), new BufferedInputStream(new FileInputStream(file))))) {
+        try (var in = new BufferedInputStream(new SealedInput(
+                ahead.orElseGet(keys::keys), new BufferedInputStream(new FileInputStream(file)), events::loading))) {
             learnKeys(in, snapshot.getIndex());
             state.restore(in, snapshot.getIndex());
         } catch (IOException | RuntimeException e) {

@@ -14,6 +14,9 @@ interface MemberEvents {
 
     void snapshotDue();
 
+    /// Another part of a snapshot was loaded. A large one takes minutes, in which no entry is applied.
+    void loading();
+
     /// Members with the log up to this index have received the newest data key.
     void keyKnown(long index);
 

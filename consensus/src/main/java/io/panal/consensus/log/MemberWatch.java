@@ -41,10 +41,10 @@ final class MemberWatch implements MemberEvents {
     private Optional<String> leader = Optional.empty();
     private List<Member> members = List.of();
     private @Nullable Stopwatch missing;
-    private long applied = -1;
+    private long applied = Long.MIN_VALUE;
     private Duration patience = REPLACE_AFTER;
     private Deadline replace = Deadline.after(REPLACE_AFTER);
-    private Stopwatch sinceProgress = Stopwatch.started();
+    private volatile Stopwatch sinceProgress = Stopwatch.started();
 
     MemberWatch(Consensus consensus, ConsensusSettings settings, ConsensusListener listener) {
         this.consensus = consensus;
@@ -122,6 +122,11 @@ final class MemberWatch implements MemberEvents {
             members = current;
             listener.membersChanged(current);
         }
+    }
+
+    @Override
+    public void loading() {
+        sinceProgress = Stopwatch.started();
     }
 
     @Override
@@ -262,7 +267,7 @@ final class MemberWatch implements MemberEvents {
             applied = now;
             sinceProgress = Stopwatch.started();
         } else if (sinceProgress.hasReached(STUCK_AFTER)) {
-            broken("committed entries are not applied since " + STUCK_AFTER.toSeconds() + " s");
+            broken("no committed entry was applied for " + STUCK_AFTER.toSeconds() + " s");
         }
     }
 }

@@ -72,8 +72,10 @@ final class PortGuard implements InternalProtocolNegotiator.ProtocolNegotiator {
                 closeConnection(here);
                 return;
             }
-            var _ = here.executor()
+            var limit = here.executor()
                     .schedule(() -> closeAfterTimeLimit(here), STRANGERS_TIME_MAX.toMillis(), TimeUnit.MILLISECONDS);
+            // The timer would keep a closed connection's buffers in memory, and thousands of nodes may be trying.
+            var _ = here.channel().closeFuture().addListener(_ -> limit.cancel(false));
             here.fireChannelActive();
         }
 

@@ -11,12 +11,15 @@ final class SealedInput extends InputStream {
 
     private final DataKeys keys;
     private final DataInputStream in;
+    private final Runnable progress;
     private byte[] chunk = new byte[0];
     private int position;
     private long number;
     private boolean last;
 
-    SealedInput(DataKeys keys, InputStream in) {
+    /// @param progress runs after each chunk
+    SealedInput(DataKeys keys, InputStream in, Runnable progress) {
+        this.progress = progress;
         this.keys = keys;
         this.in = new DataInputStream(in);
     }
@@ -49,5 +52,6 @@ final class SealedInput extends InputStream {
         }
         chunk = keys.open(in.readNBytes(length), SealedOutput.bound(number++, last));
         position = 0;
+        progress.run();
     }
 }

@@ -555,7 +555,7 @@ class LinkTest {
     void aWorkerCannotMakeManagersCalls() throws Exception {
         var calls = new ManagerLinks(worker());
         open.add(calls);
-        assertThatThrownBy(() -> calls.forward(first.address(), bytes("x"), LIMIT))
+        assertThatThrownBy(() -> forwarded(calls, first.address()))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("managers only");
         assertThatThrownBy(() -> calls.introduce(first.address(), Duration.ofMillis(100)))

@@ -107,7 +107,8 @@ class KeyRotationTest {
             Cluster.await("the purge", () -> !holds(member, piece));
             byte[] content =
                     Files.readAllBytes(files(member, "snapshot\\.\\d+_\\d+").getFirst());
-            assertThatThrownBy(() -> new SealedInput(former, new ByteArrayInputStream(content)).readAllBytes())
+            assertThatThrownBy(
+                            () -> new SealedInput(former, new ByteArrayInputStream(content), () -> {}).readAllBytes())
                     .hasMessageContaining("data key 2, which this node does not hold");
         }
         cluster.write("later");

@@ -11,6 +11,7 @@ import io.panal.core.model.Node;
 import io.panal.core.model.Service;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -44,7 +45,7 @@ class ScaleTest {
     }
 
     @Test
-    void aNewLeaderOfAThousandNodesGivesThemHalfAMinuteToConnect() {
+    void aNewLeaderOfAThousandNodesWaitsHalfAMinuteForThemAndLongerWhileTheyArrive() {
         FakeCluster cluster = FakeCluster.of(0);
         for (int i = 1; i < 1_000; i++) {
             cluster.ask(new Command.AdmitNode(new Id<>("late" + i), Node.Role.WORKER, "192.168.0.2", Optional.empty()));
@@ -52,9 +53,11 @@ class ScaleTest {
         cluster.changeLeader();
 
         assertThat(cluster.advance(Duration.ofSeconds(25)).view.nodes().all()).noneMatch(Node::isDown);
+        cluster.open(new Id<>("late1"), "192.168.0.2", Map.of());
+        assertThat(cluster.advance(Duration.ofSeconds(10)).view.nodes().all()).noneMatch(Node::isDown);
         assertThat(cluster.advance(Duration.ofSeconds(6)).view.nodes().all())
                 .filteredOn(Node::isDown)
-                .hasSize(999);
+                .hasSize(998);
     }
 
     @Test

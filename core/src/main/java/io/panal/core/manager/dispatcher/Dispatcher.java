@@ -48,6 +48,9 @@ public final class Dispatcher {
     /// exceeds the default of three heartbeats from 500 nodes on.
     private static final Duration RECONNECTION = Duration.ofMillis(30);
 
+    /// While nodes still arrive, the others get up to so many times as long.
+    private static final int RECONNECTION_EXTENDED = 4;
+
     private final Limits limits;
     private final Map<Id<Node>, Session> sessions = new LinkedHashMap<>();
     private final OrderQueue queue = new OrderQueue();
@@ -63,6 +66,7 @@ public final class Dispatcher {
     private final Endpoints endpoints = new Endpoints();
     private Instant watched;
     private Instant resumed;
+    private Instant lastArrival = Instant.EPOCH;
     private Jumps jumps = Jumps.NONE;
 
     /// The version of the last state for which all affected nodes were marked.
@@ -92,6 +96,7 @@ public final class Dispatcher {
     public void leapt(Duration by, Jumps all) {
         watched = watched.plus(by);
         resumed = resumed.plus(by);
+        lastArrival = lastArrival.plus(by);
         lastHeard.replaceAll((_, heard) -> heard.plus(by));
         sessions.values().forEach(session -> session.leapt(by));
         jumps = all;
@@ -99,6 +104,9 @@ public final class Dispatcher {
     }
 
     public void opened(SessionOpened event, Instant now) {
+        if (!lastHeard.containsKey(event.node())) {
+            lastArrival = now;
+        }
         sessions.put(event.node(), new Session(event.node(), event.session()));
         queue.put(event.node(), Optional.of(Instant.EPOCH));
         heard(event.node(), now);
@@ -243,11 +251,17 @@ public final class Dispatcher {
     private Instant deadline(Node node, Duration grace, View view) {
         Instant heard = lastHeard.get(node.id());
         Instant since = later(resumed, jumps.dated(node.meta().createdAt()));
-        return heard != null
-                ? later(heard, since).plus(grace)
-                : later(
-                        since.plus(grace),
-                        resumed.plus(RECONNECTION.multipliedBy(view.nodes().size())));
+        if (heard != null) {
+            return later(heard, since).plus(grace);
+        }
+        Duration allowed = RECONNECTION.multipliedBy(view.nodes().size());
+        Instant whileOthersArrive =
+                earlier(lastArrival.plus(grace), resumed.plus(allowed.multipliedBy(RECONNECTION_EXTENDED)));
+        return later(since.plus(grace), later(resumed.plus(allowed), whileOthersArrive));
+    }
+
+    private static Instant earlier(Instant one, Instant other) {
+        return one.isBefore(other) ? one : other;
     }
 
     private static Instant later(Instant one, Instant other) {
