@@ -100,7 +100,10 @@ final class SecretCalls {
         if (spec.driver().isPresent() && length > 0) {
             throw ApiRefusal.invalid("secret data must be empty when a driver is specified");
         }
-        if (spec.driver().isEmpty() && (length == 0 || length >= SECRET_BYTES)) {
+        if (spec.driver().isPresent()) {
+            throw new ApiRefusal(501, "secret drivers are not supported: create the secret from a file");
+        }
+        if (length == 0 || length >= SECRET_BYTES) {
             throw ApiRefusal.invalid(
                     "secret data must be larger than 0 and less than %d bytes".formatted(SECRET_BYTES));
         }

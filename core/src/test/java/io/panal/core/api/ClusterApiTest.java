@@ -216,6 +216,7 @@ class ClusterApiTest {
             POST   | /services/create                            | {"Name":01}  | 400 | invalid character '1' after object key:value pair
             GET    | /tasks?filters={"desired-state":{"x":true}} |     | 400 | Invalid desired-state filter: 'x'
             POST   | /secrets/create                             | {"Name":"a b","Data":"aGk="} | 400 | rpc error: code = InvalidArgument desc = invalid name, only 64 [a-zA-Z0-9-_.] characters allowed, and the start and end character must be [a-zA-Z0-9]
+            POST   | /secrets/create                             | {"Name":"far","Driver":{"Name":"vault"}} | 501 | secret drivers are not supported: create the secret from a file
             POST   | /secrets/create                             | {"Name":"big","Data":""}     | 400 | rpc error: code = InvalidArgument desc = secret data must be larger than 0 and less than 512000 bytes
             POST   | /networks/create                            | {"Name":"ov1","Driver":"overlay"} | 409 | network with name ov1 already exists
             POST   | /networks/create                            | {"Name":"a b","Driver":"overlay"} | 400 | rpc error: code = InvalidArgument desc = name must be valid as a DNS name component

@@ -171,13 +171,18 @@ final class RemoteTasks {
     /// @param executor node whose answer contains the id of a new command
     private void relay(Duplex client, ByteStream stream, Optional<Id<Node>> executor, boolean isUpgrade)
             throws IOException, InterruptedException {
+        // Input waits for the answer: a client may reuse the connection if the node refuses the upgrade.
+        Optional<byte[]> first = isUpgrade ? stream.receive() : Optional.empty();
+        boolean isUpgraded = first.filter(RemoteTasks::acceptsUpgrade).isPresent();
         Thread input =
-                Thread.ofVirtual().name("remote-input").start(() -> sendInput(client.input(), stream, isUpgrade));
+                Thread.ofVirtual().name("remote-input").start(() -> sendInput(client.input(), stream, isUpgraded));
         try {
             OutputStream output = client.output();
             var beginning = new StringBuilder();
             boolean isAwaited = executor.isPresent();
-            for (Optional<byte[]> piece = stream.receive(); piece.isPresent(); piece = stream.receive()) {
+            for (Optional<byte[]> piece = isUpgrade ? first : stream.receive();
+                    piece.isPresent();
+                    piece = stream.receive()) {
                 if (isAwaited) {
                     beginning.append(new String(piece.get(), StandardCharsets.ISO_8859_1));
                     isAwaited = !remember(beginning, executor.get()) && beginning.length() < ANSWER_CHARACTERS;
@@ -188,6 +193,11 @@ final class RemoteTasks {
         } finally {
             input.interrupt();
         }
+    }
+
+    /// @param beginning of the node's answer; the node sends the whole status line at once
+    static boolean acceptsUpgrade(byte[] beginning) {
+        return new String(beginning, StandardCharsets.ISO_8859_1).startsWith("HTTP/1.1 101 ");
     }
 
     /// @return whether the answer names a new command

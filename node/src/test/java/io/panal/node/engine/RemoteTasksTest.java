@@ -20,6 +20,13 @@ class RemoteTasksTest {
         assertThat(node.read()).hasToString(read);
     }
 
+    @ParameterizedTest
+    @CsvSource({"HTTP/1.1 101 UPGRADED, true", "HTTP/1.1 200 OK, false", "HTTP/1.1 404 Not Found, false"})
+    void onlyAnAcceptedUpgradeOpensTheInput(String answer, boolean opens) {
+        assertThat(RemoteTasks.acceptsUpgrade(answer.getBytes(StandardCharsets.UTF_8)))
+                .isEqualTo(opens);
+    }
+
     private record Noted(StringBuilder read) implements ByteStream {
         @Override
         public Optional<byte[]> receive() {
