@@ -29,6 +29,7 @@ class LauncherTest {
     private Path place;
 
     private final List<Process> started = new ArrayList<>();
+    private String heap = "";
 
     @BeforeEach
     void makeTree() throws IOException {
@@ -113,6 +114,17 @@ class LauncherTest {
         assertThat(build.waitFor()).isEqualTo(1);
     }
 
+    @Test
+    void onlyALargeHeapGetsBothCompilersAndAWrongSizeIsRefused() throws IOException, InterruptedException {
+        Path _ = built("one");
+        heap = "1500m";
+        assertThat(words(launch("daemon"))).contains("-Xmx1500m").doesNotContain("TieredStopAtLevel=4");
+        heap = "4g";
+        assertThat(words(launch("daemon"))).contains("-Xmx4g", "TieredStopAtLevel=4");
+        heap = "4 GB";
+        assertThat(launch("daemon").errorReader().readLine()).contains("must be a size such as 512m or 4g");
+    }
+
     /// The arguments with which the launcher calls Java.
     private static String words(Process process) throws IOException {
         return process.inputReader().readLine();
@@ -157,6 +169,7 @@ class LauncherTest {
         line.addAll(List.of(words));
         ProcessBuilder builder = new ProcessBuilder(line);
         builder.environment().put("JAVA_HOME", place.resolve("jdk").toString());
+        builder.environment().put("PANAL_DAEMON_HEAP", heap);
         Process process = builder.start();
         started.add(process);
         return process;

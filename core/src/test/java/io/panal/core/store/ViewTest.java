@@ -1,6 +1,7 @@
 package io.panal.core.store;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Id;
@@ -12,6 +13,7 @@ import io.panal.core.model.TaskState;
 import java.time.Instant;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.ObjectNode;
 
 class ViewTest {
     private static final Instant NOW = Instant.parse("2026-01-02T03:04:05.678901234Z");
@@ -63,5 +65,18 @@ class ViewTest {
         assertThat(restored.tasks().all())
                 .containsExactlyElementsOf(view.tasks().all());
         assertThat(Snapshot.write(restored)).isEqualTo(Snapshot.write(view));
+    }
+
+    @Test
+    void theFieldsOfASnapshotMayFollowItsObjects() {
+        View view = View.EMPTY.after(new Batch(NOW, List.of(new Change.Put(task("a", 1)))));
+        ObjectNode fields = (ObjectNode) Codec.BINARY.parse(Snapshot.write(view));
+        for (String name : List.of("Latest", "Removed", "Needs")) {
+            fields.set(name, fields.remove(name));
+        }
+
+        assertThat(Snapshot.write(Snapshot.read(Codec.BINARY.write(fields)))).isEqualTo(Snapshot.write(view));
+        assertThatThrownBy(() -> Snapshot.read(Codec.BINARY.write(fields.put("Needs", "99.0.0"))))
+                .hasMessageContaining("install 99.0.0");
     }
 }
