@@ -3,7 +3,7 @@ package io.panal.machines;
 import io.panal.machines.model.Machine;
 import io.panal.machines.model.MachineFailure;
 import io.panal.machines.store.Folder;
-import io.panal.machines.tls.EngineClient;
+import io.panal.machines.tls.DaemonProbe;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.RandomAccessFile;
@@ -23,10 +23,10 @@ final class MachineReadiness {
 
     private final Machine machine;
     private final Folder folder;
-    private final EngineClient client;
+    private final DaemonProbe client;
     private final long logBegin;
 
-    private MachineReadiness(Machine machine, Folder folder, EngineClient client, long logBegin) {
+    private MachineReadiness(Machine machine, Folder folder, DaemonProbe client, long logBegin) {
         this.machine = machine;
         this.folder = folder;
         this.client = client;
@@ -36,7 +36,7 @@ final class MachineReadiness {
     /// Call this before the machine starts: everything logged from here on belongs to this start.
     static MachineReadiness of(Machine machine, Folder folder) throws IOException {
         var length = Files.exists(folder.log()) ? Files.size(folder.log()) : 0;
-        return new MachineReadiness(machine, folder, EngineClient.with(folder.path()), length);
+        return new MachineReadiness(machine, folder, DaemonProbe.with(folder.path()), length);
     }
 
     /// @throws MachineFailure after a minute, or earlier if the daemon keeps crashing

@@ -2,7 +2,7 @@ package io.panal.machines;
 
 import io.panal.machines.host.LocalHost;
 import io.panal.machines.store.Exclusive;
-import io.panal.machines.tls.EngineClient;
+import io.panal.machines.tls.DaemonProbe;
 import io.panal.machines.tls.MachineAuthority;
 import io.panal.machines.tls.RehearsalServer;
 import java.io.IOException;
@@ -21,7 +21,7 @@ public final class MachineWarmUp {
         Exclusive.during(directory.resolve("lock"), Exclusive::lastUse);
         LocalHost.rehearse();
         try (var server = RehearsalServer.start(directory)) {
-            EngineClient.with(directory).ask(server.address(), "/_ping", Duration.ofSeconds(5));
+            DaemonProbe.with(directory).ask(server.address(), "/_ping", Duration.ofSeconds(5));
         }
     }
 }

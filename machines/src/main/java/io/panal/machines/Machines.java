@@ -23,7 +23,7 @@ import io.panal.machines.store.Folder;
 import io.panal.machines.store.MachineStorage;
 import io.panal.machines.store.Records;
 import io.panal.machines.store.StoreJson;
-import io.panal.machines.tls.EngineClient;
+import io.panal.machines.tls.DaemonProbe;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -233,7 +233,7 @@ public final class Machines {
     /// Asks a running machine's engine for its version and role.
     public ReportedEngine engine(Machine machine, Duration timeout) throws IOException {
         var engine = new InetSocketAddress(machine.address().toString(), Machine.ENGINE_PORT);
-        var answer = EngineClient.with(folder(machine).path()).ask(engine, "/info", timeout);
+        var answer = DaemonProbe.with(folder(machine).path()).ask(engine, "/info", timeout);
         var facts = StoreJson.read(answer);
         if (!(facts.get("ServerVersion") instanceof String version)) {
             throw new IOException("the engine reports no version");

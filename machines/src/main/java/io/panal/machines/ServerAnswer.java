@@ -4,7 +4,7 @@ import io.panal.machines.host.Pause;
 import io.panal.machines.model.Machine;
 import io.panal.machines.model.MachineFailure;
 import io.panal.machines.ssh.Server;
-import io.panal.machines.tls.EngineClient;
+import io.panal.machines.tls.DaemonProbe;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
@@ -19,7 +19,7 @@ record ServerAnswer(Server server) implements MachineHost.Answer {
 
     @Override
     public void await() throws IOException {
-        var client = EngineClient.with(server.folder().path());
+        var client = DaemonProbe.with(server.folder().path());
         var engine = new InetSocketAddress(server.machine().address().toString(), Machine.ENGINE_PORT);
         var began = System.nanoTime();
         var questioned = began;

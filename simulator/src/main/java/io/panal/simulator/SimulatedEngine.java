@@ -3,10 +3,10 @@ package io.panal.simulator;
 import io.panal.cli.client.EngineTransport;
 import io.panal.cli.client.Response;
 import io.panal.cli.client.UnreachableException;
+import io.panal.core.api.ApiJson;
 import io.panal.core.api.ApiRequest;
 import io.panal.core.api.ApiResult;
 import io.panal.core.api.ClusterApi;
-import io.panal.core.api.Portraits;
 import io.panal.core.api.Query;
 import io.panal.core.api.Standing;
 import io.panal.core.codec.Codec;
@@ -106,7 +106,7 @@ final class SimulatedEngine implements EngineTransport {
                 "ControlAvailable",
                 seat.isPresent()));
         seat.flatMap(manager -> manager.view().cluster())
-                .ifPresent(cluster -> own.put("Cluster", Portraits.cluster(cluster)));
+                .ifPresent(cluster -> own.put("Cluster", ApiJson.cluster(cluster)));
         return Map.of("Name", machine.name(), "Swarm", own);
     }
 

@@ -1,6 +1,6 @@
 package io.panal.simulator;
 
-import io.panal.core.member.Door;
+import io.panal.core.member.LogAdmission;
 import io.panal.core.member.MemberId;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
@@ -9,11 +9,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/// The callers that a member of the log accepts, as [Door] decides. A certificate outlives a membership.
+/// The callers that a member of the log accepts, as [LogAdmission] decides. A certificate outlives a membership.
 final class SimulatedEntrance {
     private final Replicas all;
     private final Replica replica;
-    private Door door = new Door(Set.of());
+    private LogAdmission admission = new LogAdmission(Set.of());
 
     SimulatedEntrance(Replicas all, Replica replica) {
         this.all = all;
@@ -22,11 +22,11 @@ final class SimulatedEntrance {
 
     /// Learns the members from a leader.
     void introduced(List<MemberId> members) {
-        door = new Door(nodes(members));
+        admission = new LogAdmission(nodes(members));
     }
 
     void forget() {
-        door = new Door(Set.of());
+        admission = new LogAdmission(Set.of());
     }
 
     private static Set<Id<Node>> nodes(List<MemberId> members) {
@@ -38,8 +38,10 @@ final class SimulatedEntrance {
     void called(Id<Node> by, Runnable answer) {
         Set<Id<Node>> nodes = nodes(replica.members());
         boolean isIn = replica.members().contains(replica.id());
-        var known = new Door.Known(replica.copy().placeOfMembers(), nodes, isIn, nodes.size(), replica.leader());
-        Door.Verdict verdict = door.called(by, known, replica.copy().length() == 0, replica.now());
+        var known =
+                new LogAdmission.Known(replica.copy().placeOfMembers(), nodes, isIn, nodes.size(), replica.leader());
+        LogAdmission.Verdict verdict =
+                admission.called(by, known, replica.copy().length() == 0, replica.now());
         if (verdict.isAsking()) {
             nodes.stream().filter(node -> !node.equals(replica.id().node())).forEach(this::inquire);
         }
@@ -51,17 +53,17 @@ final class SimulatedEntrance {
     private void inquire(Id<Node> other) {
         all.of(other)
                 .ifPresent(asked -> all.ether()
-                        .<Door.Said>call(
+                        .<LogAdmission.Said>call(
                                 replica.seat().machine(),
                                 asked.seat().machine(),
                                 reply -> asked.entrance().said().ifPresent(reply),
-                                said -> door.hear(said, replica.now()),
+                                said -> admission.hear(said, replica.now()),
                                 _ -> {}));
     }
 
-    private Optional<Door.Said> said() {
+    private Optional<LogAdmission.Said> said() {
         return replica.copy().isSettled()
-                ? Optional.of(new Door.Said(replica.copy().placeOfMembers(), nodes(replica.members())))
+                ? Optional.of(new LogAdmission.Said(replica.copy().placeOfMembers(), nodes(replica.members())))
                 : Optional.empty();
     }
 }

@@ -22,10 +22,10 @@ public final class NodeCommands {
     private static Optional<Command> find(String name) {
         return Optional.ofNullable(
                 switch (name) {
-                    case "demote" -> NodeRole.demote();
+                    case "demote" -> NodeRoleChange.demote();
                     case "inspect" -> NodeInspect.command();
                     case "ls", "list" -> NodeList.command();
-                    case "promote" -> NodeRole.promote();
+                    case "promote" -> NodeRoleChange.promote();
                     case "ps" -> NodePs.command();
                     case "rm", "remove" -> NodeRemove.command();
                     case "update" -> NodeUpdate.command();

@@ -1,7 +1,7 @@
 package io.panal.consensus.log;
 
 import io.panal.consensus.identity.EncryptionKey;
-import io.panal.core.member.Door;
+import io.panal.core.member.LogAdmission;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import java.io.IOException;
@@ -455,7 +455,7 @@ public final class Consensus implements AutoCloseable {
 
     /// Handles another manager's list of members; believed if that manager is a member as far as this one knows.
     public void hear(String nodeId, MemberSet said) {
-        Door.Known known = known();
+        LogAdmission.Known known = known();
         if (known.nodes().contains(new Id<Node>(nodeId))) {
             access.hear(said);
             if (said.index() > known.index() && !said.members().contains(self.toString())) {
@@ -469,7 +469,7 @@ public final class Consensus implements AutoCloseable {
         return known().nodes().contains(new Id<Node>(nodeId));
     }
 
-    private Door.Known known() {
+    private LogAdmission.Known known() {
         return division().map(division -> MemberList.known(division, leader())).orElse(MemberList.NOBODY);
     }
 

@@ -1,6 +1,6 @@
 package io.panal.consensus.log;
 
-import io.panal.core.member.Door;
+import io.panal.core.member.LogAdmission;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.kernel.time.Stopwatch;
@@ -9,17 +9,17 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/// Calls the [Door], which is not thread-safe, from many threads.
+/// Calls the [LogAdmission], which is not thread-safe, from many threads.
 final class LogAccess {
     private final Stopwatch since = Stopwatch.started();
-    private final Door door;
+    private final LogAdmission admission;
     private final Predicate<String> wasEverMember;
     private final Runnable ask;
 
     /// @param introduced members when this one joined; empty if unknown
     /// @param ask asks the known members for their lists; must not block
     LogAccess(Set<String> introduced, Predicate<String> wasEverMember, Runnable ask) {
-        door = new Door(ids(introduced));
+        admission = new LogAdmission(ids(introduced));
         this.wasEverMember = wasEverMember;
         this.ask = ask;
     }
@@ -30,10 +30,10 @@ final class LogAccess {
         return ids;
     }
 
-    boolean admits(String nodeId, Door.Known known) {
-        Door.Verdict verdict;
+    boolean admits(String nodeId, LogAdmission.Known known) {
+        LogAdmission.Verdict verdict;
         synchronized (this) {
-            verdict = door.called(new Id<>(nodeId), known, wasEverMember.test(nodeId), now());
+            verdict = admission.called(new Id<>(nodeId), known, wasEverMember.test(nodeId), now());
         }
         if (verdict.isAsking()) {
             ask.run();
@@ -45,7 +45,7 @@ final class LogAccess {
     synchronized void hear(MemberSet said) {
         Set<Id<Node>> nodes = new TreeSet<>();
         said.members().forEach(member -> nodes.add(new Id<>(Member.nodeOf(member))));
-        door.hear(new Door.Said(said.index(), nodes), now());
+        admission.hear(new LogAdmission.Said(said.index(), nodes), now());
     }
 
     private Instant now() {

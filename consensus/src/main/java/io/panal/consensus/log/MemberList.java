@@ -1,6 +1,6 @@
 package io.panal.consensus.log;
 
-import io.panal.core.member.Door;
+import io.panal.core.member.LogAdmission;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import java.util.List;
@@ -14,7 +14,7 @@ import org.apache.ratis.server.RaftServer;
 /// Reads the list of members from a member's log.
 final class MemberList {
     /// For a member without a log.
-    static final Door.Known NOBODY = new Door.Known(-1, Set.of(), false, 0, Optional.empty());
+    static final LogAdmission.Known NOBODY = new LogAdmission.Known(-1, Set.of(), false, 0, Optional.empty());
 
     private MemberList() {}
 
@@ -30,7 +30,7 @@ final class MemberList {
     /// Includes members that are being added or removed.
     ///
     /// @param leader the node that this member follows now
-    static Door.Known known(RaftServer.Division division, Optional<String> leader) {
+    static LogAdmission.Known known(RaftServer.Division division, Optional<String> leader) {
         RaftConfiguration now = division.getRaftConf();
         Set<Id<Node>> nodes = new TreeSet<>();
         for (RaftPeerRole role : List.of(RaftPeerRole.FOLLOWER, RaftPeerRole.LISTENER)) {
@@ -39,7 +39,7 @@ final class MemberList {
                             nodes.add(new Id<>(Member.nodeOf(peer.getId().toString()))));
         }
         boolean isIn = now.getPeer(division.getId()) != null;
-        return new Door.Known(
+        return new LogAdmission.Known(
                 now.getLogEntryIndex(), nodes, isIn, now.getCurrentPeers().size(), leader.map(Id::new));
     }
 }

@@ -49,7 +49,7 @@ public final class ClusterApi {
                 case "tasks" -> TaskCalls.handle(ask, path);
                 case "secrets" -> SecretCalls.secrets(ask, path);
                 case "configs" -> SecretCalls.configs(ask, path);
-                case "networks" -> NetworkCalls.handle(ask, path);
+                case "networks" -> ClusterNetworkCalls.handle(ask, path);
                 case "panal" -> OwnCalls.handle(ask, path);
                 default -> ask.notMine();
             };

@@ -37,7 +37,7 @@ public final class Lookup {
                 .filter(id -> !id.isEmpty())
                 .flatMap(id -> view.tasks().find(new Id<>(id)))
                 .filter(task -> task.id().value().equals(name)
-                        || Portraits.name(view, task).equals(name));
+                        || ApiJson.name(view, task).equals(name));
         return named.orElseGet(() ->
                 only("task", name, name.isEmpty() ? List.of() : view.tasks().beginningWith(name)));
     }

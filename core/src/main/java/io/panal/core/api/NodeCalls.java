@@ -21,7 +21,7 @@ final class NodeCalls {
             case 2 ->
                 switch (method) {
                     case "GET" ->
-                        Answered.json(200, Portraits.node(Lookup.node(ask.view(), path.get(1)), ask.standing()));
+                        Answered.json(200, ApiJson.node(Lookup.node(ask.view(), path.get(1)), ask.standing()));
                     case "DELETE" -> remove(ask, path.get(1));
                     default -> ask.notMine();
                 };
@@ -36,7 +36,7 @@ final class NodeCalls {
         refuseOthers(filters, "membership", List.of("accepted", "pending"));
         return new ApiResult.Listed(ask.view().nodes().all().stream()
                 .filter(node -> fits(node, filters))
-                .map(node -> Portraits.node(node, ask.standing())));
+                .map(node -> ApiJson.node(node, ask.standing())));
     }
 
     private static void refuseOthers(Filters filters, String key, List<String> words) {

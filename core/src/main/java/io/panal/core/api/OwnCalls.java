@@ -26,7 +26,7 @@ final class OwnCalls {
         Service service = Lookup.service(ask.view(), path.get(2));
         return Answered.json(
                 200,
-                Portraits.list(NodeSuitability.of(service, ask.view()).stream()
+                ApiJson.list(NodeSuitability.of(service, ask.view()).stream()
                         .map(suitability -> portrait(ask, suitability))
                         .toList()));
     }

@@ -30,9 +30,9 @@ final class SecretCalls {
                 yield new ApiResult.Listed(ask.view().secrets().all().stream()
                         .filter(own ->
                                 fits(own.id(), own.spec().name(), own.spec().labels(), filters))
-                        .map(Portraits::secret));
+                        .map(ApiJson::secret));
             }
-            case INSPECT -> Answered.json(200, Portraits.secret(Lookup.secret(ask.view(), path.get(1))));
+            case INSPECT -> Answered.json(200, ApiJson.secret(Lookup.secret(ask.view(), path.get(1))));
             case CREATE -> createSecret(ask);
             case UPDATE -> updateSecret(ask, path.get(1));
             case REMOVE ->
@@ -51,9 +51,9 @@ final class SecretCalls {
                 yield new ApiResult.Listed(ask.view().configs().all().stream()
                         .filter(own ->
                                 fits(own.id(), own.spec().name(), own.spec().labels(), filters))
-                        .map(Portraits::config));
+                        .map(ApiJson::config));
             }
-            case INSPECT -> Answered.json(200, Portraits.config(Lookup.config(ask.view(), path.get(1))));
+            case INSPECT -> Answered.json(200, ApiJson.config(Lookup.config(ask.view(), path.get(1))));
             case CREATE -> createConfig(ask);
             case UPDATE -> updateConfig(ask, path.get(1));
             case REMOVE ->
@@ -110,7 +110,7 @@ final class SecretCalls {
         checkTemplate(spec.templating(), spec.data());
         var id = new Id<Secret>(ask.freshName().get());
         return new Submit(
-                new Command.CreateSecret(id, spec), done -> Answered.json(201, Portraits.pair("ID", done.id())));
+                new Command.CreateSecret(id, spec), done -> Answered.json(201, ApiJson.pair("ID", done.id())));
     }
 
     private static ApiResult createConfig(Ask ask) {
@@ -125,7 +125,7 @@ final class SecretCalls {
         checkTemplate(spec.templating(), spec.data());
         var id = new Id<Config>(ask.freshName().get());
         return new Submit(
-                new Command.CreateConfig(id, spec), done -> Answered.json(201, Portraits.pair("ID", done.id())));
+                new Command.CreateConfig(id, spec), done -> Answered.json(201, ApiJson.pair("ID", done.id())));
     }
 
     private static ApiResult updateSecret(Ask ask, String name) {

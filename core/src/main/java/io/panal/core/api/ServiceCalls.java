@@ -44,9 +44,9 @@ final class ServiceCalls {
         return new ApiResult.Listed(ask.view().services().all().stream()
                 .filter(service -> fits(service, filters))
                 .map(service -> {
-                    ObjectNode node = Portraits.service(service, defaults);
+                    ObjectNode node = ApiJson.service(service, defaults);
                     if (status) {
-                        node.set("ServiceStatus", Portraits.serviceStatus(ask.view(), service));
+                        node.set("ServiceStatus", ApiJson.serviceStatus(ask.view(), service));
                     }
                     return node;
                 }));
@@ -69,7 +69,7 @@ final class ServiceCalls {
 
     private static Answered inspect(Ask ask, String name) {
         Service service = Lookup.service(ask.view(), name);
-        return Answered.json(200, Portraits.service(service, ask.query().isSet("insertDefaults")));
+        return Answered.json(200, ApiJson.service(service, ask.query().isSet("insertDefaults")));
     }
 
     private static ApiResult create(Ask ask) {

@@ -18,11 +18,10 @@ final class SwarmCalls {
 
     static ApiResult handle(Ask ask, List<String> path) {
         return switch (ask.request().method() + " " + String.join("/", path)) {
-            case "GET swarm" -> Answered.json(200, Portraits.clusterWithTokens(cluster(ask)));
+            case "GET swarm" -> Answered.json(200, ApiJson.clusterWithTokens(cluster(ask)));
             case "GET swarm/unlockkey" ->
                 Answered.json(
-                        200,
-                        Portraits.pair("UnlockKey", cluster(ask).unlockKey().orElse("")));
+                        200, ApiJson.pair("UnlockKey", cluster(ask).unlockKey().orElse("")));
             case "POST swarm/update" -> update(ask);
             default -> ask.notMine();
         };
@@ -41,7 +40,7 @@ final class SwarmCalls {
         }
         Cluster cluster = cluster(ask);
         // Fields that the client omits stay the same.
-        ObjectNode whole = (ObjectNode) Portraits.cluster(cluster).path("Spec");
+        ObjectNode whole = (ObjectNode) ApiJson.cluster(cluster).path("Spec");
         String certificate = taken(tree, "SigningCACert");
         String key = taken(tree, "SigningCAKey");
         merge(whole, tree);

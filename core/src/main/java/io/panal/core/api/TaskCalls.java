@@ -33,7 +33,7 @@ final class TaskCalls {
         }
         return path.size() == 1
                 ? list(ask)
-                : Answered.json(200, Portraits.task(ask.view(), Lookup.task(ask.view(), path.get(1))));
+                : Answered.json(200, ApiJson.task(ask.view(), Lookup.task(ask.view(), path.get(1))));
     }
 
     private static ApiResult list(Ask ask) {
@@ -43,7 +43,7 @@ final class TaskCalls {
                 throw new ApiRefusal(400, "Invalid desired-state filter: '%s'".formatted(state));
             }
         }
-        return new ApiResult.Listed(Portraits.tasks(
+        return new ApiResult.Listed(ApiJson.tasks(
                 ask.view(), candidates(ask.view(), filters).filter(task -> fits(ask.view(), task, filters))));
     }
 
@@ -106,7 +106,7 @@ final class TaskCalls {
                 && filters.exact("desired-state", task.desiredState().word())
                 && filters.prefix("id", task.id().value())
                 && filters.exact("runtime", "container")
-                && (filters.all("name").isEmpty() || filters.prefix("name", Portraits.name(view, task)))
+                && (filters.all("name").isEmpty() || filters.prefix("name", ApiJson.name(view, task)))
                 && (filters.all("label").isEmpty() || filters.labels("label", labels(view, task)))
                 && isOfSpecAsked(view, task, filters.all("_up-to-date"));
     }

@@ -4,8 +4,8 @@ import static io.panal.core.manager.FakeCluster.replicated;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.agent.NetworkOrders;
+import io.panal.core.api.ApiJson;
 import io.panal.core.api.ClusterEvents;
-import io.panal.core.api.Portraits;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.turn.Limits;
 import io.panal.core.model.Id;
@@ -111,7 +111,7 @@ class NetworkKeysTest {
 
         for (Network.Key key : sealing(cluster).keys()) {
             assertThat(safe.toString()).doesNotContain(key.secret());
-            assertThat(Portraits.network(safe).toString()).doesNotContain(key.secret());
+            assertThat(ApiJson.network(safe).toString()).doesNotContain(key.secret());
         }
         assertThat(cluster.log.subList(logged, cluster.log.size()))
                 .anyMatch(batch -> batch.toString().contains("safe"))

@@ -4,7 +4,7 @@ import io.panal.containers.devices.CdiDevices;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerState;
-import io.panal.core.api.Portraits;
+import io.panal.core.api.ApiJson;
 import io.panal.core.api.Standing;
 import io.panal.core.store.View;
 import io.panal.http.Call;
@@ -237,6 +237,6 @@ final class InfoCalls {
     private static void addState(ObjectNode node, View view) {
         node.put("Nodes", view.nodes().size());
         node.put("Managers", view.managers().size());
-        view.cluster().ifPresent(cluster -> node.set("Cluster", Portraits.cluster(cluster)));
+        view.cluster().ifPresent(cluster -> node.set("Cluster", ApiJson.cluster(cluster)));
     }
 }

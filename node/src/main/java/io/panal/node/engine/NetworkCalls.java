@@ -2,11 +2,12 @@ package io.panal.node.engine;
 
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.plan.Container;
+import io.panal.core.api.ApiJson;
+import io.panal.core.api.ClusterNetworkCalls;
 import io.panal.core.api.Filters;
 import io.panal.core.api.HostRequests;
 import io.panal.core.api.Lookup;
 import io.panal.core.api.Parameters;
-import io.panal.core.api.Portraits;
 import io.panal.core.api.Standing;
 import io.panal.core.host.CreateNetwork;
 import io.panal.core.manager.control.Answer;
@@ -116,19 +117,19 @@ final class NetworkCalls {
     }
 
     private void list(Call call) throws IOException {
-        Filters filters = io.panal.core.api.NetworkCalls.filters(call.query());
+        Filters filters = ClusterNetworkCalls.filters(call.query());
         ArrayNode list = JsonBodies.object().putArray("list");
         Optional<View> view = view();
         if (view.isPresent()) {
             for (Network network : view.get().networks().all()) {
-                if (io.panal.core.api.NetworkCalls.isShown(network, view.get(), filters)) {
-                    add(list, Portraits.network(network), filters);
+                if (ClusterNetworkCalls.isShown(network, view.get(), filters)) {
+                    add(list, ApiJson.network(network), filters);
                 }
             }
         }
         for (Network network : view.isPresent() ? List.<Network>of() : attachments.known()) {
-            if (io.panal.core.api.NetworkCalls.isAsAsked(filters, false)) {
-                add(list, Portraits.network(network), filters);
+            if (ClusterNetworkCalls.isAsAsked(filters, false)) {
+                add(list, ApiJson.network(network), filters);
             }
         }
         if (local.find(LocalNetwork.DEFAULT).isEmpty()) {
@@ -137,12 +138,12 @@ final class NetworkCalls {
             add(list, LocalNetworkJson.base(LocalNetwork.DEFAULT, id, "bridge"), filters);
         }
         for (LocalNetwork network : local.list()) {
-            if (io.panal.core.api.NetworkCalls.isAsAsked(filters, !network.isDefault() && !local.isUsed(network))) {
+            if (ClusterNetworkCalls.isAsAsked(filters, !network.isDefault() && !local.isUsed(network))) {
                 add(list, LocalNetworkJson.shown(network, JsonBodies.object()), filters);
             }
         }
         for (BuiltInNetworks.Own own : builtIn.all()) {
-            if (io.panal.core.api.NetworkCalls.isAsAsked(filters, false)) {
+            if (ClusterNetworkCalls.isAsAsked(filters, false)) {
                 add(list, builtIn.shown(own, users(own.name())), filters);
             }
         }
@@ -150,7 +151,7 @@ final class NetworkCalls {
     }
 
     private static void add(ArrayNode list, ObjectNode network, Filters filters) {
-        if (io.panal.core.api.NetworkCalls.fits(network, filters)) {
+        if (ClusterNetworkCalls.fits(network, filters)) {
             list.add(network);
         }
     }
@@ -188,7 +189,7 @@ final class NetworkCalls {
         } else if (own.isPresent() && !scope.equals("swarm")) {
             JsonBodies.json(call, 200, own.get());
         } else if (known.isPresent() && !scope.equals("local")) {
-            ObjectNode node = Portraits.network(known.get());
+            ObjectNode node = ApiJson.network(known.get());
             node.set("Containers", users(known.get().spec().name()));
             JsonBodies.json(call, 200, node);
         } else {
@@ -318,7 +319,7 @@ final class NetworkCalls {
             for (Network network : view.get().networks().all()) {
                 // The leader refuses to remove a network in use, including one that came into use meanwhile.
                 if (!network.spec().ingress()
-                        && io.panal.core.api.NetworkCalls.isShown(network)
+                        && ClusterNetworkCalls.isShown(network)
                         && filters.fits(network.spec().labels(), network.meta().createdAt())
                         && swarm.submit(new Command.RemoveNetwork(network.id())) instanceof Answer.Done) {
                     gone.add(network.spec().name());

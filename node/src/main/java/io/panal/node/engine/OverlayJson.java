@@ -1,6 +1,6 @@
 package io.panal.node.engine;
 
-import io.panal.core.api.Portraits;
+import io.panal.core.api.ApiJson;
 import io.panal.core.manager.allocator.Subnet;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
@@ -27,7 +27,7 @@ final class OverlayJson {
     /// @param containers this host's containers on it
     /// @param verbose whether to add its services and their tasks on all nodes
     static ObjectNode shown(View view, Network network, ObjectNode containers, boolean verbose) {
-        ObjectNode node = Portraits.network(network);
+        ObjectNode node = ApiJson.network(network);
         if (network.isPredefined()) {
             return node;
         }
@@ -137,7 +137,7 @@ final class OverlayJson {
                 .containerStatus()
                 .map(TaskStatus.ContainerStatus::containerId)
                 .orElse("");
-        node.put("Name", Portraits.name(view, task));
+        node.put("Name", ApiJson.name(view, task));
         node.put(
                 "EndpointID",
                 container.isEmpty()

@@ -15,13 +15,13 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executors;
 
 /// Runs programs in a session's machines, as root.
-public record MachineShell(Door door) {
+public record MachineShell(EntryCommands commands) {
     private static final int MOST_BYTES = 1 << 20;
     private static final List<String> ENVIRONMENT = List.of("HOME=/root", "TERM=dumb");
 
     /// How to enter a machine, see [Machines#entry].
     @FunctionalInterface
-    public interface Door {
+    public interface EntryCommands {
         List<String> entry(MachineName name, boolean terminal, List<String> environment) throws IOException;
     }
 
@@ -65,7 +65,7 @@ public record MachineShell(Door door) {
         if (command.stream().anyMatch(word -> word.indexOf('\0') >= 0)) {
             throw new HttpRefusal(400, "a command must not contain null characters");
         }
-        var line = new ArrayList<>(door.entry(name, false, ENVIRONMENT));
+        var line = new ArrayList<>(commands.entry(name, false, ENVIRONMENT));
         line.addAll(command);
         return new ProcessBuilder(line).start();
     }

@@ -26,7 +26,7 @@ final class Forwarder implements Closeable {
     private static final int CONNECT_MILLISECONDS = 5000;
 
     private final InetAddress listen;
-    private final Map<InetSocketAddress, Door> open = new HashMap<>();
+    private final Map<InetSocketAddress, ForwardedPort> open = new HashMap<>();
 
     /// @param listen the address at which this host can be reached
     Forwarder(InetAddress listen) {
@@ -34,23 +34,23 @@ final class Forwarder implements Closeable {
     }
 
     /// @param session to which the machine belongs
-    private record Door(String session, ServerSocket socket) {}
+    private record ForwardedPort(String session, ServerSocket socket) {}
 
     /// @param target a port of one of the session's machines
     /// @return the URL for the browser that sent this request
     synchronized String open(Exchange exchange, String session, InetSocketAddress target) throws IOException {
-        Door door = open.get(target);
-        if (door == null) {
+        ForwardedPort forwarded = open.get(target);
+        if (forwarded == null) {
             if (open.size() >= MOST) {
                 throw new HttpRefusal(409, "%d ports are open already".formatted(MOST));
             }
             var opened = new ServerSocket(0, 50, listen);
-            door = new Door(session, opened);
-            open.put(target, door);
+            forwarded = new ForwardedPort(session, opened);
+            open.put(target, forwarded);
             Thread.ofVirtual().name("forward " + target).start(() -> accept(opened, target));
         }
         String host = exchange.header("Host").orElse("localhost").replaceFirst(":\\d+$", "");
-        return "http://%s:%d/".formatted(host, door.socket().getLocalPort());
+        return "http://%s:%d/".formatted(host, forwarded.socket().getLocalPort());
     }
 
     private static void accept(ServerSocket listening, InetSocketAddress target) {
@@ -90,23 +90,23 @@ final class Forwarder implements Closeable {
 
     /// The keys of sessions with open ports.
     synchronized Set<String> known() {
-        return open.values().stream().map(Door::session).collect(Collectors.toSet());
+        return open.values().stream().map(ForwardedPort::session).collect(Collectors.toSet());
     }
 
     /// Closes a session's ports, because another session may soon get its addresses.
     synchronized void forget(String session) throws IOException {
-        for (Door door : List.copyOf(open.values())) {
-            if (door.session().equals(session)) {
-                door.socket().close();
-                open.values().remove(door);
+        for (ForwardedPort forwarded : List.copyOf(open.values())) {
+            if (forwarded.session().equals(session)) {
+                forwarded.socket().close();
+                open.values().remove(forwarded);
             }
         }
     }
 
     @Override
     public synchronized void close() throws IOException {
-        for (Door door : open.values()) {
-            door.socket().close();
+        for (ForwardedPort forwarded : open.values()) {
+            forwarded.socket().close();
         }
         open.clear();
     }

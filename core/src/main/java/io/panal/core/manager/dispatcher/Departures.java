@@ -22,12 +22,12 @@ import java.util.TreeMap;
 final class Departures {
     private final View view;
     private final Endpoints endpoints;
-    private final Map<Id<Node>, Session> sessions;
+    private final Map<Id<Node>, AgentSession> sessions;
     private final Limits limits;
     private final NavigableMap<Id<Network>, Long> followed = new TreeMap<>();
 
     /// For one state and its acknowledgements. Create a new instance for each use.
-    Departures(View view, Endpoints endpoints, Map<Id<Node>, Session> sessions, Limits limits) {
+    Departures(View view, Endpoints endpoints, Map<Id<Node>, AgentSession> sessions, Limits limits) {
         this.view = view;
         this.endpoints = endpoints;
         this.sessions = sessions;
@@ -35,7 +35,7 @@ final class Departures {
     }
 
     /// @param own the session of the task's node
-    Instant end(Task task, Session own, Moment moment) {
+    Instant end(Task task, AgentSession own, Moment moment) {
         Instant latest = moment.dated(task.meta().updatedAt()).plus(limits.farewellMost());
         if (!isOut(task)) {
             return latest;

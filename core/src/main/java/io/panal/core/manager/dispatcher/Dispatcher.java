@@ -52,7 +52,7 @@ public final class Dispatcher {
     private static final int RECONNECTION_EXTENDED = 4;
 
     private final Limits limits;
-    private final Map<Id<Node>, Session> sessions = new LinkedHashMap<>();
+    private final Map<Id<Node>, AgentSession> sessions = new LinkedHashMap<>();
     private final OrderQueue queue = new OrderQueue();
 
     /// Nodes with tasks that stop when other nodes have acknowledged their orders.
@@ -107,7 +107,7 @@ public final class Dispatcher {
         if (!lastHeard.containsKey(event.node())) {
             lastArrival = now;
         }
-        sessions.put(event.node(), new Session(event.node(), event.session()));
+        sessions.put(event.node(), new AgentSession(event.node(), event.session()));
         queue.put(event.node(), Optional.of(Instant.EPOCH));
         heard(event.node(), now);
         inbox.add(event);
@@ -334,7 +334,7 @@ public final class Dispatcher {
         }
     }
 
-    private void stale(Id<Node> node, Session session) {
+    private void stale(Id<Node> node, AgentSession session) {
         session.stale(version);
         queue.put(node, session.dueAt());
     }
@@ -352,17 +352,17 @@ public final class Dispatcher {
         partings.clear();
         Departures departures = new Departures(view, endpoints, sessions, limits);
         for (Id<Node> id : queue.take(now)) {
-            Session session = sessions.get(id);
+            AgentSession session = sessions.get(id);
             if (session != null) {
                 orders(id, session, departures, new Moment(now, jumps), view).ifPresent(effects::add);
-                queue.put(id, Optional.ofNullable(sessions.get(id)).flatMap(Session::dueAt));
+                queue.put(id, Optional.ofNullable(sessions.get(id)).flatMap(AgentSession::dueAt));
             }
         }
         return effects;
     }
 
     private Optional<ManagerEffect> orders(
-            Id<Node> id, Session session, Departures departures, Moment moment, View view) {
+            Id<Node> id, AgentSession session, Departures departures, Moment moment, View view) {
         Optional<Node> node = view.nodes().find(id);
         if (node.isEmpty()) {
             sessions.remove(id);

@@ -12,7 +12,7 @@ import java.io.IOException;
 ///
 /// @param role the nodes' new role
 /// @param done the message for each changed node, after its name
-record NodeRole(String role, String before, String done) implements Command.Action {
+record NodeRoleChange(String role, String before, String done) implements Command.Action {
     static Command promote() {
         CommandUsage usage = CommandUsage.of(
                 "panal node promote",
@@ -20,7 +20,7 @@ record NodeRole(String role, String before, String done) implements Command.Acti
                 "Promote one or more nodes to manager in the swarm",
                 "",
                 CommandUsage.Arity.SOME);
-        return new Command.Leaf(usage, new NodeRole("manager", "Node ", " promoted to a manager in the swarm."));
+        return new Command.Leaf(usage, new NodeRoleChange("manager", "Node ", " promoted to a manager in the swarm."));
     }
 
     static Command demote() {
@@ -30,7 +30,7 @@ record NodeRole(String role, String before, String done) implements Command.Acti
                 "Demote one or more nodes from manager in the swarm",
                 "",
                 CommandUsage.Arity.SOME);
-        return new Command.Leaf(usage, new NodeRole("worker", "Manager ", " demoted in the swarm."));
+        return new Command.Leaf(usage, new NodeRoleChange("worker", "Manager ", " demoted in the swarm."));
     }
 
     @Override

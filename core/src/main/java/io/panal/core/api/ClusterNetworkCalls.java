@@ -15,14 +15,14 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /// `/networks`, for networks of the swarm.
-public final class NetworkCalls {
+public final class ClusterNetworkCalls {
     private static final List<String> FILTERS =
             List.of("dangling", "driver", "id", "label", "name", "scope", "type", "idOrName");
     private static final List<String> TYPES = List.of("builtin", "custom");
     private static final List<String> TRUE = List.of("true", "1");
     private static final List<String> FALSE = List.of("false", "0");
 
-    private NetworkCalls() {}
+    private ClusterNetworkCalls() {}
 
     static ApiResult handle(Ask ask, List<String> path) {
         String method = ask.request().method();
@@ -32,7 +32,7 @@ public final class NetworkCalls {
         // The names of a host's own networks may contain slashes, and clients ask for them here too.
         String name = String.join("/", path.subList(1, path.size()));
         return switch (method) {
-            case "GET" -> Answered.json(200, Portraits.network(Lookup.network(ask.view(), name)));
+            case "GET" -> Answered.json(200, ApiJson.network(Lookup.network(ask.view(), name)));
             case "DELETE" ->
                 new Submit(
                         new Command.RemoveNetwork(
@@ -47,7 +47,7 @@ public final class NetworkCalls {
         Filters filters = filters(ask.query());
         return new ApiResult.Listed(ask.view().networks().all().stream()
                 .filter(network -> isShown(network, ask.view(), filters))
-                .map(Portraits::network)
+                .map(ApiJson::network)
                 .filter(network -> fits(network, filters)));
     }
 

@@ -12,29 +12,29 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-class DoorTest {
+class LogAdmissionTest {
     private static final Optional<Id<Node>> NO_LEADER = Optional.empty();
 
     private Instant now = Instant.EPOCH;
     private int questions;
-    private Door door = new Door(Set.of());
+    private LogAdmission admission = new LogAdmission(Set.of());
 
-    private static Door.Known known(Optional<Id<Node>> leader, String... nodes) {
-        return new Door.Known(10, ids(nodes), nodes.length > 0, nodes.length, leader);
+    private static LogAdmission.Known known(Optional<Id<Node>> leader, String... nodes) {
+        return new LogAdmission.Known(10, ids(nodes), nodes.length > 0, nodes.length, leader);
     }
 
     private static Set<Id<Node>> ids(String... nodes) {
         return Stream.of(nodes).map(Id<Node>::new).collect(Collectors.toSet());
     }
 
-    private boolean admits(String node, Door.Known known) {
-        Door.Verdict verdict = door.called(new Id<>(node), known, node.equals("former"), now);
+    private boolean admits(String node, LogAdmission.Known known) {
+        LogAdmission.Verdict verdict = admission.called(new Id<>(node), known, node.equals("former"), now);
         questions += verdict.isAsking() ? 1 : 0;
         return verdict.isAdmitted();
     }
 
     private void hear(long index, String... nodes) {
-        door.hear(new Door.Said(index, ids(nodes)), now);
+        admission.hear(new LogAdmission.Said(index, ids(nodes)), now);
     }
 
     private void pass(Duration duration) {
@@ -48,7 +48,7 @@ class DoorTest {
 
     @Test
     void whoIsJoiningAfterAnIntroductionHearsOnlyThoseWhoWereMembersThen() {
-        door = new Door(ids("a", "b"));
+        admission = new LogAdmission(ids("a", "b"));
 
         assertThat(admits("a", known(NO_LEADER))).isTrue();
         assertThat(admits("former", known(NO_LEADER))).isFalse();
@@ -57,8 +57,8 @@ class DoorTest {
     /// A member that receives the log from its beginning finds old lists of members there.
     @Test
     void whoIsJoiningHearsTheMembersOfTodayWhateverItsLogSaysSoFar() {
-        door = new Door(ids("b", "c"));
-        var once = new Door.Known(3, ids("a", "b"), false, 2, NO_LEADER);
+        admission = new LogAdmission(ids("b", "c"));
+        var once = new LogAdmission.Known(3, ids("a", "b"), false, 2, NO_LEADER);
 
         assertThat(admits("c", once)).isTrue();
         assertThat(admits("a", once)).isFalse();
@@ -101,7 +101,7 @@ class DoorTest {
 
         assertThat(admits("new", behind)).isTrue();
         assertThat(admits("other", behind)).isFalse();
-        assertThat(admits("new", new Door.Known(12, ids("a", "b", "c"), true, 3, NO_LEADER)))
+        assertThat(admits("new", new LogAdmission.Known(12, ids("a", "b", "c"), true, 3, NO_LEADER)))
                 .isFalse();
     }
 

@@ -12,19 +12,19 @@ import javax.net.ssl.SSLContext;
 ///
 /// Uses HTTP/1.0 with one request for each connection, so the answer ends with the connection. Loading the JDK's
 /// HTTP client takes longer than starting a machine.
-public final class EngineClient {
+public final class DaemonProbe {
     private static final int LONGEST_ANSWER = 1 << 20;
 
     private final SSLContext context;
 
-    private EngineClient(SSLContext context) {
+    private DaemonProbe(SSLContext context) {
         this.context = context;
     }
 
     /// @param certificates a directory with ca.pem, cert.pem and key.pem
-    public static EngineClient with(Path certificates) throws IOException {
+    public static DaemonProbe with(Path certificates) throws IOException {
         TrialHandshake.prepare();
-        return new EngineClient(Contexts.of(certificates, "cert.pem", "key.pem"));
+        return new DaemonProbe(Contexts.of(certificates, "cert.pem", "key.pem"));
     }
 
     /// The body of `GET path`.

@@ -25,10 +25,10 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /// Converts the state's objects to the Engine API's format (API 1.41 of Docker 20.10, including `insertDefaults`).
-public final class Portraits {
+public final class ApiJson {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
-    private Portraits() {}
+    private ApiJson() {}
 
     private static ObjectNode base(Stored<?> object) {
         Meta meta = object.meta();

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// A session of a node's agent, and the orders that the leader has sent in it.
-final class Session {
+final class AgentSession {
     private static final int UNACKNOWLEDGED_MOST = 64;
 
     private final String name;
@@ -32,7 +32,7 @@ final class Session {
     /// The node's tasks that should stop and get no new connections from any node, and since when.
     private final NavigableMap<Id<Task>, Instant> outSince = new TreeMap<>();
 
-    Session(Id<Node> node, String name) {
+    AgentSession(Id<Node> node, String name) {
         this.name = name;
         this.tasks = new TaskOrders(node);
     }

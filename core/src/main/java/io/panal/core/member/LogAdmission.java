@@ -18,7 +18,7 @@ import java.util.TreeSet;
 /// newest answer. Only if none of them answers does it accept a node that it has never seen.
 ///
 /// This is not an actor because it answers every call immediately, but it also receives the time as an argument.
-public final class Door {
+public final class LogAdmission {
     /// How long a leader that has removed itself may still call, to receive the last answers.
     private static final Duration LEAVING = Duration.ofSeconds(2);
     private static final Duration BETWEEN_QUESTIONS = Duration.ofSeconds(1);
@@ -64,7 +64,7 @@ public final class Door {
     }
 
     /// @param introduced the members when this one joined; empty if unknown
-    public Door(Set<Id<Node>> introduced) {
+    public LogAdmission(Set<Id<Node>> introduced) {
         this.introduced = new TreeSet<>(introduced);
     }
 
