@@ -1,9 +1,11 @@
 """Three managers of Panal or dockerd, each in a network namespace of its own, for the benchmarks beside this file."""
-import http.client, json, os, shutil, socket, subprocess, sys, tempfile, time
+import http.client, json, os, shutil, signal, socket, subprocess, sys, tempfile, time
 
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 PROGRAM = os.environ.get("PANAL_PROGRAM", f"{ROOT}/program/target/panal")
 API = "/v1.41"
+# Cleans up as after Ctrl-C.
+signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
 
 
 class Unix(http.client.HTTPConnection):
