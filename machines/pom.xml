@@ -11,6 +11,11 @@
 
     <dependencies>
         <dependency>
+            <groupId>io.panal</groupId>
+            <artifactId>panal-core</artifactId>
+            <version>${project.version}</version>
+        </dependency>
+        <dependency>
             <groupId>org.bouncycastle</groupId>
             <artifactId>bcpkix-jdk18on</artifactId>
         </dependency>

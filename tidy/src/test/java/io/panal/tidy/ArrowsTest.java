@@ -20,7 +20,7 @@ class ArrowsTest {
             containerd |
             buildkit   |
             kernel     |
-            machines   |
+            machines   | core
             compose    | core
             images     | core
             http       | core images kernel

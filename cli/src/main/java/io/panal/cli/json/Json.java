@@ -1,15 +1,11 @@
 package io.panal.cli.json;
 
+import io.panal.core.codec.JsonTrees;
 import java.io.IOException;
 import java.io.InputStream;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.json.JsonFactory;
 
@@ -23,7 +19,7 @@ public final class Json {
     public static @Nullable Object read(byte[] text) throws IOException {
         try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), text)) {
             parser.nextToken();
-            return value(parser);
+            return JsonTrees.value(parser);
         } catch (JacksonException unreadable) {
             throw new IOException(unreadable.getOriginalMessage(), unreadable);
         }
@@ -50,7 +46,7 @@ public final class Json {
         /// @throws IOException if the input is not JSON
         public @Nullable Object next() throws IOException {
             try {
-                return parser.nextToken() == null ? null : value(parser);
+                return parser.nextToken() == null ? null : JsonTrees.value(parser);
             } catch (JacksonException unreadable) {
                 throw new IOException(unreadable.getOriginalMessage(), unreadable);
             }
@@ -60,46 +56,6 @@ public final class Json {
         public void close() {
             parser.close();
         }
-    }
-
-    private static @Nullable Object value(JsonParser parser) {
-        JsonToken token = parser.currentToken();
-        if (token == null) {
-            return null;
-        }
-        return switch (token) {
-            case START_OBJECT -> {
-                Map<String, @Nullable Object> map = new LinkedHashMap<>();
-                while (parser.nextToken() != JsonToken.END_OBJECT) {
-                    String name = parser.currentName();
-                    parser.nextToken();
-                    map.put(name, value(parser));
-                }
-                yield map;
-            }
-            case START_ARRAY -> {
-                List<@Nullable Object> list = new ArrayList<>();
-                while (parser.nextToken() != JsonToken.END_ARRAY) {
-                    list.add(value(parser));
-                }
-                yield list;
-            }
-            case VALUE_STRING -> parser.getString();
-            case VALUE_NUMBER_INT -> number(parser);
-            case VALUE_NUMBER_FLOAT -> parser.getDoubleValue();
-            case VALUE_TRUE -> true;
-            case VALUE_FALSE -> false;
-            case VALUE_NULL -> null;
-            case END_OBJECT, END_ARRAY, PROPERTY_NAME, NOT_AVAILABLE, VALUE_EMBEDDED_OBJECT ->
-                throw new IllegalStateException("no value starts with " + token);
-        };
-    }
-
-    private static Object number(JsonParser parser) {
-        return switch (parser.getNumberType()) {
-            case INT, LONG -> parser.getLongValue();
-            case BIG_INTEGER, FLOAT, DOUBLE, BIG_DECIMAL -> parser.getBigIntegerValue();
-        };
     }
 
     /// On one line without blanks, like Go's `json.Marshal`.

@@ -12,6 +12,7 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 
 /// Machine records in docker-machine's format (ConfigVersion 3), so that existing scripts can read them.
 public final class Records {
@@ -101,9 +102,7 @@ public final class Records {
 
     private static Map<String, Object> child(Map<String, Object> parent, String name) throws JsonUnreadable {
         if (parent.get(name) instanceof Map<?, ?> map) {
-            var copy = object();
-            map.forEach((key, value) -> copy.put(key.toString(), value));
-            return copy;
+            return StoreJson.fields(map);
         }
         throw new JsonUnreadable("no object " + name, null);
     }
@@ -124,7 +123,7 @@ public final class Records {
 
     private static List<String> texts(Map<String, Object> parent, String name) throws JsonUnreadable {
         if (parent.get(name) instanceof List<?> list) {
-            return list.stream().map(Object::toString).toList();
+            return list.stream().filter(Objects::nonNull).map(Object::toString).toList();
         }
         throw new JsonUnreadable("no list " + name, null);
     }

@@ -1,17 +1,15 @@
 package io.panal.machines.store;
 
-import java.util.ArrayList;
+import io.panal.core.codec.JsonTrees;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import tools.jackson.core.JacksonException;
-import tools.jackson.core.JsonParser;
-import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.io.JsonStringEncoder;
 import tools.jackson.core.json.JsonFactory;
 
-/// JSON as maps, lists, texts, numbers and booleans; null values are omitted.
+/// The JSON files of machines, as the maps and lists of [JsonTrees].
 public final class StoreJson {
     private static final JsonFactory FACTORY = new JsonFactory();
 
@@ -31,54 +29,25 @@ public final class StoreJson {
     /// @throws JsonUnreadable if the text is anything else
     public static Map<String, Object> read(String text) throws JsonUnreadable {
         try (var parser = FACTORY.createParser(ObjectReadContext.empty(), text)) {
-            if (parser.nextToken() != JsonToken.START_OBJECT) {
+            parser.nextToken();
+            if (!(JsonTrees.value(parser) instanceof Map<?, ?> fields)) {
                 throw new JsonUnreadable("not a JSON object", null);
             }
-            return fields(parser);
+            return fields(fields);
         } catch (JacksonException unreadable) {
             throw new JsonUnreadable(unreadable.getOriginalMessage(), unreadable);
         }
     }
 
-    private static Map<String, Object> fields(JsonParser parser) {
+    /// The fields of an object that was read, except those that are null.
+    static Map<String, Object> fields(Map<?, ?> read) {
         var object = new LinkedHashMap<String, Object>();
-        while (parser.nextToken() == JsonToken.PROPERTY_NAME) {
-            var name = parser.currentName();
-            if (parser.nextToken() != JsonToken.VALUE_NULL) {
-                object.put(name, value(parser));
+        for (var field : read.entrySet()) {
+            if (field.getValue() != null) {
+                object.put(field.getKey().toString(), field.getValue());
             }
         }
         return object;
-    }
-
-    private static List<Object> elements(JsonParser parser) {
-        var list = new ArrayList<Object>();
-        while (parser.nextToken() != JsonToken.END_ARRAY) {
-            if (parser.currentToken() != JsonToken.VALUE_NULL) {
-                list.add(value(parser));
-            }
-        }
-        return list;
-    }
-
-    private static Object value(JsonParser parser) {
-        var token = parser.currentToken();
-        if (token == JsonToken.START_OBJECT) {
-            return fields(parser);
-        }
-        if (token == JsonToken.START_ARRAY) {
-            return elements(parser);
-        }
-        if (token == JsonToken.VALUE_TRUE || token == JsonToken.VALUE_FALSE) {
-            return token == JsonToken.VALUE_TRUE;
-        }
-        if (token == JsonToken.VALUE_NUMBER_INT) {
-            return parser.getLongValue();
-        }
-        if (token == JsonToken.VALUE_NUMBER_FLOAT) {
-            return parser.getDoubleValue();
-        }
-        return parser.getString();
     }
 
     /// Writes JSON with an indentation of four spaces, as docker-machine does.
