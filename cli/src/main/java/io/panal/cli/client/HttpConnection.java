@@ -23,23 +23,31 @@ public final class HttpConnection implements EngineTransport {
 
     @Override
     public Response send(String method, String path, String headers, byte[] body) throws IOException {
-        Wire current = wire;
-        boolean fresh = current == null;
-        if (current == null) {
-            current = Wire.open(endpoint);
-            wire = current;
-        }
+        boolean isKept = wire != null;
         try {
-            return exchange(current, method, path, headers, body);
+            return sendOnce(method, path, headers, body);
         } catch (EOFException closed) {
-            close();
-            if (fresh) {
+            if (!isKept) {
                 throw closed;
             }
             // The daemon may have closed an idle connection, so try once with a new one.
-            current = Wire.open(endpoint);
-            wire = current;
+            return sendOnce(method, path, headers, body);
+        }
+    }
+
+    /// A connection is never used again after a failure.
+    private Response sendOnce(String method, String path, String headers, byte[] body) throws IOException {
+        Wire current = wire == null ? Wire.open(endpoint) : wire;
+        wire = current;
+        try {
             return exchange(current, method, path, headers, body);
+        } catch (IOException failed) {
+            try {
+                close();
+            } catch (IOException unclosed) {
+                failed.addSuppressed(unclosed);
+            }
+            throw failed;
         }
     }
 
