@@ -2,7 +2,6 @@ package io.panal.cli;
 
 import io.panal.cli.client.RefusedException;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandLine;
 import io.panal.cli.command.CommandUsage;
@@ -12,6 +11,7 @@ import io.panal.cli.command.Session;
 import io.panal.cli.command.Session.Streams;
 import io.panal.cli.command.Session.Surroundings;
 import io.panal.cli.command.StandardStreams;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.template.TemplateFailure;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
@@ -55,17 +55,17 @@ public final class Cli {
     private final Surroundings surroundings;
 
     /// @param outside commands of other modules, in the order of the help
-    public Cli(List<Command> outside) {
+    public Cli(List<Subcommand> outside) {
         this(outside, Surroundings.REAL);
     }
 
     /// @param outside commands of other modules, in the order of the help
     /// @param surroundings replacements for a simulated cluster
-    public Cli(List<Command> outside, Surroundings surroundings) {
+    public Cli(List<Subcommand> outside, Surroundings surroundings) {
         this.surroundings = surroundings;
         Commands commands = new Commands(outside);
         List<String> more = new ArrayList<>();
-        for (Command command : outside) {
+        for (Subcommand command : outside) {
             more.add(command.name());
         }
         CommandLine.Sections sections = more.isEmpty()

@@ -1,7 +1,7 @@
 package io.panal.cli;
 
-import io.panal.cli.command.Command;
 import io.panal.cli.command.Session.Streams;
+import io.panal.cli.command.Subcommand;
 import io.panal.machines.tls.RehearsalServer;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -95,12 +95,12 @@ public final class CommandWarmUp {
     /// Returns when every command has run.
     ///
     /// @param outside commands of other modules, which are looked up but not run
-    public static void run(List<Command> outside) throws IOException {
+    public static void run(List<Subcommand> outside) throws IOException {
         run(outside, COMMANDS, "");
     }
 
     /// The commands that read compose files.
-    public static void withFiles(List<Command> outside) throws IOException {
+    public static void withFiles(List<Subcommand> outside) throws IOException {
         run(
                 outside,
                 List.of(
@@ -110,7 +110,7 @@ public final class CommandWarmUp {
                 COMPOSE);
     }
 
-    private static void run(List<Command> outside, List<List<String>> commands, String input) throws IOException {
+    private static void run(List<Subcommand> outside, List<List<String>> commands, String input) throws IOException {
         Path directory = Files.createTempDirectory("panal-rehearsal");
         Path socket = directory.resolve("docker.sock");
         try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {

@@ -1,7 +1,7 @@
 package io.panal.cli;
 
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandLine;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.doctor.DoctorCommand;
 import io.panal.cli.host.HostCommands;
 import io.panal.cli.network.NetworkCommands;
@@ -19,7 +19,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// The commands by their first word. Each is created only when it is needed.
-final class Commands implements Command.Lookup {
+final class Commands implements Subcommand.Lookup {
     static final List<String> TITLES = List.of("Swarm Commands", "Commands");
     static final List<List<String>> NAMES = List.of(
             List.of("config", "node", "secret", "service", "stack", "swarm"),
@@ -44,10 +44,10 @@ final class Commands implements Command.Lookup {
                     "stop",
                     "version"));
 
-    private final List<Command> outside;
+    private final List<Subcommand> outside;
     private @Nullable CommandLine commandLine;
 
-    Commands(List<Command> outside) {
+    Commands(List<Subcommand> outside) {
         this.outside = outside;
     }
 
@@ -57,8 +57,8 @@ final class Commands implements Command.Lookup {
     }
 
     @Override
-    public Optional<Command> find(String name) {
-        Command own = switch (name) {
+    public Optional<Subcommand> find(String name) {
+        Subcommand own = switch (name) {
             case "completion" -> new ShellCompletion(commandLine).group();
             case "__complete" -> new ShellCompletion(commandLine).answer();
             case "node" -> NodeCommands.group();
@@ -79,7 +79,7 @@ final class Commands implements Command.Lookup {
         if (own != null) {
             return Optional.of(own);
         }
-        for (Command command : outside) {
+        for (Subcommand command : outside) {
             if (command.name().equals(name)) {
                 return Optional.of(command);
             }

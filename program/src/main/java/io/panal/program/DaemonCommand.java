@@ -1,11 +1,11 @@
 package io.panal.program;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Flag;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.node.Daemon;
 import io.panal.node.configuration.Configuration;
 import java.io.IOException;
@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /// `panal daemon`: runs this node until a signal ends it.
-final class DaemonCommand implements Command.Action {
+final class DaemonCommand implements Subcommand.Action {
     /// The flags of all keys, as text, so that other commands do not load the keys' classes.
     static final String OPTIONS = """
             --add-runtime map   Programs for docker run --runtime beside runc: NAME=PATH, or NAME=SHIM as containerd calls it
@@ -113,8 +113,8 @@ final class DaemonCommand implements Command.Action {
 
     private DaemonCommand() {}
 
-    static Command command() {
-        return new Command.Leaf(
+    static Subcommand command() {
+        return new Subcommand.Leaf(
                 CommandUsage.of(
                         "panal daemon", "[OPTIONS]", "Run this node's daemon", OPTIONS, CommandUsage.Arity.NONE),
                 new DaemonCommand());

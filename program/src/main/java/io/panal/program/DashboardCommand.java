@@ -1,15 +1,15 @@
 package io.panal.program;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.web.command.DashboardProgram;
 import java.io.IOException;
 
 /// `panal dashboard`: shows a cluster in the browser. Its classes are loaded only when it runs.
-final class DashboardCommand implements Command.Action {
+final class DashboardCommand implements Subcommand.Action {
     private static final String OPTIONS = """
             -H, --host list      A manager's engine, of Panal or Docker; repeat it to name several, of which any may answer (default the engine of other commands)
             --listen string      Address of the page; with TLS and tokens if other hosts can reach it (default "127.0.0.1:8881")
@@ -23,8 +23,8 @@ final class DashboardCommand implements Command.Action {
 
     private DashboardCommand() {}
 
-    static Command command() {
-        return new Command.Leaf(
+    static Subcommand command() {
+        return new Subcommand.Leaf(
                 CommandUsage.of(
                         "panal dashboard",
                         "[OPTIONS]",

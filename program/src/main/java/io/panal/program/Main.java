@@ -1,7 +1,7 @@
 package io.panal.program;
 
 import io.panal.cli.Cli;
-import io.panal.cli.command.Command;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.machine.MachineCommand;
 import io.panal.program.lab.LabCommand;
 import java.util.List;
@@ -20,7 +20,7 @@ public final class Main {
     }
 
     /// Commands that exist only in this program.
-    static List<Command> commands() {
+    static List<Subcommand> commands() {
         return List.of(
                 MachineCommand.command(),
                 DaemonCommand.command(),

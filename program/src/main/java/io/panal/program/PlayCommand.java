@@ -1,15 +1,15 @@
 package io.panal.program;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.web.command.PlayProgram;
 import java.io.IOException;
 
 /// `panal play`: the playground. Its classes are loaded only when it runs.
-final class PlayCommand implements Command.Action {
+final class PlayCommand implements Subcommand.Action {
     private static final String OPTIONS = """
             --cpus string        Cores that all machines of a session may use together (default all)
             --directory string   Directory of the sessions (default "/var/lib/panal-play")
@@ -27,8 +27,8 @@ final class PlayCommand implements Command.Action {
 
     private PlayCommand() {}
 
-    static Command command() {
-        return new Command.Leaf(
+    static Subcommand command() {
+        return new Subcommand.Leaf(
                 CommandUsage.of(
                         "panal play",
                         "[OPTIONS] [create|ls|exec|cp|rm]",

@@ -1,15 +1,15 @@
 package io.panal.program;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// `panal simulate`: simulates whole swarms with faults in one process.
-final class SimulateCommand implements Command.Action {
+final class SimulateCommand implements Subcommand.Action {
     private static final String OPTIONS = """
             --seed int   Simulate only this seed and print everything that happens
             --seeds string   Number of swarms to simulate, or a range of seeds: 500, 1001-2000 (default "100")
@@ -20,8 +20,8 @@ final class SimulateCommand implements Command.Action {
 
     private SimulateCommand() {}
 
-    static Command command() {
-        return new Command.Leaf(
+    static Subcommand command() {
+        return new Subcommand.Leaf(
                 CommandUsage.of(
                         "panal simulate",
                         "[OPTIONS]",

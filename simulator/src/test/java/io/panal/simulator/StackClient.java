@@ -3,12 +3,12 @@ package io.panal.simulator;
 import io.panal.cli.Cli;
 import io.panal.cli.client.EngineTransport;
 import io.panal.cli.client.Response;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Session.Streams;
 import io.panal.cli.command.Session.Surroundings;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.deploy.ImagePinning;
 import io.panal.cli.deploy.ObjectKind;
 import io.panal.cli.deploy.Rollout;
@@ -116,9 +116,9 @@ final class StackClient {
         return cli(List.of()).run(words, environment(), streams(input));
     }
 
-    private int run(Command.Action action) {
+    private int run(Subcommand.Action action) {
         CommandUsage usage = CommandUsage.of("panal act", "", "Act", "", CommandUsage.Arity.NONE);
-        return cli(List.of(new Command.Leaf(usage, action))).run(List.of("act"), environment(), streams());
+        return cli(List.of(new Subcommand.Leaf(usage, action))).run(List.of("act"), environment(), streams());
     }
 
     private Map<String, String> environment() {
@@ -134,7 +134,7 @@ final class StackClient {
         return new Streams(input, out, out, false);
     }
 
-    private Cli cli(List<Command> more) {
+    private Cli cli(List<Subcommand> more) {
         World world = swarm.world();
         return new Cli(
                 more,

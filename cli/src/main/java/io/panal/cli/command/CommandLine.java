@@ -9,14 +9,14 @@ import java.util.Optional;
 public final class CommandLine {
     private final CommandUsage root;
     private final Sections sections;
-    private final Command.Lookup lookup;
+    private final Subcommand.Lookup lookup;
 
     /// The program's commands, in the groups of its help.
     ///
     /// @param titles one for each group
     public record Sections(List<String> titles, List<List<String>> names) {}
 
-    public CommandLine(CommandUsage root, Sections sections, Command.Lookup lookup) {
+    public CommandLine(CommandUsage root, Sections sections, Subcommand.Lookup lookup) {
         this.root = root;
         this.sections = sections;
         this.lookup = lookup;
@@ -42,23 +42,24 @@ public final class CommandLine {
             return help(words.subList(1, words.size()), session);
         }
         String word = words.getFirst();
-        Command command = lookup.find(word).orElseThrow(() -> DockerWords.unknown(root.path(), words, session));
+        Subcommand command = lookup.find(word).orElseThrow(() -> DockerWords.unknown(root.path(), words, session));
         return run(command, words.subList(1, words.size()), session);
     }
 
-    private int run(Command command, List<String> words, Session session) throws CommandFailure, IOException {
+    private int run(Subcommand command, List<String> words, Session session) throws CommandFailure, IOException {
         // Avoid a switch over types here: the first one takes as long as the rest of a short command.
-        if (command instanceof Command.Leaf leaf) {
+        if (command instanceof Subcommand.Leaf leaf) {
             return leaf(leaf, words, session);
         }
-        if (command instanceof Command.Group group) {
+        if (command instanceof Subcommand.Group group) {
             return group(group, words, session);
         }
         session.out().flush();
-        return ((Command.Outside) command).program().run(words);
+        return ((Subcommand.Outside) command).program().run(words);
     }
 
-    private static int leaf(Command.Leaf leaf, List<String> words, Session session) throws CommandFailure, IOException {
+    private static int leaf(Subcommand.Leaf leaf, List<String> words, Session session)
+            throws CommandFailure, IOException {
         if (asksHelp(words, leaf.usage(), session)) {
             session.out().print(Help.of(leaf.usage(), StandardStreams.width() - 1));
             return 0;
@@ -91,7 +92,7 @@ public final class CommandLine {
         return at > 0 && words.get(at - 1).startsWith("-") && words.get(at - 1).indexOf('=') < 0;
     }
 
-    private int group(Command.Group group, List<String> words, Session session) throws CommandFailure, IOException {
+    private int group(Subcommand.Group group, List<String> words, Session session) throws CommandFailure, IOException {
         if (words.isEmpty()) {
             // As in docker, a missing command prints nothing into a pipe.
             session.err().print(Help.of(group));
@@ -112,7 +113,7 @@ public final class CommandLine {
                     : "unknown shorthand flag: '" + word.charAt(1) + "' in " + word;
             throw CommandFailure.exiting(125, wrong + tail);
         }
-        Optional<Command> found = group.lookup().find(word);
+        Optional<Subcommand> found = group.lookup().find(word);
         if (found.isEmpty()) {
             throw CommandFailure.because(root.path() + ": unknown command: " + group.path() + " " + word + tail);
         }
@@ -120,7 +121,7 @@ public final class CommandLine {
     }
 
     /// Moves options from before a subcommand to after it, where they are parsed.
-    private int afterShared(Command.Group group, List<String> words, Session session)
+    private int afterShared(Subcommand.Group group, List<String> words, Session session)
             throws CommandFailure, IOException {
         var usage = CommandUsage.of(
                 group.path(),
@@ -134,7 +135,7 @@ public final class CommandLine {
         }
         List<String> moved = new ArrayList<>();
         moved.add(given.operand(0));
-        if (group.lookup().find(given.operand(0)).orElse(null) instanceof Command.Leaf leaf) {
+        if (group.lookup().find(given.operand(0)).orElse(null) instanceof Subcommand.Leaf leaf) {
             for (Flag flag : leaf.usage().flags()) {
                 for (String value : given.all(flag.name())) {
                     moved.add("--" + flag.name() + "=" + value);
@@ -150,10 +151,10 @@ public final class CommandLine {
             session.out().print(rootHelp());
             return 0;
         }
-        Optional<Command> found = lookup.find(topic.getFirst());
+        Optional<Subcommand> found = lookup.find(topic.getFirst());
         for (String word : topic.subList(1, topic.size())) {
             found = found.flatMap(command ->
-                    command instanceof Command.Group group ? group.lookup().find(word) : Optional.empty());
+                    command instanceof Subcommand.Group group ? group.lookup().find(word) : Optional.empty());
         }
         if (found.isEmpty()) {
             throw CommandFailure.because("unknown help topic: " + String.join(" ", topic));
@@ -180,10 +181,10 @@ public final class CommandLine {
     }
 
     /// The command that the words select so far.
-    private Optional<Command> meant(List<String> words) {
-        Optional<Command> command = lookup.find(words.getFirst());
+    private Optional<Subcommand> meant(List<String> words) {
+        Optional<Subcommand> command = lookup.find(words.getFirst());
         for (String word : words.subList(1, words.size())) {
-            if (command.orElse(null) instanceof Command.Group group) {
+            if (command.orElse(null) instanceof Subcommand.Group group) {
                 command = group.lookup().find(word);
             }
         }
@@ -192,7 +193,7 @@ public final class CommandLine {
 
     /// The arguments in the usage line of the selected command; empty without one.
     public String operands(List<String> words) {
-        return !words.isEmpty() && meant(words).orElse(null) instanceof Command.Leaf leaf
+        return !words.isEmpty() && meant(words).orElse(null) instanceof Subcommand.Leaf leaf
                 ? leaf.usage().operands()
                 : "";
     }
@@ -205,9 +206,9 @@ public final class CommandLine {
             return found;
         }
         switch (meant(words).orElse(null)) {
-            case Command.Group group -> found.addAll(group.names());
-            case Command.Leaf leaf -> leaf.usage().flags().forEach(flag -> found.add("--" + flag.name()));
-            case Command.Outside _ -> {}
+            case Subcommand.Group group -> found.addAll(group.names());
+            case Subcommand.Leaf leaf -> leaf.usage().flags().forEach(flag -> found.add("--" + flag.name()));
+            case Subcommand.Outside _ -> {}
             case null -> {}
         }
         return found;

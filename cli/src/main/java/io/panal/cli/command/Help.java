@@ -25,7 +25,7 @@ public final class Help {
         return out.toString();
     }
 
-    static String of(Command.Group group) {
+    static String of(Subcommand.Group group) {
         var out = new StringBuilder("Usage:  ")
                 .append(group.path())
                 .append(" COMMAND\n\n")
@@ -38,13 +38,13 @@ public final class Help {
                 .toString();
     }
 
-    static void appendCommands(StringBuilder out, List<String> names, Command.Lookup lookup) {
+    static void appendCommands(StringBuilder out, List<String> names, Subcommand.Lookup lookup) {
         int widest = 11;
         for (String name : names) {
             widest = Math.max(widest, name.length() + 1);
         }
         for (String name : names) {
-            String summary = lookup.find(name).map(Command::summary).orElse("");
+            String summary = lookup.find(name).map(Subcommand::summary).orElse("");
             out.append("  ").append(name).repeat(' ', widest - name.length() + 1);
             out.append(summary).append('\n');
         }

@@ -3,10 +3,10 @@ package io.panal.cli.doctor;
 import io.panal.cli.client.DaemonAddress;
 import io.panal.cli.client.EngineClient;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.Json;
 import io.panal.cli.json.JsonObject;
 import java.io.IOException;
@@ -19,7 +19,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// `panal doctor`: checks this host and, through a manager, its swarm.
-public final class DoctorCommand implements Command.Action {
+public final class DoctorCommand implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal doctor",
             "[OPTIONS]",
@@ -33,8 +33,8 @@ public final class DoctorCommand implements Command.Action {
         this.host = host;
     }
 
-    public static Command command() {
-        return new Command.Leaf(USAGE, new DoctorCommand(InspectedHost.own()));
+    public static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new DoctorCommand(InspectedHost.own()));
     }
 
     @Override

@@ -4,10 +4,10 @@ import io.panal.cli.client.EngineClient;
 import io.panal.cli.client.RefusedException;
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.shown.Inspection;
 import java.io.IOException;
@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Locale;
 
 /// `inspect` for any object with this name: a container, image, network or volume, or an object of the swarm.
-final class AnyInspect implements Command.Action {
+final class AnyInspect implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal inspect",
             "[OPTIONS] NAME|ID [NAME|ID...]",
@@ -42,8 +42,8 @@ final class AnyInspect implements Command.Action {
 
     private AnyInspect() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new AnyInspect());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new AnyInspect());
     }
 
     @Override

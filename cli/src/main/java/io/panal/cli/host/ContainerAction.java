@@ -2,18 +2,18 @@ package io.panal.cli.host;
 
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.OneByOne;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import java.io.IOException;
 import java.util.List;
 
 /// `container start`, `stop`, `restart` and `kill`.
-record ContainerAction(String verb) implements Command.Action {
+record ContainerAction(String verb) implements Subcommand.Action {
     /// @param path `panal container stop`, or the short form `panal stop`
-    static Command command(String path) {
+    static Subcommand command(String path) {
         String verb = path.substring(path.lastIndexOf(' ') + 1);
         String options = switch (verb) {
             case "kill" -> "-s, --signal string   Signal to send to the container\n";
@@ -36,7 +36,7 @@ record ContainerAction(String verb) implements Command.Action {
                 List.of("panal container " + verb, "panal " + verb),
                 options,
                 CommandUsage.Arity.SOME);
-        return new Command.Leaf(usage, new ContainerAction(verb));
+        return new Subcommand.Leaf(usage, new ContainerAction(verb));
     }
 
     @Override

@@ -2,11 +2,11 @@ package io.panal.cli.host;
 
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.GoDurations;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.Json;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.shown.ImageColumn;
@@ -24,7 +24,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// `container ls` and `ps`.
-final class ContainerList implements Command.Action {
+final class ContainerList implements Subcommand.Action {
     private static final int LONGEST_COMMAND = 20;
     private static final String TABLE =
             "table {{.ID}}\t{{.Image}}\t{{.Command}}\t{{.RunningFor}}\t{{.Status}}\t{{.Ports}}\t{{.Names}}";
@@ -46,7 +46,7 @@ final class ContainerList implements Command.Action {
 
     private ContainerList() {}
 
-    static Command command(String words) {
+    static Subcommand command(String words) {
         CommandUsage usage = new CommandUsage(
                 words,
                 "[OPTIONS]",
@@ -63,7 +63,7 @@ final class ContainerList implements Command.Action {
                         -s, --size   Display total file sizes
                         """,
                 CommandUsage.Arity.NONE);
-        return new Command.Leaf(usage, new ContainerList());
+        return new Subcommand.Leaf(usage, new ContainerList());
     }
 
     @Override

@@ -2,10 +2,10 @@ package io.panal.cli.host;
 
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.shown.FrameReader;
 import io.panal.cli.shown.Timestamps;
@@ -14,10 +14,10 @@ import java.io.InputStream;
 import java.util.List;
 
 /// `container logs` and `logs`.
-final class ContainerLogs implements Command.Action {
+final class ContainerLogs implements Subcommand.Action {
     private ContainerLogs() {}
 
-    static Command command(String words) {
+    static Subcommand command(String words) {
         CommandUsage usage = new CommandUsage(
                 words,
                 "[OPTIONS] CONTAINER",
@@ -34,7 +34,7 @@ final class ContainerLogs implements Command.Action {
                 (e.g. "42m" for 42 minutes)
                 """,
                 CommandUsage.Arity.ONE);
-        return new Command.Leaf(usage, new ContainerLogs());
+        return new Subcommand.Leaf(usage, new ContainerLogs());
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.panal.cli.host;
 
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandUsage;
+import io.panal.cli.command.Subcommand;
 import java.util.List;
 import java.util.Optional;
 
@@ -9,20 +9,20 @@ import java.util.Optional;
 public final class HostCommands {
     private HostCommands() {}
 
-    public static Command container() {
-        return new Command.Group(
+    public static Subcommand container() {
+        return new Subcommand.Group(
                 "panal container",
                 "Manage containers",
                 List.of("inspect", "kill", "logs", "ls", "restart", "rm", "start", "stop"),
                 HostCommands::container);
     }
 
-    public static Command image() {
-        return new Command.Group(
+    public static Subcommand image() {
+        return new Subcommand.Group(
                 "panal image", "Manage images", List.of("inspect", "ls", "pull", "rm"), HostCommands::image);
     }
 
-    private static Optional<Command> container(String name) {
+    private static Optional<Subcommand> container(String name) {
         return Optional.ofNullable(
                 switch (name) {
                     case "inspect" ->
@@ -36,7 +36,7 @@ public final class HostCommands {
                 });
     }
 
-    private static Command containerRemove(String path) {
+    private static Subcommand containerRemove(String path) {
         return ObjectRemove.command(
                 new CommandUsage(
                         path,
@@ -51,7 +51,7 @@ public final class HostCommands {
                 "/containers/");
     }
 
-    private static Optional<Command> image(String name) {
+    private static Optional<Subcommand> image(String name) {
         return Optional.ofNullable(
                 switch (name) {
                     case "inspect" ->
@@ -64,7 +64,7 @@ public final class HostCommands {
     }
 
     /// The command for a short form, such as `ps` for `container ls`.
-    public static Optional<Command> shortcut(String name) {
+    public static Optional<Subcommand> shortcut(String name) {
         return Optional.ofNullable(
                 switch (name) {
                     case "ps" -> ContainerList.command("panal ps");

@@ -2,11 +2,11 @@ package io.panal.cli.host;
 
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.GoDurations;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.shown.ImageColumn;
 import io.panal.cli.shown.Text;
@@ -21,7 +21,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// `image ls` and `images`.
-final class ImageList implements Command.Action {
+final class ImageList implements Subcommand.Action {
     private static final String NONE = "<none>";
     private static final Map<String, String> HEADERS = Map.of(
             "Repository", "REPOSITORY",
@@ -34,7 +34,7 @@ final class ImageList implements Command.Action {
 
     private ImageList() {}
 
-    static Command command(String words) {
+    static Subcommand command(String words) {
         CommandUsage usage = new CommandUsage(
                 words,
                 "[OPTIONS] [REPOSITORY[:TAG]]",
@@ -49,7 +49,7 @@ final class ImageList implements Command.Action {
                         -q, --quiet   Only show image IDs
                         """,
                 new CommandUsage.Arity(0, 1, false));
-        return new Command.Leaf(usage, new ImageList());
+        return new Subcommand.Leaf(usage, new ImageList());
     }
 
     @Override

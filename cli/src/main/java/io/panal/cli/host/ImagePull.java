@@ -3,10 +3,10 @@ package io.panal.cli.host;
 import io.panal.cli.client.RegistryLogin;
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.Json;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.progress.Display;
@@ -16,11 +16,11 @@ import java.io.InputStream;
 import java.util.List;
 
 /// `image pull`.
-final class ImagePull implements Command.Action {
+final class ImagePull implements Subcommand.Action {
     private ImagePull() {}
 
     /// @param path `panal image pull`, or the short form `panal pull`
-    static Command command(String path) {
+    static Subcommand command(String path) {
         CommandUsage usage = new CommandUsage(
                 path,
                 "[OPTIONS] NAME[:TAG|@DIGEST]",
@@ -28,7 +28,7 @@ final class ImagePull implements Command.Action {
                 List.of("panal image pull", "panal pull"),
                 "-q, --quiet   Suppress verbose output\n",
                 CommandUsage.Arity.ONE);
-        return new Command.Leaf(usage, new ImagePull());
+        return new Subcommand.Leaf(usage, new ImagePull());
     }
 
     @Override

@@ -2,21 +2,21 @@ package io.panal.cli.host;
 
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.OneByOne;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import java.io.IOException;
 import java.util.List;
 
 /// `image rm`.
-final class ImageRemove implements Command.Action {
+final class ImageRemove implements Subcommand.Action {
     private ImageRemove() {}
 
     /// @param path `panal image rm`, or the short form `panal rmi`
-    static Command command(String path) {
+    static Subcommand command(String path) {
         CommandUsage usage = new CommandUsage(
                 path,
                 "[OPTIONS] IMAGE [IMAGE...]",
@@ -27,7 +27,7 @@ final class ImageRemove implements Command.Action {
                 --no-prune   Do not delete untagged parents
                 """,
                 CommandUsage.Arity.SOME);
-        return new Command.Leaf(usage, new ImageRemove());
+        return new Subcommand.Leaf(usage, new ImageRemove());
     }
 
     @Override

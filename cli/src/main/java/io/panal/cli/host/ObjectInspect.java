@@ -2,10 +2,10 @@ package io.panal.cli.host;
 
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.shown.Inspection;
 import java.io.IOException;
 
@@ -13,17 +13,17 @@ import java.io.IOException;
 ///
 /// @param path the request's path before the name
 /// @param rest the request's path after the name
-public record ObjectInspect(String path, String rest) implements Command.Action {
+public record ObjectInspect(String path, String rest) implements Subcommand.Action {
     /// @param operand the object's name in the help, such as `NETWORK`
     /// @param many its plural in the help
-    public static Command command(String words, String operand, String many, String path, String rest) {
+    public static Subcommand command(String words, String operand, String many, String path, String rest) {
         CommandUsage usage = CommandUsage.of(
                 words,
                 "[OPTIONS] " + operand + " [" + operand + "...]",
                 "Display detailed information on one or more " + many,
                 CommandUsage.INSPECT_FORMAT,
                 CommandUsage.Arity.SOME);
-        return new Command.Leaf(usage, new ObjectInspect(path, rest));
+        return new Subcommand.Leaf(usage, new ObjectInspect(path, rest));
     }
 
     @Override

@@ -3,10 +3,10 @@ package io.panal.cli.host;
 import io.panal.cli.client.RefusedException;
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,9 +14,9 @@ import java.util.List;
 /// An `rm` for several objects, which continues after an error and reports all errors at the end.
 ///
 /// @param path the request's path before the name
-public record ObjectRemove(String path) implements Command.Action {
-    public static Command command(CommandUsage usage, String path) {
-        return new Command.Leaf(usage, new ObjectRemove(path));
+public record ObjectRemove(String path) implements Subcommand.Action {
+    public static Subcommand command(CommandUsage usage, String path) {
+        return new Subcommand.Leaf(usage, new ObjectRemove(path));
     }
 
     @Override

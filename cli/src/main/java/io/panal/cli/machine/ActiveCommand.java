@@ -1,23 +1,23 @@
 package io.panal.cli.machine;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage.Arity;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.machines.model.MachineState;
 import java.io.IOException;
 
 /// `machine active`: prints the machine in DOCKER_HOST.
-final class ActiveCommand implements Command.Action {
+final class ActiveCommand implements Subcommand.Action {
     private static final String OPTIONS = """
             -t, --timeout int   Timeout in seconds, default to 10s (accepted, not used)
             """;
 
     private ActiveCommand() {}
 
-    static Command command() {
-        return new Command.Leaf(
+    static Subcommand command() {
+        return new Subcommand.Leaf(
                 Storages.usage("active", "[OPTIONS]", "Print which machine is active", OPTIONS, Arity.ANY),
                 new ActiveCommand());
     }

@@ -1,19 +1,19 @@
 package io.panal.cli.machine;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage.Arity;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.machines.model.MachineState;
 import java.io.IOException;
 
 /// `machine config`: prints the docker client's options for a machine.
-final class ConfigCommand implements Command.Action {
+final class ConfigCommand implements Subcommand.Action {
     private ConfigCommand() {}
 
-    static Command command() {
-        return new Command.Leaf(
+    static Subcommand command() {
+        return new Subcommand.Leaf(
                 Storages.usage("config", "[OPTIONS] [NAME]", "Print the connection config for machine", "", Arity.ANY),
                 new ConfigCommand());
     }

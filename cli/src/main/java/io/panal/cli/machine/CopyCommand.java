@@ -1,10 +1,10 @@
 package io.panal.cli.machine;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage.Arity;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.machines.Machines;
 import io.panal.machines.model.MachineName;
 import java.io.IOException;
@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// `machine scp`: copies between the host and a machine, or between machines, with tar.
-final class CopyCommand implements Command.Action {
+final class CopyCommand implements Subcommand.Action {
     private static final String OPTIONS = """
             -d, --delta       Reduce amount of data sent over network by sending only the differences (accepted, not used)
             -q, --quiet       Disables the progress meter (there is none)
@@ -35,8 +35,8 @@ final class CopyCommand implements Command.Action {
 
     private CopyCommand() {}
 
-    static Command command() {
-        return new Command.Leaf(
+    static Subcommand command() {
+        return new Subcommand.Leaf(
                 Storages.usage(
                         "scp",
                         "[OPTIONS] [MACHINE:]PATH [MACHINE:]PATH",

@@ -1,10 +1,10 @@
 package io.panal.cli.machine;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage.Arity;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.machines.Machines;
 import io.panal.machines.model.Driver;
 import io.panal.machines.model.EngineOptions;
@@ -20,7 +20,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 
 /// `machine create`: docker-machine's options, for one or several machines.
-final class CreateCommand implements Command.Action {
+final class CreateCommand implements Subcommand.Action {
     private static final String DEFAULT_CIDR = "192.168.66.1/24";
     /// VirtualBox allows 192.168.56.0/21 by default.
     private static final String VIRTUALBOX_CIDR = "192.168.59.1/24";
@@ -54,8 +54,8 @@ final class CreateCommand implements Command.Action {
 
     private CreateCommand() {}
 
-    static Command command() {
-        return new Command.Leaf(
+    static Subcommand command() {
+        return new Subcommand.Leaf(
                 Storages.usage(
                         "create",
                         "[OPTIONS] NAME [NAME...]",

@@ -1,17 +1,17 @@
 package io.panal.cli.machine;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage.Arity;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.machines.Machines;
 import io.panal.machines.model.MachineName;
 import io.panal.machines.model.MachineState;
 import java.io.IOException;
 
 /// `machine env`: prints shell commands that connect the docker client to a machine, or disconnect it.
-final class EnvCommand implements Command.Action {
+final class EnvCommand implements Subcommand.Action {
     private static final String OPTIONS = """
             --no-proxy       Add machine IP to NO_PROXY environment variable
             --shell string   Force environment to be configured for a specified shell: [fish, cmd, powershell, tcsh, emacs], default is auto-detect
@@ -21,8 +21,8 @@ final class EnvCommand implements Command.Action {
 
     private EnvCommand() {}
 
-    static Command command() {
-        return new Command.Leaf(
+    static Subcommand command() {
+        return new Subcommand.Leaf(
                 Storages.usage(
                         "env",
                         "[OPTIONS] [NAME]",

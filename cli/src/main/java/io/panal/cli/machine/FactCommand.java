@@ -2,10 +2,10 @@ package io.panal.cli.machine;
 
 import io.panal.cli.Cli;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage.Arity;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.machines.Machines;
 import io.panal.machines.model.MachineFailure;
 import io.panal.machines.model.MachineName;
@@ -14,7 +14,7 @@ import java.io.IOException;
 import java.time.Duration;
 
 /// Commands that print one line for each machine: `ip`, `status`, `url`, `version`.
-final class FactCommand implements Command.Action {
+final class FactCommand implements Subcommand.Action {
     private static final String NAMES = "[OPTIONS] [NAME...]";
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
@@ -29,7 +29,7 @@ final class FactCommand implements Command.Action {
         String of(MachineName name, Machines machines) throws IOException;
     }
 
-    static Command address() {
+    static Subcommand address() {
         return command(
                 "ip",
                 "Get the IP address of a machine",
@@ -37,14 +37,14 @@ final class FactCommand implements Command.Action {
                         running(name, machines).existing(name).address().toString());
     }
 
-    static Command status() {
+    static Subcommand status() {
         return command(
                 "status",
                 "Get the status of a machine",
                 (name, machines) -> machines.state(name).text());
     }
 
-    static Command url() {
+    static Subcommand url() {
         return command(
                 "url",
                 "Get the URL of a machine",
@@ -52,11 +52,11 @@ final class FactCommand implements Command.Action {
     }
 
     /// Without a name, prints this program's own version.
-    static Command version() {
+    static Subcommand version() {
         var ofEngine = new FactCommand((name, machines) -> running(name, machines)
                 .engine(machines.existing(name), PATIENCE)
                 .version());
-        return new Command.Leaf(
+        return new Subcommand.Leaf(
                 Storages.usage(
                         "version", NAMES, "Show the version, or the version of a machine's engine", "", Arity.ANY),
                 (arguments, session) -> {
@@ -68,8 +68,8 @@ final class FactCommand implements Command.Action {
                 });
     }
 
-    private static Command command(String name, String summary, Fact fact) {
-        return new Command.Leaf(Storages.usage(name, NAMES, summary, "", Arity.ANY), new FactCommand(fact));
+    private static Subcommand command(String name, String summary, Fact fact) {
+        return new Subcommand.Leaf(Storages.usage(name, NAMES, summary, "", Arity.ANY), new FactCommand(fact));
     }
 
     @Override

@@ -1,24 +1,24 @@
 package io.panal.cli.machine;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage.Arity;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.Json;
 import io.panal.cli.template.GoTemplate;
 import java.io.IOException;
 
 /// `machine inspect`: prints a machine's record in docker-machine's format.
-final class InspectCommand implements Command.Action {
+final class InspectCommand implements Subcommand.Action {
     private static final String OPTIONS = """
             -f, --format string   Format the output using the given go template
             """;
 
     private InspectCommand() {}
 
-    static Command command() {
-        return new Command.Leaf(
+    static Subcommand command() {
+        return new Subcommand.Leaf(
                 Storages.usage(
                         "inspect", "[OPTIONS] [NAME]", "Inspect information about a machine", OPTIONS, Arity.ANY),
                 new InspectCommand());

@@ -1,10 +1,10 @@
 package io.panal.cli.machine;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage.Arity;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.table.Columns;
 import io.panal.cli.template.GoTemplate;
 import io.panal.cli.template.Row;
@@ -29,7 +29,7 @@ import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
 /// `machine ls`: prints docker-machine's table. All engines are asked at the same time.
-final class ListCommand implements Command.Action {
+final class ListCommand implements Subcommand.Action {
     private static final String OPTIONS = """
             --filter list         Filter output based on conditions provided (driver, swarm, state, name, label)
             -f, --format string   Pretty-print machines using a Go template
@@ -46,8 +46,8 @@ final class ListCommand implements Command.Action {
 
     private ListCommand() {}
 
-    static Command command() {
-        return new Command.Leaf(
+    static Subcommand command() {
+        return new Subcommand.Leaf(
                 Storages.usage("ls", "[OPTIONS]", "List machines", OPTIONS, Arity.ANY), new ListCommand());
     }
 

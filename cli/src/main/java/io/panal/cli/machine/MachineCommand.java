@@ -1,9 +1,9 @@
 package io.panal.cli.machine;
 
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandLine;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.CommandUsage.Arity;
+import io.panal.cli.command.Subcommand;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -48,14 +48,14 @@ public final class MachineCommand {
     private MachineCommand() {}
 
     /// `machine` with all subcommands, which are created when they are needed.
-    public static Command command() {
-        return new Command.Group(
+    public static Subcommand command() {
+        return new Subcommand.Group(
                 "panal machine", SUMMARY, NAMES, MachineCommand::find, Storages.OPTION + UNUSED_OPTIONS);
     }
 
-    private static Optional<Command> find(String name) {
+    private static Optional<Subcommand> find(String name) {
         @Nullable
-        Command found = switch (name) {
+        Subcommand found = switch (name) {
             case "active" -> ActiveCommand.command();
             case "config" -> ConfigCommand.command();
             case "create" -> CreateCommand.command();
@@ -80,8 +80,8 @@ public final class MachineCommand {
         return Optional.ofNullable(found);
     }
 
-    private static Command help() {
-        return new Command.Leaf(
+    private static Subcommand help() {
+        return new Subcommand.Leaf(
                 CommandUsage.of(
                         "panal machine help",
                         "[COMMAND]",

@@ -1,17 +1,17 @@
 package io.panal.cli.machine;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage.Arity;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.machines.Machines;
 import io.panal.machines.model.MachineName;
 import io.panal.machines.model.StepProgress;
 import java.io.IOException;
 
 /// `start`, `stop`, `restart` and `kill`, for several machines at once.
-final class PowerCommand implements Command.Action {
+final class PowerCommand implements Subcommand.Action {
     private final Change change;
 
     private PowerCommand(Change change) {
@@ -23,24 +23,24 @@ final class PowerCommand implements Command.Action {
         void apply(Machines machines, MachineName name, StepProgress progress) throws IOException;
     }
 
-    static Command start() {
+    static Subcommand start() {
         return command("start", "Start a machine", Machines::start);
     }
 
-    static Command stop() {
+    static Subcommand stop() {
         return command("stop", "Stop a machine", Machines::stop);
     }
 
-    static Command restart() {
+    static Subcommand restart() {
         return command("restart", "Restart a machine", Machines::restart);
     }
 
-    static Command kill() {
+    static Subcommand kill() {
         return command("kill", "Kill (abruptly force stop) a machine", Machines::kill);
     }
 
-    private static Command command(String name, String summary, Change change) {
-        return new Command.Leaf(
+    private static Subcommand command(String name, String summary, Change change) {
+        return new Subcommand.Leaf(
                 Storages.usage(name, "[OPTIONS] [NAME...]", summary, "", Arity.ANY), new PowerCommand(change));
     }
 

@@ -1,23 +1,23 @@
 package io.panal.cli.machine;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage.Arity;
 import io.panal.cli.command.Confirmation;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import java.io.IOException;
 
 /// `machine regenerate-certs`: creates a new server certificate.
-final class RegenerateCommand implements Command.Action {
+final class RegenerateCommand implements Subcommand.Action {
     private static final String OPTIONS = """
             -f, --force   Force rebuild and do not prompt
             """;
 
     private RegenerateCommand() {}
 
-    static Command command() {
-        return new Command.Leaf(
+    static Subcommand command() {
+        return new Subcommand.Leaf(
                 Storages.usage(
                         "regenerate-certs",
                         "[OPTIONS] [NAME...]",

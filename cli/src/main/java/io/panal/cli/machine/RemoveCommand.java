@@ -1,11 +1,11 @@
 package io.panal.cli.machine;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage.Arity;
 import io.panal.cli.command.Confirmation;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.machines.Machines;
 import io.panal.machines.model.Driver;
 import io.panal.machines.model.MachineName;
@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// `machine rm`: asks for confirmation, unless an option says otherwise.
-final class RemoveCommand implements Command.Action {
+final class RemoveCommand implements Subcommand.Action {
     private static final String OPTIONS = """
             -f, --force   Remove local configuration even if machine cannot be removed, also implies an automatic yes (`-y`)
             -y, --yes     Assumes automatic yes to proceed with remove, without prompting further user confirmation
@@ -22,8 +22,8 @@ final class RemoveCommand implements Command.Action {
 
     private RemoveCommand() {}
 
-    static Command command() {
-        return new Command.Leaf(
+    static Subcommand command() {
+        return new Subcommand.Leaf(
                 Storages.usage("rm", "[OPTIONS] NAME [NAME...]", "Remove a machine", OPTIONS, Arity.ANY),
                 new RemoveCommand());
     }

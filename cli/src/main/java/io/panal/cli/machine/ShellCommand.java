@@ -1,26 +1,26 @@
 package io.panal.cli.machine;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage.Arity;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.StandardStreams;
+import io.panal.cli.command.Subcommand;
 import java.io.IOException;
 import java.util.List;
 
 /// `machine ssh`: opens a root shell in a machine, or runs one command and returns its exit status.
 ///
 /// Machines of namespaces need neither an SSH server nor keys: whoever may run this command is root on their host.
-final class ShellCommand implements Command.Action {
+final class ShellCommand implements Subcommand.Action {
     /// Bash if the host has it, as for root's login shell.
     private static final String LOGIN = "[ -x /bin/bash ] && exec /bin/bash -l; exec /bin/sh -l";
     private static final String RUN = "[ -x /bin/bash ] && exec /bin/bash -c \"$1\"; exec /bin/sh -c \"$1\"";
 
     private ShellCommand() {}
 
-    static Command command() {
-        return new Command.Leaf(
+    static Subcommand command() {
+        return new Subcommand.Leaf(
                 Storages.usage(
                         "ssh",
                         "[OPTIONS] [NAME] [COMMAND...]",

@@ -1,7 +1,7 @@
 package io.panal.cli.network;
 
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandUsage;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.host.ObjectRemove;
 import java.util.List;
 import java.util.Optional;
@@ -10,15 +10,15 @@ import java.util.Optional;
 public final class NetworkCommands {
     private NetworkCommands() {}
 
-    public static Command group() {
-        return new Command.Group(
+    public static Subcommand group() {
+        return new Subcommand.Group(
                 "panal network",
                 "Manage networks",
                 List.of("connect", "create", "disconnect", "doctor", "inspect", "ls", "prune", "rm"),
                 NetworkCommands::find);
     }
 
-    private static Optional<Command> find(String name) {
+    private static Optional<Subcommand> find(String name) {
         return Optional.ofNullable(
                 switch (name) {
                     case "connect" -> NetworkConnect.command();
@@ -33,7 +33,7 @@ public final class NetworkCommands {
                 });
     }
 
-    private static Command remove() {
+    private static Subcommand remove() {
         return ObjectRemove.command(
                 new CommandUsage(
                         "panal network rm",

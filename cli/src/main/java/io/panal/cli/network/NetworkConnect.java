@@ -2,10 +2,10 @@ package io.panal.cli.network;
 
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import java.io.IOException;
 import java.util.LinkedHashMap;
@@ -14,7 +14,7 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /// `network connect`.
-final class NetworkConnect implements Command.Action {
+final class NetworkConnect implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal network connect",
             "[OPTIONS] NETWORK CONTAINER",
@@ -32,8 +32,8 @@ final class NetworkConnect implements Command.Action {
 
     private NetworkConnect() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new NetworkConnect());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new NetworkConnect());
     }
 
     @Override

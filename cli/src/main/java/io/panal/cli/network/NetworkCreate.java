@@ -1,10 +1,10 @@
 package io.panal.cli.network;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import io.panal.core.manager.allocator.Ipv6Subnet;
 import io.panal.core.manager.allocator.Subnet;
@@ -17,7 +17,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// `network create`.
-final class NetworkCreate implements Command.Action {
+final class NetworkCreate implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal network create", "[OPTIONS] NETWORK", "Create a network", """
             --attachable   Enable manual container attachment
@@ -41,8 +41,8 @@ final class NetworkCreate implements Command.Action {
 
     private NetworkCreate() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new NetworkCreate());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new NetworkCreate());
     }
 
     @Override

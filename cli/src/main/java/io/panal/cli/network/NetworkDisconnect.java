@@ -2,15 +2,15 @@ package io.panal.cli.network;
 
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import java.io.IOException;
 import java.util.Map;
 
 /// `network disconnect`.
-final class NetworkDisconnect implements Command.Action {
+final class NetworkDisconnect implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal network disconnect",
             "[OPTIONS] NETWORK CONTAINER",
@@ -20,8 +20,8 @@ final class NetworkDisconnect implements Command.Action {
 
     private NetworkDisconnect() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new NetworkDisconnect());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new NetworkDisconnect());
     }
 
     @Override

@@ -2,10 +2,10 @@ package io.panal.cli.network;
 
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.table.ListKind;
 import java.io.IOException;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 /// `network doctor`: compares the networks in the nodes' kernels with the wanted state.
 ///
 /// Differences go to standard output, everything else to standard error.
-final class NetworkDoctor implements Command.Action {
+final class NetworkDoctor implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal network doctor",
             "[OPTIONS]",
@@ -39,8 +39,8 @@ final class NetworkDoctor implements Command.Action {
 
     private NetworkDoctor() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new NetworkDoctor());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new NetworkDoctor());
     }
 
     @Override

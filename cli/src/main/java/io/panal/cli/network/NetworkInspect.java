@@ -2,15 +2,15 @@ package io.panal.cli.network;
 
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.shown.Inspection;
 import java.io.IOException;
 
 /// `network inspect`.
-final class NetworkInspect implements Command.Action {
+final class NetworkInspect implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal network inspect",
             "[OPTIONS] NETWORK [NETWORK...]",
@@ -20,8 +20,8 @@ final class NetworkInspect implements Command.Action {
 
     private NetworkInspect() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new NetworkInspect());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new NetworkInspect());
     }
 
     @Override

@@ -2,10 +2,10 @@ package io.panal.cli.network;
 
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.shown.LabelColumn;
 import io.panal.cli.shown.Text;
@@ -18,7 +18,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// `network ls`.
-final class NetworkList implements Command.Action {
+final class NetworkList implements Subcommand.Action {
     private static final CommandUsage USAGE = new CommandUsage(
             "panal network ls",
             "[OPTIONS]",
@@ -45,8 +45,8 @@ final class NetworkList implements Command.Action {
 
     private NetworkList() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new NetworkList());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new NetworkList());
     }
 
     @Override

@@ -2,16 +2,16 @@ package io.panal.cli.network;
 
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Confirmation;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import java.io.IOException;
 import java.util.List;
 
 /// `network prune`.
-final class NetworkPrune implements Command.Action {
+final class NetworkPrune implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal network prune", "[OPTIONS]", "Remove all unused networks", """
             --filter filter   Provide filter values (e.g. "until=<timestamp>")
@@ -23,8 +23,8 @@ final class NetworkPrune implements Command.Action {
 
     private NetworkPrune() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new NetworkPrune());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new NetworkPrune());
     }
 
     @Override

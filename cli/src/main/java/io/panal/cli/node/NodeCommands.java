@@ -2,8 +2,8 @@ package io.panal.cli.node;
 
 import io.panal.cli.client.EngineClient;
 import io.panal.cli.client.RequestPath;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import java.io.IOException;
 import java.util.List;
@@ -15,11 +15,11 @@ public final class NodeCommands {
 
     private NodeCommands() {}
 
-    public static Command group() {
-        return new Command.Group("panal node", "Manage Swarm nodes", NAMES, NodeCommands::find);
+    public static Subcommand group() {
+        return new Subcommand.Group("panal node", "Manage Swarm nodes", NAMES, NodeCommands::find);
     }
 
-    private static Optional<Command> find(String name) {
+    private static Optional<Subcommand> find(String name) {
         return Optional.ofNullable(
                 switch (name) {
                     case "demote" -> NodeRoleChange.demote();

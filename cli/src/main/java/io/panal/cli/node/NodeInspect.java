@@ -1,16 +1,16 @@
 package io.panal.cli.node;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.shown.Inspection;
 import java.io.IOException;
 import java.util.List;
 
 /// `node inspect`.
-final class NodeInspect implements Command.Action {
+final class NodeInspect implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal node inspect",
             "[OPTIONS] self|NODE [NODE...]",
@@ -22,8 +22,8 @@ final class NodeInspect implements Command.Action {
 
     private NodeInspect() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new NodeInspect());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new NodeInspect());
     }
 
     @Override

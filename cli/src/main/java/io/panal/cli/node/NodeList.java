@@ -2,10 +2,10 @@ package io.panal.cli.node;
 
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.shown.Text;
 import io.panal.cli.table.ListKind;
@@ -17,7 +17,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// `node ls`.
-final class NodeList implements Command.Action {
+final class NodeList implements Subcommand.Action {
     private static final CommandUsage USAGE = new CommandUsage(
             "panal node ls",
             "[OPTIONS]",
@@ -43,8 +43,8 @@ final class NodeList implements Command.Action {
 
     private NodeList() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new NodeList());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new NodeList());
     }
 
     @Override

@@ -3,10 +3,10 @@ package io.panal.cli.node;
 import io.panal.cli.client.RefusedException;
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.shown.TaskRows;
 import java.io.IOException;
@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Map;
 
 /// `node ps`: the tasks of one or more nodes.
-final class NodePs implements Command.Action {
+final class NodePs implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal node ps",
             "[OPTIONS] [NODE...]",
@@ -31,8 +31,8 @@ final class NodePs implements Command.Action {
 
     private NodePs() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new NodePs());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new NodePs());
     }
 
     @Override

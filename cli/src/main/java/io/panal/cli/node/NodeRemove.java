@@ -2,16 +2,16 @@ package io.panal.cli.node;
 
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.OneByOne;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import java.io.IOException;
 import java.util.List;
 
 /// `node rm`.
-final class NodeRemove implements Command.Action {
+final class NodeRemove implements Subcommand.Action {
     private static final CommandUsage USAGE = new CommandUsage(
             "panal node rm",
             "[OPTIONS] NODE [NODE...]",
@@ -22,8 +22,8 @@ final class NodeRemove implements Command.Action {
 
     private NodeRemove() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new NodeRemove());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new NodeRemove());
     }
 
     @Override

@@ -1,10 +1,10 @@
 package io.panal.cli.node;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import java.io.IOException;
 
@@ -12,25 +12,26 @@ import java.io.IOException;
 ///
 /// @param role the nodes' new role
 /// @param done the message for each changed node, after its name
-record NodeRoleChange(String role, String before, String done) implements Command.Action {
-    static Command promote() {
+record NodeRoleChange(String role, String before, String done) implements Subcommand.Action {
+    static Subcommand promote() {
         CommandUsage usage = CommandUsage.of(
                 "panal node promote",
                 "NODE [NODE...]",
                 "Promote one or more nodes to manager in the swarm",
                 "",
                 CommandUsage.Arity.SOME);
-        return new Command.Leaf(usage, new NodeRoleChange("manager", "Node ", " promoted to a manager in the swarm."));
+        return new Subcommand.Leaf(
+                usage, new NodeRoleChange("manager", "Node ", " promoted to a manager in the swarm."));
     }
 
-    static Command demote() {
+    static Subcommand demote() {
         CommandUsage usage = CommandUsage.of(
                 "panal node demote",
                 "NODE [NODE...]",
                 "Demote one or more nodes from manager in the swarm",
                 "",
                 CommandUsage.Arity.SOME);
-        return new Command.Leaf(usage, new NodeRoleChange("worker", "Manager ", " demoted in the swarm."));
+        return new Subcommand.Leaf(usage, new NodeRoleChange("worker", "Manager ", " demoted in the swarm."));
     }
 
     @Override

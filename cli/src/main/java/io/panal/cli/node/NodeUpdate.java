@@ -3,15 +3,15 @@ package io.panal.cli.node;
 import io.panal.cli.client.EngineClient;
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import java.io.IOException;
 
 /// `node update`.
-final class NodeUpdate implements Command.Action {
+final class NodeUpdate implements Subcommand.Action {
     private static final CommandUsage USAGE =
             CommandUsage.of("panal node update", "[OPTIONS] NODE", "Update a node", """
             --availability string   Availability of the node ("active", "pause", "drain")
@@ -22,8 +22,8 @@ final class NodeUpdate implements Command.Action {
 
     private NodeUpdate() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new NodeUpdate());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new NodeUpdate());
     }
 
     @Override

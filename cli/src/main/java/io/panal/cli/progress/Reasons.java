@@ -39,7 +39,7 @@ public final class Reasons {
         boolean homeless = !isUpdating && standing.lacking().isEmpty() && standing.running() < standing.wanted();
         for (List<JsonObject> place : standing.lacking()
                 .subList(0, Math.min(LONGEST, standing.lacking().size()))) {
-            lines.add(name + "." + placeOf(place.getFirst()) + ": " + reason(place));
+            lines.add(name + placeOf(place.getFirst()) + ": " + reason(place));
             homeless |= isHomeless(place.getFirst());
         }
         if (standing.lacking().size() > LONGEST) {
@@ -51,8 +51,11 @@ public final class Reasons {
         return lines;
     }
 
+    /// The end of a task's name; empty for a job's first task while it has no node.
     private static String placeOf(JsonObject task) {
-        return task.number("Slot") == 0 ? Text.shortId(task.text("NodeID")) : Long.toString(task.number("Slot"));
+        String place =
+                task.number("Slot") == 0 ? Text.shortId(task.text("NodeID")) : Long.toString(task.number("Slot"));
+        return place.isEmpty() ? "" : "." + place;
     }
 
     /// Whether no node accepts the task.

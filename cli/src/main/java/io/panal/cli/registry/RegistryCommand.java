@@ -3,10 +3,10 @@ package io.panal.cli.registry;
 import io.panal.cli.client.EngineClient;
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import java.io.IOException;
 import java.util.Map;
@@ -14,7 +14,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// `panal registry`, `panal registry status`, `stop` and `rm`.
-public final class RegistryCommand implements Command.Action {
+public final class RegistryCommand implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal registry",
             "[status|stop|rm]",
@@ -26,8 +26,8 @@ public final class RegistryCommand implements Command.Action {
 
     private RegistryCommand() {}
 
-    public static Command command() {
-        return new Command.Leaf(USAGE, new RegistryCommand());
+    public static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new RegistryCommand());
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.panal.cli.secret;
 
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandUsage;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.host.ObjectRemove;
 import java.util.List;
 import java.util.Locale;
@@ -11,23 +11,23 @@ import java.util.Optional;
 public final class SecretCommands {
     private SecretCommands() {}
 
-    public static Command secrets() {
+    public static Subcommand secrets() {
         return group(FileKind.SECRET);
     }
 
-    public static Command configs() {
+    public static Subcommand configs() {
         return group(FileKind.CONFIG);
     }
 
-    private static Command group(FileKind kind) {
-        return new Command.Group(
+    private static Subcommand group(FileKind kind) {
+        return new Subcommand.Group(
                 "panal " + kind.word(),
                 "Manage Swarm " + kind.word() + "s",
                 List.of("create", "inspect", "ls", "rm"),
                 name -> find(kind, name));
     }
 
-    private static Optional<Command> find(FileKind kind, String name) {
+    private static Optional<Subcommand> find(FileKind kind, String name) {
         String path = "panal " + kind.word() + " ";
         return Optional.ofNullable(
                 switch (name) {

@@ -1,10 +1,10 @@
 package io.panal.cli.secret;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,8 +15,8 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /// `secret create` and `config create`.
-record SecretCreate(FileKind kind) implements Command.Action {
-    static Command command(FileKind kind) {
+record SecretCreate(FileKind kind) implements Subcommand.Action {
+    static Subcommand command(FileKind kind) {
         boolean secret = kind == FileKind.SECRET;
         CommandUsage usage = CommandUsage.of(
                 "panal " + kind.word() + " create",
@@ -26,7 +26,7 @@ record SecretCreate(FileKind kind) implements Command.Action {
                         + "-l, --label list   " + kind.title() + " labels\n"
                         + "--template-driver string   Template driver\n",
                 secret ? new CommandUsage.Arity(1, 2, false) : new CommandUsage.Arity(2, 2, false));
-        return new Command.Leaf(usage, new SecretCreate(kind));
+        return new Subcommand.Leaf(usage, new SecretCreate(kind));
     }
 
     @Override

@@ -2,10 +2,10 @@ package io.panal.cli.secret;
 
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.shown.Inspection;
 import java.io.IOException;
@@ -15,8 +15,8 @@ import java.util.Locale;
 import java.util.TreeMap;
 
 /// `secret inspect` and `config inspect`.
-record SecretInspect(FileKind kind) implements Command.Action {
-    static Command command(FileKind kind) {
+record SecretInspect(FileKind kind) implements Subcommand.Action {
+    static Subcommand command(FileKind kind) {
         String operand = kind.word().toUpperCase(Locale.ROOT);
         CommandUsage usage = CommandUsage.of(
                 "panal " + kind.word() + " inspect",
@@ -24,7 +24,7 @@ record SecretInspect(FileKind kind) implements Command.Action {
                 "Display detailed information on one or more " + kind.word() + "s",
                 CommandUsage.INSPECT_FORMAT + "--pretty   Print the information in a human friendly format\n",
                 CommandUsage.Arity.SOME);
-        return new Command.Leaf(usage, new SecretInspect(kind));
+        return new Subcommand.Leaf(usage, new SecretInspect(kind));
     }
 
     @Override

@@ -2,10 +2,10 @@ package io.panal.cli.secret;
 
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.shown.LabelColumn;
 import io.panal.cli.shown.Text;
@@ -18,7 +18,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// `secret ls` and `config ls`.
-record SecretList(FileKind kind) implements Command.Action {
+record SecretList(FileKind kind) implements Subcommand.Action {
     private static final Map<String, String> HEADERS = Map.of(
             "ID", "ID",
             "Name", "NAME",
@@ -27,7 +27,7 @@ record SecretList(FileKind kind) implements Command.Action {
             "UpdatedAt", "UPDATED",
             "Labels", "LABELS");
 
-    static Command command(FileKind kind) {
+    static Subcommand command(FileKind kind) {
         String path = "panal " + kind.word() + " ";
         CommandUsage usage = new CommandUsage(
                 path + "ls",
@@ -38,7 +38,7 @@ record SecretList(FileKind kind) implements Command.Action {
                         + CommandUsage.TABLE_FORMAT
                         + "-q, --quiet   Only display IDs\n",
                 CommandUsage.Arity.NONE);
-        return new Command.Leaf(usage, new SecretList(kind));
+        return new Subcommand.Leaf(usage, new SecretList(kind));
     }
 
     @Override

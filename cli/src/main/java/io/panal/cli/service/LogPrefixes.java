@@ -1,5 +1,6 @@
 package io.panal.cli.service;
 
+import io.panal.cli.client.RefusedException;
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandFailure;
@@ -56,15 +57,27 @@ public final class LogPrefixes {
         if (known == null) {
             String nodeName = names.node(node);
             String serviceName = names.service(service);
-            long slot = session.engine()
-                    .get(RequestPath.of("/tasks/", task).toString())
-                    .number("Slot");
+            String slot = slot(task);
             String shownTask = arguments.isOn("no-trunc") ? task : Text.shortId(task);
             String id = arguments.isOn("no-task-ids") ? "" : "." + shownTask;
-            int padding = Math.max(0, digits - Long.toString(slot).length());
+            int padding = Math.max(0, digits - slot.length());
             known = serviceName + "." + slot + id + "@" + nodeName + " ".repeat(padding);
             origins.put(task, known);
         }
         return known;
+    }
+
+    /// A task that fails again and again may have left the history since its line was sent.
+    private String slot(String task) throws CommandFailure, IOException {
+        try {
+            return Long.toString(session.engine()
+                    .get(RequestPath.of("/tasks/", task).toString())
+                    .number("Slot"));
+        } catch (RefusedException refused) {
+            if (refused.status() != 404) {
+                throw refused;
+            }
+            return "?";
+        }
     }
 }

@@ -2,7 +2,7 @@ package io.panal.cli.service;
 
 import io.panal.cli.client.EngineClient;
 import io.panal.cli.client.RequestPath;
-import io.panal.cli.command.Command;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import java.io.IOException;
 import java.util.List;
@@ -15,11 +15,11 @@ public final class ServiceCommands {
 
     private ServiceCommands() {}
 
-    public static Command group() {
-        return new Command.Group("panal service", "Manage Swarm services", NAMES, ServiceCommands::find);
+    public static Subcommand group() {
+        return new Subcommand.Group("panal service", "Manage Swarm services", NAMES, ServiceCommands::find);
     }
 
-    private static Optional<Command> find(String name) {
+    private static Optional<Subcommand> find(String name) {
         return Optional.ofNullable(
                 switch (name) {
                     case "create" -> ServiceCreate.command();

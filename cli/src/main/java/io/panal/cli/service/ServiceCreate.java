@@ -2,10 +2,10 @@ package io.panal.cli.service;
 
 import io.panal.cli.client.EngineClient;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.progress.Convergence;
 import java.io.IOException;
@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Set;
 
 /// `service create`.
-final class ServiceCreate implements Command.Action {
+final class ServiceCreate implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal service create",
             "[OPTIONS] IMAGE [COMMAND] [ARG...]",
@@ -24,8 +24,8 @@ final class ServiceCreate implements Command.Action {
 
     private ServiceCreate() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new ServiceCreate());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new ServiceCreate());
     }
 
     @Override

@@ -3,10 +3,10 @@ package io.panal.cli.service;
 import io.panal.cli.client.RefusedException;
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.shown.Inspection;
 import java.io.IOException;
@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 
 /// `service inspect`.
-final class ServiceInspect implements Command.Action {
+final class ServiceInspect implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal service inspect",
             "[OPTIONS] SERVICE [SERVICE...]",
@@ -59,8 +59,8 @@ final class ServiceInspect implements Command.Action {
 
     private ServiceInspect() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new ServiceInspect());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new ServiceInspect());
     }
 
     @Override

@@ -2,17 +2,17 @@ package io.panal.cli.service;
 
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.shown.ServiceRows;
 import java.io.IOException;
 import java.util.List;
 
 /// `service ls`.
-final class ServiceList implements Command.Action {
+final class ServiceList implements Subcommand.Action {
     private static final CommandUsage USAGE = new CommandUsage(
             "panal service ls",
             "[OPTIONS]",
@@ -25,8 +25,8 @@ final class ServiceList implements Command.Action {
 
     private ServiceList() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new ServiceList());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new ServiceList());
     }
 
     @Override

@@ -3,10 +3,10 @@ package io.panal.cli.service;
 import io.panal.cli.client.RefusedException;
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.shown.FrameReader;
 import io.panal.cli.shown.Timestamps;
@@ -14,7 +14,7 @@ import java.io.IOException;
 import java.io.InputStream;
 
 /// `service logs`: the output of a service's tasks, or of one task.
-public final class ServiceLogs implements Command.Action {
+public final class ServiceLogs implements Subcommand.Action {
     /// Options that select and format lines.
     public static final String OPTIONS = """
             --details   Show extra details provided to logs
@@ -38,8 +38,8 @@ public final class ServiceLogs implements Command.Action {
 
     private ServiceLogs() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new ServiceLogs());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new ServiceLogs());
     }
 
     /// The source of the logs.

@@ -2,10 +2,10 @@ package io.panal.cli.service;
 
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.shown.TaskRows;
 import java.io.IOException;
@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 
 /// `service ps`: the tasks of one or more services.
-final class ServicePs implements Command.Action {
+final class ServicePs implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal service ps",
             "[OPTIONS] SERVICE [SERVICE...]",
@@ -30,8 +30,8 @@ final class ServicePs implements Command.Action {
 
     private ServicePs() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new ServicePs());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new ServicePs());
     }
 
     @Override

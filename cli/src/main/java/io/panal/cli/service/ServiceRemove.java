@@ -2,16 +2,16 @@ package io.panal.cli.service;
 
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.OneByOne;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import java.io.IOException;
 import java.util.List;
 
 /// `service rm`.
-final class ServiceRemove implements Command.Action {
+final class ServiceRemove implements Subcommand.Action {
     private static final CommandUsage USAGE = new CommandUsage(
             "panal service rm",
             "SERVICE [SERVICE...]",
@@ -22,8 +22,8 @@ final class ServiceRemove implements Command.Action {
 
     private ServiceRemove() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new ServiceRemove());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new ServiceRemove());
     }
 
     @Override

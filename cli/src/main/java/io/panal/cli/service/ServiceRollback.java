@@ -1,16 +1,16 @@
 package io.panal.cli.service;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.progress.Convergence;
 import java.io.IOException;
 
 /// `service rollback`.
-final class ServiceRollback implements Command.Action {
+final class ServiceRollback implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal service rollback",
             "[OPTIONS] SERVICE",
@@ -23,8 +23,8 @@ final class ServiceRollback implements Command.Action {
 
     private ServiceRollback() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new ServiceRollback());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new ServiceRollback());
     }
 
     @Override

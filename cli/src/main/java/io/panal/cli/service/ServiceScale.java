@@ -1,10 +1,10 @@
 package io.panal.cli.service;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.progress.Convergence;
 import java.io.IOException;
@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// `service scale`.
-final class ServiceScale implements Command.Action {
+final class ServiceScale implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal service scale",
             "SERVICE=REPLICAS [SERVICE=REPLICAS...]",
@@ -22,8 +22,8 @@ final class ServiceScale implements Command.Action {
 
     private ServiceScale() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new ServiceScale());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new ServiceScale());
     }
 
     @Override

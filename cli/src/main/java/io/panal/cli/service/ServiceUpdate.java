@@ -3,11 +3,11 @@ package io.panal.cli.service;
 import io.panal.cli.client.RegistryLogin;
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Flag;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.progress.Convergence;
 import java.io.IOException;
@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// `service update`.
-final class ServiceUpdate implements Command.Action {
+final class ServiceUpdate implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal service update",
             "[OPTIONS] SERVICE",
@@ -25,8 +25,8 @@ final class ServiceUpdate implements Command.Action {
 
     private ServiceUpdate() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new ServiceUpdate());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new ServiceUpdate());
     }
 
     @Override

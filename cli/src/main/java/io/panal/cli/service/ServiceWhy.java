@@ -3,10 +3,10 @@ package io.panal.cli.service;
 import io.panal.cli.client.EngineClient;
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.progress.ProgressState;
 import io.panal.cli.progress.Reasons;
@@ -16,7 +16,7 @@ import java.util.Map;
 import java.util.Set;
 
 /// `service why`: the reason of each task that does not run.
-final class ServiceWhy implements Command.Action {
+final class ServiceWhy implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal service why",
             "SERVICE",
@@ -26,8 +26,8 @@ final class ServiceWhy implements Command.Action {
 
     private ServiceWhy() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new ServiceWhy());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new ServiceWhy());
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.panal.cli.stack;
 
 import io.panal.cli.client.RequestPath;
-import io.panal.cli.command.Command;
+import io.panal.cli.command.Subcommand;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,15 +13,15 @@ public final class StackCommands {
 
     private StackCommands() {}
 
-    public static Command group() {
-        return new Command.Group(
+    public static Subcommand group() {
+        return new Subcommand.Group(
                 "panal stack",
                 "Manage Swarm stacks",
                 List.of("config", "deploy", "diff", "logs", "ls", "ps", "rm", "services"),
                 StackCommands::find);
     }
 
-    private static Optional<Command> find(String name) {
+    private static Optional<Subcommand> find(String name) {
         return Optional.ofNullable(
                 switch (name) {
                     case "config" -> StackConfig.command();

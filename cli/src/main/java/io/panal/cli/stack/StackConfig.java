@@ -1,14 +1,14 @@
 package io.panal.cli.stack;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.compose.stack.StackPlan;
 
 /// `stack config`: the compose files merged into one, each key in its long form.
-final class StackConfig implements Command.Action {
+final class StackConfig implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal stack config",
             "[OPTIONS] [STACK]",
@@ -18,8 +18,8 @@ final class StackConfig implements Command.Action {
 
     private StackConfig() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new StackConfig());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new StackConfig());
     }
 
     @Override

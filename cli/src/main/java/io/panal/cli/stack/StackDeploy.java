@@ -1,11 +1,11 @@
 package io.panal.cli.stack;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.GoDurations;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.deploy.ImagePinning;
 import io.panal.cli.deploy.Rollout;
 import io.panal.cli.deploy.StackDeployment;
@@ -17,7 +17,7 @@ import java.util.Locale;
 import java.util.Set;
 
 /// `stack deploy`: creates or updates a stack from a compose file.
-final class StackDeploy implements Command.Action {
+final class StackDeploy implements Subcommand.Action {
     private static final String PATIENCE = "10m";
     private static final CommandUsage USAGE = new CommandUsage(
             "panal stack deploy",
@@ -39,8 +39,8 @@ final class StackDeploy implements Command.Action {
 
     private StackDeploy() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new StackDeploy());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new StackDeploy());
     }
 
     @Override

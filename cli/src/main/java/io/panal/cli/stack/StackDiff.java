@@ -1,16 +1,16 @@
 package io.panal.cli.stack;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.deploy.StackDeployment;
 import io.panal.cli.deploy.TargetStack;
 import java.io.IOException;
 
 /// `stack diff`: shows what a deployment would change; the exit code says whether anything would.
-final class StackDiff implements Command.Action {
+final class StackDiff implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal stack diff",
             "[OPTIONS] [STACK]",
@@ -25,8 +25,8 @@ final class StackDiff implements Command.Action {
 
     private StackDiff() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new StackDiff());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new StackDiff());
     }
 
     @Override

@@ -2,10 +2,10 @@ package io.panal.cli.stack;
 
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.shown.Text;
 import io.panal.cli.table.ListKind;
@@ -18,7 +18,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// `stack ls`.
-final class StackList implements Command.Action {
+final class StackList implements Subcommand.Action {
     private static final CommandUsage USAGE = new CommandUsage(
             "panal stack ls",
             "[OPTIONS]",
@@ -33,8 +33,8 @@ final class StackList implements Command.Action {
 
     private StackList() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new StackList());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new StackList());
     }
 
     @Override

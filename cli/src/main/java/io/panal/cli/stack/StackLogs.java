@@ -2,10 +2,10 @@ package io.panal.cli.stack;
 
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.service.LogPrefixes;
 import io.panal.cli.service.ServiceLogs;
@@ -23,7 +23,7 @@ import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.Future;
 
 /// `stack logs`: the output of all services, ordered by time.
-final class StackLogs implements Command.Action {
+final class StackLogs implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal stack logs",
             "[OPTIONS] STACK",
@@ -33,8 +33,8 @@ final class StackLogs implements Command.Action {
 
     private StackLogs() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new StackLogs());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new StackLogs());
     }
 
     @Override

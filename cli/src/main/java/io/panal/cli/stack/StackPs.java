@@ -1,17 +1,17 @@
 package io.panal.cli.stack;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.shown.TaskRows;
 import java.io.IOException;
 import java.util.List;
 
 /// `stack ps`.
-final class StackPs implements Command.Action {
+final class StackPs implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal stack ps",
             "[OPTIONS] STACK",
@@ -25,8 +25,8 @@ final class StackPs implements Command.Action {
 
     private StackPs() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new StackPs());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new StackPs());
     }
 
     @Override

@@ -3,10 +3,10 @@ package io.panal.cli.stack;
 import io.panal.cli.client.RefusedException;
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.shown.Text;
 import java.io.IOException;
@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 
 /// `stack rm`: services first, since they hold the rest.
-final class StackRemove implements Command.Action {
+final class StackRemove implements Subcommand.Action {
     private static final CommandUsage USAGE = new CommandUsage(
             "panal stack rm",
             "STACK [STACK...]",
@@ -29,8 +29,8 @@ final class StackRemove implements Command.Action {
 
     private StackRemove() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new StackRemove());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new StackRemove());
     }
 
     @Override

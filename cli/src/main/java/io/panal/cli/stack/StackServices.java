@@ -1,17 +1,17 @@
 package io.panal.cli.stack;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.shown.ServiceRows;
 import java.io.IOException;
 import java.util.List;
 
 /// `stack services`.
-final class StackServices implements Command.Action {
+final class StackServices implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal stack services",
             "[OPTIONS] STACK",
@@ -23,8 +23,8 @@ final class StackServices implements Command.Action {
 
     private StackServices() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new StackServices());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new StackServices());
     }
 
     @Override

@@ -2,16 +2,16 @@ package io.panal.cli.swarm;
 
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.shown.Text;
 import java.io.IOException;
 
 /// `swarm join-token`.
-final class JoinTokenCommand implements Command.Action {
+final class JoinTokenCommand implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal swarm join-token", "[OPTIONS] (worker|manager)", "Manage join tokens", """
             -q, --quiet   Only display token
@@ -20,8 +20,8 @@ final class JoinTokenCommand implements Command.Action {
 
     private JoinTokenCommand() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new JoinTokenCommand());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new JoinTokenCommand());
     }
 
     @Override

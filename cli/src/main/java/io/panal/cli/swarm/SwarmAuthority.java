@@ -1,10 +1,10 @@
 package io.panal.cli.swarm;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.progress.Display;
 import io.panal.cli.progress.Watch;
@@ -16,7 +16,7 @@ import java.util.HexFormat;
 import java.util.List;
 
 /// `swarm ca`: prints the root certificate, or rotates it.
-final class SwarmAuthority implements Command.Action {
+final class SwarmAuthority implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal swarm ca", "[OPTIONS]", "Display and rotate the root CA", """
             --ca-cert pem-file   Path to the PEM-formatted root CA certificate to use for the new cluster
@@ -33,8 +33,8 @@ final class SwarmAuthority implements Command.Action {
 
     private SwarmAuthority() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new SwarmAuthority());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new SwarmAuthority());
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.panal.cli.swarm;
 
-import io.panal.cli.command.Command;
+import io.panal.cli.command.Subcommand;
 import java.util.List;
 import java.util.Optional;
 
@@ -11,11 +11,11 @@ public final class SwarmCommands {
 
     private SwarmCommands() {}
 
-    public static Command group() {
-        return new Command.Group("panal swarm", "Manage Swarm", NAMES, SwarmCommands::find);
+    public static Subcommand group() {
+        return new Subcommand.Group("panal swarm", "Manage Swarm", NAMES, SwarmCommands::find);
     }
 
-    private static Optional<Command> find(String name) {
+    private static Optional<Subcommand> find(String name) {
         return Optional.ofNullable(
                 switch (name) {
                     case "ca" -> SwarmAuthority.command();

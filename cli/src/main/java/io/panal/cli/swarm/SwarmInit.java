@@ -2,10 +2,10 @@ package io.panal.cli.swarm;
 
 import io.panal.cli.client.RefusedException;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.Json;
 import io.panal.cli.json.JsonObject;
 import java.io.IOException;
@@ -14,7 +14,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// `swarm init`.
-final class SwarmInit implements Command.Action {
+final class SwarmInit implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal swarm init",
             "[OPTIONS]",
@@ -41,8 +41,8 @@ final class SwarmInit implements Command.Action {
 
     private SwarmInit() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new SwarmInit());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new SwarmInit());
     }
 
     @Override

@@ -1,16 +1,16 @@
 package io.panal.cli.swarm;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.GoDurations;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import java.io.IOException;
 
 /// `swarm invite`: prints the line to standard output, and explanations to standard error.
-final class SwarmInvite implements Command.Action {
+final class SwarmInvite implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal swarm invite",
             "[OPTIONS]",
@@ -26,8 +26,8 @@ final class SwarmInvite implements Command.Action {
 
     private SwarmInvite() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new SwarmInvite());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new SwarmInvite());
     }
 
     @Override

@@ -1,17 +1,17 @@
 package io.panal.cli.swarm;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 
 /// `swarm join`.
-final class SwarmJoin implements Command.Action {
+final class SwarmJoin implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal swarm join",
             "[OPTIONS] HOST:PORT",
@@ -27,8 +27,8 @@ final class SwarmJoin implements Command.Action {
 
     private SwarmJoin() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new SwarmJoin());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new SwarmJoin());
     }
 
     @Override

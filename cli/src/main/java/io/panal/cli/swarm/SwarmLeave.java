@@ -2,14 +2,14 @@ package io.panal.cli.swarm;
 
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import java.io.IOException;
 
 /// `swarm leave`.
-final class SwarmLeave implements Command.Action {
+final class SwarmLeave implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal swarm leave",
             "[OPTIONS]",
@@ -19,8 +19,8 @@ final class SwarmLeave implements Command.Action {
 
     private SwarmLeave() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new SwarmLeave());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new SwarmLeave());
     }
 
     @Override

@@ -1,23 +1,23 @@
 package io.panal.cli.swarm;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.StandardStreams;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import java.io.IOException;
 
 /// `swarm unlock`.
-final class SwarmUnlock implements Command.Action {
+final class SwarmUnlock implements Subcommand.Action {
     private static final CommandUsage USAGE =
             CommandUsage.of("panal swarm unlock", "", "Unlock swarm", "", CommandUsage.Arity.NONE);
 
     private SwarmUnlock() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new SwarmUnlock());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new SwarmUnlock());
     }
 
     @Override

@@ -1,18 +1,18 @@
 package io.panal.cli.swarm;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Flag;
 import io.panal.cli.command.Help;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.StandardStreams;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import java.io.IOException;
 
 /// `swarm update`.
-final class SwarmUpdate implements Command.Action {
+final class SwarmUpdate implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal swarm update",
             "[OPTIONS]",
@@ -25,8 +25,8 @@ final class SwarmUpdate implements Command.Action {
 
     private SwarmUpdate() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new SwarmUpdate());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new SwarmUpdate());
     }
 
     @Override

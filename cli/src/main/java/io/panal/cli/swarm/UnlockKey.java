@@ -1,15 +1,15 @@
 package io.panal.cli.swarm;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import java.io.IOException;
 
 /// `swarm unlock-key`.
-final class UnlockKey implements Command.Action {
+final class UnlockKey implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal swarm unlock-key", "[OPTIONS]", "Manage the unlock key", """
             -q, --quiet   Only display token
@@ -18,8 +18,8 @@ final class UnlockKey implements Command.Action {
 
     private UnlockKey() {}
 
-    static Command command() {
-        return new Command.Leaf(USAGE, new UnlockKey());
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new UnlockKey());
     }
 
     @Override

@@ -2,21 +2,21 @@ package io.panal.cli.system;
 
 import io.panal.cli.client.UnreachableException;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.template.GoTemplate;
 import java.io.IOException;
 import java.util.List;
 
 /// `info`: information about the daemon and its swarm.
-public final class InfoCommand implements Command.Action {
+public final class InfoCommand implements Subcommand.Action {
     private InfoCommand() {}
 
-    public static Command command() {
-        return new Command.Leaf(
+    public static Subcommand command() {
+        return new Subcommand.Leaf(
                 new CommandUsage(
                         "panal info",
                         "[OPTIONS]",

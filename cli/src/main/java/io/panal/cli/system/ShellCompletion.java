@@ -1,10 +1,10 @@
 package io.panal.cli.system;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandLine;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -42,15 +42,15 @@ public final class ShellCompletion {
     }
 
     /// The command with one subcommand for each shell.
-    public Command group() {
-        return new Command.Group(
+    public Subcommand group() {
+        return new Subcommand.Group(
                 "panal completion",
                 "Generate the autocompletion script for the specified shell",
                 List.of("bash", "fish", "zsh"),
                 ShellCompletion::shell);
     }
 
-    private static Optional<Command> shell(String name) {
+    private static Optional<Subcommand> shell(String name) {
         return switch (name) {
             case "bash" -> Optional.of(script(name, BASH));
             case "fish" -> Optional.of(script(name, FISH));
@@ -59,8 +59,8 @@ public final class ShellCompletion {
         };
     }
 
-    private static Command script(String shell, String text) {
-        return new Command.Leaf(
+    private static Subcommand script(String shell, String text) {
+        return new Subcommand.Leaf(
                 CommandUsage.of(
                         "panal completion " + shell,
                         "",
@@ -74,14 +74,14 @@ public final class ShellCompletion {
     }
 
     /// The hidden command that the scripts call with the words so far; the last word may be incomplete.
-    public Command answer() {
+    public Subcommand answer() {
         CommandUsage usage = CommandUsage.of(
                 "panal __complete",
                 "[WORD...]",
                 "Complete a line",
                 "",
                 new CommandUsage.Arity(0, Integer.MAX_VALUE, true));
-        return new Command.Leaf(usage, this::answer);
+        return new Subcommand.Leaf(usage, this::answer);
     }
 
     private int answer(Arguments arguments, Session session) {

@@ -3,10 +3,10 @@ package io.panal.cli.system;
 import io.panal.cli.client.EngineClient;
 import io.panal.cli.client.UnreachableException;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.table.Columns;
 import io.panal.cli.template.GoTemplate;
@@ -20,14 +20,14 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// `version`: of client and daemon.
-public final class VersionCommand implements Command.Action {
+public final class VersionCommand implements Subcommand.Action {
     private static final DateTimeFormatter BUILT =
             DateTimeFormatter.ofPattern("EEE MMM ppd HH:mm:ss yyyy", Locale.ENGLISH);
 
     private VersionCommand() {}
 
-    public static Command command() {
-        return new Command.Leaf(
+    public static Subcommand command() {
+        return new Subcommand.Leaf(
                 CommandUsage.of(
                         "panal version",
                         "[OPTIONS]",

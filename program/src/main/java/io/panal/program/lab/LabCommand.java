@@ -1,15 +1,15 @@
 package io.panal.program.lab;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import java.io.IOException;
 import java.util.List;
 
 /// `panal lab`, `panal lab challenge`, `stop`, `start`, `status` and `rm`.
-public final class LabCommand implements Command.Action {
+public final class LabCommand implements Subcommand.Action {
     private static final String OPTIONS = """
             --cidr string   Network of the machines, given as this host's address in it (default "192.168.66.1/24")
             --cpus string   Number of CPUs for each machine (default: all)
@@ -21,8 +21,8 @@ public final class LabCommand implements Command.Action {
 
     private LabCommand() {}
 
-    public static Command command() {
-        return new Command.Leaf(
+    public static Subcommand command() {
+        return new Subcommand.Leaf(
                 CommandUsage.of(
                         "panal lab",
                         "[OPTIONS] [challenge|status|stop|start|rm]",

@@ -1,9 +1,9 @@
 package io.panal.program.lab;
 
 import io.panal.cli.Cli;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.machine.MachineCommand;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
@@ -15,7 +15,7 @@ import java.util.TreeMap;
 
 /// Runs panal's own commands, with or without a machine.
 final class LabCommands {
-    private static final List<Command> MORE = List.of(MachineCommand.command());
+    private static final List<Subcommand> MORE = List.of(MachineCommand.command());
 
     /// @param status exit status of the command
     /// @param output both output streams, in their order

@@ -1,10 +1,10 @@
 package io.panal.web.command;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.web.play.MachineFiles;
 import io.panal.web.play.PlaySession;
 import io.panal.web.play.Playground;
@@ -15,11 +15,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /// `panal play cp`: copies a file to or from a machine.
-record CopyFile(Playground playground) implements Command.Action {
+record CopyFile(Playground playground) implements Subcommand.Action {
     private static final Pattern PLACE = Pattern.compile("([^:/]+):([^:/]+):(/.+)");
 
-    static Command command(Playground playground) {
-        return new Command.Leaf(
+    static Subcommand command(Playground playground) {
+        return new Subcommand.Leaf(
                 PlayProgram.usage(
                         "cp",
                         "FILE SESSION:MACHINE:/PATH | SESSION:MACHINE:/PATH FILE",

@@ -1,10 +1,10 @@
 package io.panal.web.command;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.web.play.PlaySession;
 import io.panal.web.play.Playground;
 import io.panal.web.play.SessionTemplate;
@@ -14,15 +14,15 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /// `panal play create`: creates a session from a template, waits until it is ready, and prints its number.
-record CreateSession(Playground playground) implements Command.Action {
+record CreateSession(Playground playground) implements Subcommand.Action {
     private static final String OPTIONS = """
             --name string          Name of the session (default "session N")
             -q, --quiet            Print only the session's number
             -t, --template string  Name of a template, or a YAML file (default "3-managers-2-workers")
             """;
 
-    static Command command(Playground playground) {
-        return new Command.Leaf(
+    static Subcommand command(Playground playground) {
+        return new Subcommand.Leaf(
                 PlayProgram.usage(
                         "create", "[OPTIONS]", "Create a session of machines", OPTIONS, CommandUsage.Arity.NONE),
                 new CreateSession(playground));

@@ -1,11 +1,11 @@
 package io.panal.web.command;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.StandardStreams;
+import io.panal.cli.command.Subcommand;
 import io.panal.web.play.PlaySession;
 import io.panal.web.play.Playground;
 import java.io.IOException;
@@ -13,9 +13,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// `panal play exec`: runs a command in a machine, with the caller's input, output and exit status.
-record ExecuteInSession(Playground playground) implements Command.Action {
-    static Command command(Playground playground) {
-        return new Command.Leaf(
+record ExecuteInSession(Playground playground) implements Subcommand.Action {
+    static Subcommand command(Playground playground) {
+        return new Subcommand.Leaf(
                 PlayProgram.usage(
                         "exec",
                         "SESSION MACHINE COMMAND [ARG...]",

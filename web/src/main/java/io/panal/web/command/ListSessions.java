@@ -1,9 +1,9 @@
 package io.panal.web.command;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.cli.table.Columns;
 import io.panal.web.play.PlaySession;
 import io.panal.web.play.Playground;
@@ -13,9 +13,9 @@ import java.time.Duration;
 import java.time.Instant;
 
 /// `panal play ls`: lists sessions and their machines.
-record ListSessions(Playground playground) implements Command.Action {
-    static Command command(Playground playground) {
-        return new Command.Leaf(
+record ListSessions(Playground playground) implements Subcommand.Action {
+    static Subcommand command(Playground playground) {
+        return new Subcommand.Leaf(
                 PlayProgram.usage(
                         "ls",
                         "[OPTIONS]",

@@ -1,12 +1,12 @@
 package io.panal.web.command;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandLine;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.GoDurations;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.machines.model.MachineLimits;
 import io.panal.web.play.Allowance;
 import io.panal.web.play.Playground;
@@ -33,7 +33,7 @@ public final class PlayProgram {
                 .run(arguments.operands(), session);
     }
 
-    private static Optional<Command> find(String word, Playground playground) {
+    private static Optional<Subcommand> find(String word, Playground playground) {
         return switch (word) {
             case "create" -> Optional.of(CreateSession.command(playground));
             case "ls" -> Optional.of(ListSessions.command(playground));

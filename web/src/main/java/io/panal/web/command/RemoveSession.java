@@ -1,10 +1,10 @@
 package io.panal.web.command;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.Command;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
 import io.panal.web.play.PlaySession;
 import io.panal.web.play.Playground;
 import java.io.IOException;
@@ -12,9 +12,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /// `panal play rm`: closes sessions and removes their machines and networks.
-record RemoveSession(Playground playground) implements Command.Action {
-    static Command command(Playground playground) {
-        return new Command.Leaf(
+record RemoveSession(Playground playground) implements Subcommand.Action {
+    static Subcommand command(Playground playground) {
+        return new Subcommand.Leaf(
                 PlayProgram.usage(
                         "rm",
                         "[OPTIONS] SESSION [SESSION...]",

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// A word of the command line and its action.
-public sealed interface Command {
+public sealed interface Subcommand {
     /// The word itself.
     String name();
 
@@ -13,7 +13,7 @@ public sealed interface Command {
     String summary();
 
     /// A command with an action.
-    record Leaf(CommandUsage usage, Action action) implements Command {
+    record Leaf(CommandUsage usage, Action action) implements Subcommand {
         @Override
         public String name() {
             return usage.name();
@@ -30,7 +30,7 @@ public sealed interface Command {
     /// @param path the words up to here, beginning with the program's name
     /// @param shared options that may precede the command, in the format of [CommandUsage#options]; those that the
     ///   command has too are passed to it
-    record Group(String path, String summary, List<String> names, Lookup lookup, String shared) implements Command {
+    record Group(String path, String summary, List<String> names, Lookup lookup, String shared) implements Subcommand {
         /// A group without options.
         public Group(String path, String summary, List<String> names, Lookup lookup) {
             this(path, summary, names, lookup, "");
@@ -43,12 +43,12 @@ public sealed interface Command {
     }
 
     /// A command that parses its own arguments.
-    record Outside(String name, String summary, Program program) implements Command {}
+    record Outside(String name, String summary, Program program) implements Subcommand {}
 
     /// Finds a command by its name or alias.
     @FunctionalInterface
     interface Lookup {
-        Optional<Command> find(String name);
+        Optional<Subcommand> find(String name);
     }
 
     /// @return the program's exit code
