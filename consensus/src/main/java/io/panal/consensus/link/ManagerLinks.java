@@ -10,6 +10,7 @@ import io.panal.consensus.log.JoiningInformation;
 import io.panal.consensus.log.Member;
 import io.panal.consensus.log.MemberSet;
 import io.panal.kernel.time.Deadline;
+import io.panal.kernel.time.StallDeadline;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.time.Duration;
@@ -21,6 +22,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 
 /// A manager's calls to other managers. Keeps one channel for each address, and opens new ones when this node's
 /// certificate changes.
@@ -98,14 +100,15 @@ public final class ManagerLinks implements AutoCloseable {
     ///
     /// @throws IOException if the manager refuses or cannot be reached in time, with a message for the user
     public JoiningInformation introduce(String manager, Duration limit) throws IOException, InterruptedException {
-        String granted =
-                ask(manager, LinkProtocol.INTRODUCE, _ -> new byte[0], limit).chain();
+        String granted = ask(manager, LinkProtocol.INTRODUCE, _ -> new byte[0], Deadline.after(limit)::isOver)
+                .chain();
         return JoiningInformation.decode(Base64.getDecoder().decode(granted));
     }
 
     /// Asks the leader to add this node to the log's members; finds the leader through the given manager. If the data
     /// keys have changed since this node was introduced, requests them again.
     ///
+    /// @param limit how long to wait while nothing arrives; receiving a large state may take much longer
     /// @throws IOException if the leader refuses or does not add the node in time, with a message for the user
     public void join(String manager, Consensus joiner, Duration limit) throws IOException, InterruptedException {
         Member self = joiner.self();
@@ -119,7 +122,7 @@ public final class ManagerLinks implements AutoCloseable {
                 out.writeInt(joiner.newestKey());
             });
         };
-        ask(manager, LinkProtocol.JOIN, request, limit);
+        ask(manager, LinkProtocol.JOIN, request, new StallDeadline(limit, joiner::receivedBytes)::isOver);
     }
 
     /// Creates the request for each attempt.
@@ -128,9 +131,8 @@ public final class ManagerLinks implements AutoCloseable {
         byte[] made(boolean isAgain) throws IOException, InterruptedException;
     }
 
-    private IssuedCertificate.Granted ask(String manager, String name, Request request, Duration limit)
+    private IssuedCertificate.Granted ask(String manager, String name, Request request, BooleanSupplier isTooLate)
             throws IOException, InterruptedException {
-        Deadline deadline = Deadline.after(limit);
         String address = manager;
         String why;
         boolean isPutOff = false;
@@ -161,7 +163,7 @@ public final class ManagerLinks implements AutoCloseable {
                 address = manager;
             }
             Thread.sleep(RETRY);
-        } while (!deadline.isOver());
+        } while (!isTooLate.getAsBoolean());
         throw new IOException(why);
     }
 

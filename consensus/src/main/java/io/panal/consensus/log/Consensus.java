@@ -234,6 +234,11 @@ public final class Consensus implements AutoCloseable {
         return new Member(self.toString(), settings.advertised());
     }
 
+    /// How much of the swarm's state this member has stored. It grows while a new member catches up.
+    public long receivedBytes() {
+        return MemberFiles.bytes(settings.log().toFile());
+    }
+
     /// Appends an entry to the log in the term in which this member leads.
     ///
     /// @param term the term from [ConsensusListener#leadershipGained]; an entry that reaches the log in a later

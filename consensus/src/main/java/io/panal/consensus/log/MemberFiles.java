@@ -1,6 +1,7 @@
 package io.panal.consensus.log;
 
 import io.panal.kernel.disk.DurableFile;
+import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -19,6 +20,14 @@ final class MemberFiles {
 
     static boolean exist(Path directory) {
         return Files.exists(directory.resolve("data-keys")) && Files.isDirectory(directory.resolve("log"));
+    }
+
+    /// The size of all files below a directory. Files that Ratis moves or deletes meanwhile count as empty.
+    static long bytes(File place) {
+        File[] inside = place.listFiles();
+        return inside == null
+                ? place.length()
+                : Stream.of(inside).mapToLong(MemberFiles::bytes).sum();
     }
 
     static void erase(Path directory) throws IOException {

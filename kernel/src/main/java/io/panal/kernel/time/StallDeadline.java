@@ -1,0 +1,31 @@
+package io.panal.kernel.time;
+
+import java.time.Duration;
+import java.util.function.LongSupplier;
+
+/// The end of a wait for work of unknown size: the time begins again whenever the work has advanced.
+public final class StallDeadline {
+    private final Duration patience;
+    private final LongSupplier progress;
+    private long highest;
+    private Deadline deadline;
+
+    /// @param progress a measure of the work done; only a value above all earlier ones counts, so work that begins
+    ///   again and again is not waited for
+    public StallDeadline(Duration patience, LongSupplier progress) {
+        this.patience = patience;
+        this.progress = progress;
+        highest = progress.getAsLong();
+        deadline = Deadline.after(patience);
+    }
+
+    public boolean isOver() {
+        long now = progress.getAsLong();
+        if (now <= highest) {
+            return deadline.isOver();
+        }
+        highest = now;
+        deadline = Deadline.after(patience);
+        return false;
+    }
+}
