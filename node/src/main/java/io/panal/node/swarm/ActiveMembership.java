@@ -64,6 +64,9 @@ final class ActiveMembership implements AutoCloseable {
     private volatile MembershipFile.Details details;
     private volatile Optional<ManagerRole> manager = Optional.empty();
     private volatile Optional<KeyLock> keyLock = Optional.empty();
+    /// Whether the manager role runs with the log that [#reopenFormerLog] brought back.
+    private volatile boolean hasFormerLog;
+
     private volatile boolean closed;
     private volatile Deadline leaderless = Deadline.after(LEADERLESS);
     /// Retries taking the role that the certificate gives.
@@ -398,7 +401,8 @@ final class ActiveMembership implements AutoCloseable {
     }
 
     private void becomeWorker() throws IOException {
-        if (manager.isPresent()) {
+        // The worker's certificate that this node requested when it was left out may arrive after it reopened its log.
+        if (manager.isPresent() && !hasFormerLog) {
             closeManager();
             Consensus.erase(raftOf(host));
             LOG.log(INFO, "demoted to worker");
@@ -408,6 +412,7 @@ final class ActiveMembership implements AutoCloseable {
     private void closeManager() {
         Optional<ManagerRole> left = manager;
         manager = Optional.empty();
+        hasFormerLog = false;
         keyLock.ifPresent(KeyLock::close);
         left.ifPresent(ManagerRole::close);
         update(known -> known.roleChanged(false));
@@ -458,6 +463,7 @@ final class ActiveMembership implements AutoCloseable {
         roles.lock();
         try {
             if (manager.isEmpty() && Consensus.bringBack(settings(), formerRaftOf(host))) {
+                hasFormerLog = true;
                 ManagerRole _ = startManager(new ManagerRole.Beginning.Restart());
                 update(known -> known.roleChanged(true));
             }
