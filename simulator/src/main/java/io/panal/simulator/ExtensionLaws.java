@@ -8,6 +8,7 @@ import io.panal.core.model.ServiceExtensions.Schedule;
 import io.panal.core.model.ServiceSpec.Mode;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
+import io.panal.core.model.TaskStatus;
 import io.panal.core.schedule.Cron;
 import io.panal.core.store.View;
 import java.time.Instant;
@@ -45,15 +46,18 @@ final class ExtensionLaws {
                 .orElse(Long.MAX_VALUE);
         return service.stream()
                         .flatMap(own -> view.tasksOf(own.id()).stream())
-                        .filter(task -> meets(task.status().state(), condition))
+                        .filter(task -> meets(task.status(), condition))
                         .count()
                 >= wanted;
     }
 
-    private static boolean meets(TaskState state, Condition condition) {
+    private static boolean meets(TaskStatus status, Condition condition) {
+        TaskState state = status.state();
         return switch (condition) {
             case SERVICE_STARTED ->
-                state == TaskState.STARTING || state == TaskState.RUNNING || state == TaskState.COMPLETE;
+                (state == TaskState.STARTING && status.hasProcess())
+                        || state == TaskState.RUNNING
+                        || state == TaskState.COMPLETE;
             case SERVICE_HEALTHY -> state == TaskState.RUNNING;
             case SERVICE_COMPLETED_SUCCESSFULLY -> state == TaskState.COMPLETE;
         };

@@ -247,7 +247,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
                 yield task.in(LocalTask.Phase.STARTING).told(now, TaskState.STARTING, "starting", "", 0);
             }
             case RUNNING -> task.told(now, TaskState.RUNNING, "started", "", 0);
-            case WARMING -> task.told(now, TaskState.STARTING, "starting", "", 0);
+            case WARMING -> task.toldProcess(now);
             case UNHEALTHY -> stopped(id, task, order, LocalTask.Phase.CONDEMNED);
             case PREPARING, STARTING, STOPPING, CONDEMNED, ENDED, REMOVING -> task;
         };

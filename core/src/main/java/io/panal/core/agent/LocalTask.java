@@ -93,6 +93,14 @@ record LocalTask(
         return new LocalTask(order, phase, containerId, pid, ports, Optional.of(told));
     }
 
+    /// Reports the process of a task that is still starting: services that depend on its start wait for this.
+    LocalTask toldProcess(Instant now) {
+        boolean isUntold = status.filter(last -> last.state() == TaskState.STARTING && !last.hasProcess() && pid > 0)
+                .isPresent();
+        return (isUntold ? new LocalTask(order, phase, containerId, pid, ports, Optional.empty()) : this)
+                .told(now, TaskState.STARTING, "starting", "", 0);
+    }
+
     boolean isWantedAtMost(TaskState state) {
         return order.filter(wanted -> wanted.desired().compareTo(state) <= 0).isPresent();
     }

@@ -63,4 +63,9 @@ public record TaskStatus(
     public TaskStatus inContainer(ContainerStatus container) {
         return new TaskStatus(timestamp, state, message, err, Optional.of(container), portStatus);
     }
+
+    /// Whether the container's process has been started. In the state `starting`, that may still fail.
+    public boolean hasProcess() {
+        return containerStatus.filter(container -> container.pid() > 0).isPresent();
+    }
 }

@@ -180,6 +180,20 @@ class AgentTest {
     }
 
     @Test
+    void theProcessOfATaskThatIsNotYetHealthyIsReportedOnce() {
+        on(new AgentEvent.Found(List.of()));
+        on(new AgentEvent.SessionOpened("session1"));
+        on(ordered(TaskState.RUNNING));
+        on(new AgentEvent.Prepared(TASK, "c1", List.of()));
+        assertThat(after(Duration.ofSeconds(3))).containsExactly("tell starting");
+
+        on(new AgentEvent.Warming(TASK, 7));
+
+        assertThat(after(Duration.ofSeconds(3))).containsExactly("tell starting");
+        assertThat(after(Duration.ofSeconds(3))).isEmpty();
+    }
+
+    @Test
     void aTaskWithAHealthCheckRunsOnceItIsHealthy() {
         warming();
 

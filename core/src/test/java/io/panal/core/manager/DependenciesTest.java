@@ -74,6 +74,9 @@ class DependenciesTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             started                | slow:1 | any        | true  | waits for service db to start: 0 of 1 tasks
             started                | slow:1 | any        | false | waits for service db to start: 0 of 1 tasks
+            started                | starting:1 | any    | true  | waits for service db to start: 0 of 1 tasks
+            started                | warming:1 | any     | true  |
+            healthy                | warming:1 | any     | true  | waits for service db to be healthy: 0 of 1 tasks
             started                | done:1 | none       | true  |
             healthy                | done:1 | none       | true  | waits for service db to be healthy: 0 of 1 tasks
             healthy                | bad:1  | none       | true  | waits for service db to be healthy: 0 of 1 tasks; one has failed

@@ -79,6 +79,9 @@ final class FakeNode {
             }
             next(assignment, from).ifPresent(state -> {
                 TaskStatus status = TaskStatus.of(now, state, state.word());
+                if (state == TaskState.STARTING && image(assignment).startsWith("warming")) {
+                    status = status.inContainer(new TaskStatus.ContainerStatus("container", 7, 0));
+                }
                 tasks.put(assignment.task(), status);
                 reports.add(new Report(assignment.task(), status));
             });
@@ -103,6 +106,10 @@ final class FakeNode {
                 .count();
     }
 
+    private static String image(Assignment task) {
+        return task.spec().containerSpec().orElseThrow().image();
+    }
+
     private static Optional<TaskState> next(Assignment task, TaskState from) {
         if (from.isTerminal()) {
             return Optional.empty();
@@ -110,20 +117,24 @@ final class FakeNode {
         if (task.desired().compareTo(TaskState.RUNNING) > 0) {
             return Optional.of(TaskState.SHUTDOWN);
         }
-        String image = task.spec().containerSpec().orElseThrow().image();
+        String image = image(task);
+        boolean staysStarting = image.startsWith("starting") || image.startsWith("warming");
         return switch (from) {
             case ASSIGNED -> Optional.of(TaskState.PREPARING);
             case PREPARING ->
                 image.startsWith("slow")
                         ? Optional.empty()
                         : Optional.of(image.startsWith("none") ? TaskState.REJECTED : TaskState.READY);
-            case READY -> task.desired() == TaskState.RUNNING ? Optional.of(TaskState.RUNNING) : Optional.empty();
+            case READY ->
+                task.desired() == TaskState.RUNNING
+                        ? Optional.of(staysStarting ? TaskState.STARTING : TaskState.RUNNING)
+                        : Optional.empty();
             case RUNNING ->
                 image.startsWith("bad")
                         ? Optional.of(TaskState.FAILED)
                         : image.startsWith("done") ? Optional.of(TaskState.COMPLETE) : Optional.empty();
-            case NEW, PENDING, ACCEPTED, STARTING -> throw new IllegalStateException("from " + from);
-            case COMPLETE, SHUTDOWN, FAILED, REJECTED, REMOVE, ORPHANED -> Optional.empty();
+            case NEW, PENDING, ACCEPTED -> throw new IllegalStateException("from " + from);
+            case STARTING, COMPLETE, SHUTDOWN, FAILED, REJECTED, REMOVE, ORPHANED -> Optional.empty();
         };
     }
 }

@@ -6,6 +6,7 @@ import io.panal.core.model.ServiceSpec.Mode;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskSpec.RestartPolicy;
 import io.panal.core.model.TaskState;
+import io.panal.core.model.TaskStatus;
 import io.panal.core.store.View;
 import java.util.List;
 import java.util.Optional;
@@ -47,9 +48,12 @@ record Attainment(
         return new Attainment(
                 wanted,
                 Jobs.isJob(service) ? Math.min(1, wanted) : wanted,
-                count(slots, TaskState.STARTING, TaskState.COMPLETE),
-                count(slots, TaskState.RUNNING, TaskState.RUNNING),
-                count(slots, TaskState.COMPLETE, TaskState.COMPLETE),
+                slots.stream()
+                        .map(slot -> slot.newest().status())
+                        .filter(Attainment::hasStarted)
+                        .count(),
+                count(slots, TaskState.RUNNING),
+                count(slots, TaskState.COMPLETE),
                 slots.stream()
                         .flatMap(slot -> slot.tasks().stream())
                         .filter(Attainment::hasFailed)
@@ -60,11 +64,16 @@ record Attainment(
                                 == RestartPolicy.Condition.ANY);
     }
 
-    private static long count(List<Slot> slots, TaskState from, TaskState to) {
+    private static long count(List<Slot> slots, TaskState state) {
         return slots.stream()
-                .map(slot -> slot.newest().status().state())
-                .filter(state -> state.compareTo(from) >= 0 && state.compareTo(to) <= 0)
+                .filter(slot -> slot.newest().status().state() == state)
                 .count();
+    }
+
+    private static boolean hasStarted(TaskStatus status) {
+        return status.state() == TaskState.RUNNING
+                || status.state() == TaskState.COMPLETE
+                || (status.state() == TaskState.STARTING && status.hasProcess());
     }
 
     private static boolean hasFailed(Task task) {
