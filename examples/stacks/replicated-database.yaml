@@ -15,6 +15,8 @@ x-postgres: &postgres
 services:
   primary:
     <<: *postgres
+    # A replica that falls further behind than this cannot catch up: remove its volume.
+    command: [postgres, -c, wal_keep_size=1GB]
     environment: {POSTGRES_PASSWORD_FILE: /run/secrets/password}
     configs: [{source: allow-copies, target: /docker-entrypoint-initdb.d/allow-copies.sh}]
     volumes: [primary:/var/lib/postgresql/data]

@@ -4,13 +4,13 @@ name: voting
 services:
   vote:
     image: dockersamples/examplevotingapp_vote
-    ports: ["5000:80"]
+    ports: ["8080:80"]
     networks: [front]
     deploy: {replicas: 2, update_config: {parallelism: 1, order: start-first}}
 
   result:
     image: dockersamples/examplevotingapp_result
-    ports: ["5001:80"]
+    ports: ["8081:80"]
     networks: [back]
     depends_on: {db: {condition: service_healthy}}
 

@@ -177,7 +177,10 @@ public final class DebianImages {
         inner.put(
                 "Env",
                 run.environment().entrySet().stream()
-                        .map(one -> one.getKey() + "=" + one.getValue().formatted(main.upstream()))
+                        .map(one -> one.getKey() + "="
+                                + one.getValue()
+                                        .formatted(
+                                                main.upstream(), main.upstream().replaceFirst("\\D.*", "")))
                         .toList());
         if (!run.entrypoint().isEmpty()) {
             inner.put("Entrypoint", run.entrypoint());

@@ -25,6 +25,10 @@ sealed interface PackageStep {
     /// @param mode such as `rwxr-xr-x`; a leading `t` adds the sticky bit
     record Directory(String at, String mode) implements PackageStep {}
 
+    /// Gives a file or directory to a user and the group with the same number; does nothing unless root builds the
+    /// image.
+    record Owner(String at, int id) implements PackageStep {}
+
     /// Writes a text file.
     record Text(String at, String content) implements PackageStep {}
 
@@ -56,6 +60,7 @@ sealed interface PackageStep {
             case Copy(String from, String to) -> copy(root.resolve(from), root.resolve(to));
             case Link(String at, String to) -> link(root.resolve(at), to);
             case Directory(String at, String mode) -> directory(root.resolve(at), mode);
+            case Owner(String at, int id) -> own(root.resolve(at), id);
             case Text(String at, String content) -> {
                 Files.createDirectories(root.resolve(at).resolveSibling("."));
                 Files.writeString(root.resolve(at), content);
@@ -87,6 +92,13 @@ sealed interface PackageStep {
         Files.setPosixFilePermissions(at, PosixFilePermissions.fromString(isSticky ? mode.substring(1) : mode));
         if (isSticky) {
             HostProgram.of("chmod", "+t", at.toString()).run();
+        }
+    }
+
+    private static void own(Path at, int id) throws IOException {
+        if (Integer.valueOf(0).equals(Files.getAttribute(at, "unix:uid"))) {
+            Files.setAttribute(at, "unix:uid", id);
+            Files.setAttribute(at, "unix:gid", id);
         }
     }
 

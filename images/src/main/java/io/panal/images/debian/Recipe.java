@@ -50,7 +50,7 @@ record Recipe(
     }
 
     /// @param volumes paths whose files outlive the container
-    /// @param environment `%s` in a value stands for the package's upstream version
+    /// @param environment `%s` in a value stands for the package's upstream version, `%2$s` for its first number
     /// @param ports such as `80/tcp`
     /// @param stopSignal empty for the default
     record Run(

@@ -116,12 +116,13 @@ final class Recipes {
                 new PackageStep.Line("etc/group", "postgres:x:999:"),
                 new PackageStep.Directory("docker-entrypoint-initdb.d", "rwxr-xr-x"),
                 new PackageStep.Directory("var/lib/postgresql/data", "rwxrwxrwx"),
+                new PackageStep.Owner("var/lib/postgresql/data", 999),
                 new PackageStep.Directory("run/postgresql", "trwxrwxrwx"),
                 new PackageStep.Script("usr/local/bin/docker-entrypoint.sh", "postgres.sh")));
         List<String> others = new ArrayList<>(BASE);
         others.addAll(List.of("postgresql-client", "util-linux", "gzip", "xz-utils", "zstd", "libc-l10n"));
         Map<String, String> environment = new LinkedHashMap<>();
-        environment.put("PATH", PATH);
+        environment.put("PATH", PATH + ":/usr/lib/postgresql/%2$s/bin");
         environment.put("LANG", "C.UTF-8");
         environment.put("PG_VERSION", "%s");
         environment.put("PGDATA", "/var/lib/postgresql/data");

@@ -143,6 +143,15 @@ class DebianImagesTest {
     }
 
     @Test
+    void postgresCanBeStartedWithoutItsEntryPoint() throws Exception {
+        OciLayout postgres = found("postgres", "latest");
+        String path = config(postgres).path("config").path("Env").get(0).asString();
+
+        assertThat(inside(unpacked(postgres), path + "; pg_ctl --version; stat -c %U:%G /var/lib/postgresql/data"))
+                .contains("pg_ctl (PostgreSQL)", "postgres:postgres");
+    }
+
+    @Test
     void postgresWithoutAPasswordSaysWhatToSet() throws Exception {
         assertThat(inside(unpacked(found("postgres", "latest")), "PGDATA=/data docker-entrypoint.sh postgres; echo $?"))
                 .endsWith("set POSTGRES_PASSWORD, or POSTGRES_HOST_AUTH_METHOD=trust to let everybody in\n1\n");
