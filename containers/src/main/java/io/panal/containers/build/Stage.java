@@ -1,5 +1,6 @@
 package io.panal.containers.build;
 
+import io.panal.containers.store.ImageStore;
 import io.panal.containers.store.StoredImage;
 import io.panal.images.archive.TarEntry;
 import java.io.IOException;
@@ -9,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 
 /// Builds one stage. Only one thread may use it. Start at [#run].
 ///
@@ -222,7 +224,7 @@ final class Stage {
         if (made.isEmpty()) {
             builder.turns().acquire();
             try {
-                made = Optional.of(making.image(names.getLast()));
+                made = Optional.of(making.image(ImageStore.BUILD_RESULT + UUID.randomUUID()));
             } finally {
                 builder.turns().release();
             }
@@ -259,7 +261,7 @@ final class Stage {
         try (StageCommands.Prepared prepared = commands.prepare(instruction, draft, scope)) {
             note(history().command(prepared.shown()), false);
             become(List.of(prepared.key()), name -> {
-                Build.Command command = prepared.command(base.names().getFirst());
+                Build.Command command = prepared.command(base.lastingName());
                 List<String> stubs = builder.images().missing(base, command.mounts());
                 return builder.here().runs().run(command, told.orElseThrow(), container -> {
                     builder.images().clear(container, stubs);

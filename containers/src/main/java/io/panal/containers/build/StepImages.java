@@ -44,7 +44,7 @@ final class StepImages {
 
     /// Gives the result of a step another name.
     void alsoCalled(StoredImage image, String name) throws IOException {
-        store().tag(image.names().getFirst(), name);
+        store().tag(image.lastingName(), name);
     }
 
     /// Creates an image that differs from another one only in its configuration.

@@ -12,8 +12,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.HexFormat;
 
 /// Receives a blob in a file, which then becomes containerd's own file.
@@ -24,18 +22,19 @@ import java.util.HexFormat;
 /// this, and only one instance may write a file of this name.
 public final class BlobFile implements AutoCloseable {
     private static final int PIECE_BYTES = 1 << 20;
-    private static final Duration KEPT = Duration.ofDays(1);
 
     private final ImageImport making;
+    private final PartialBlobs partial;
     private final Path file;
     private final Path blobs;
     private final FileChannel channel;
     private final MessageDigest hash = ImageDocuments.sha256();
     private long offset;
 
-    /// @param file if it exists, its content is continued
+    /// @param file taken from `partial`; if it exists, its content is continued
     /// @param blobs containerd's directory of complete blobs
-    BlobFile(ImageImport making, Path file, Path blobs) throws IOException {
+    BlobFile(ImageImport making, PartialBlobs partial, Path file, Path blobs) throws IOException {
+        this.partial = partial;
         this.making = making;
         this.file = file;
         this.blobs = blobs;
@@ -49,20 +48,6 @@ public final class BlobFile implements AutoCloseable {
         for (int count = piece.capacity() == 0 ? -1 : 0; count >= 0; count = channel.read(piece.clear())) {
             hash.update(piece.array(), 0, count);
             offset += count;
-        }
-    }
-
-    /// Deletes files that no import has continued within a day.
-    static void clear(Path directory) throws IOException {
-        if (Files.isDirectory(directory)) {
-            Instant last = Instant.now().minus(KEPT);
-            try (var files = Files.list(directory)) {
-                for (Path file : files.toList()) {
-                    if (Files.getLastModifiedTime(file).toInstant().isBefore(last)) {
-                        Files.deleteIfExists(file);
-                    }
-                }
-            }
         }
     }
 
@@ -113,7 +98,7 @@ public final class BlobFile implements AutoCloseable {
     private void keep(String digest) throws IOException {
         channel.force(false);
         try {
-            place(digest);
+            link(file, blobs.resolve(digest.replace(':', '/')));
             try (var writer = making.write(digest, offset)) {
                 if (!writer.isFinished() && writer.offset() < offset) {
                     send(writer);
@@ -121,18 +106,12 @@ public final class BlobFile implements AutoCloseable {
                 writer.commit();
             }
         } finally {
-            remove();
+            var _ = Files.deleteIfExists(file);
         }
     }
 
-    /// Deletes the incomplete blob.
-    void remove() throws IOException {
-        var _ = Files.deleteIfExists(file);
-    }
-
     /// Links the file into containerd's directory. It also keeps its own name until containerd knows the blob.
-    private void place(String digest) throws IOException {
-        Path place = blobs.resolve(digest.replace(':', '/'));
+    static void link(Path file, Path place) throws IOException {
         Files.createDirectories(place.getParent());
         var _ = Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("r--r--r--"));
         try {
@@ -151,9 +130,13 @@ public final class BlobFile implements AutoCloseable {
         }
     }
 
-    /// An incomplete blob remains for the next attempt.
+    /// An incomplete blob with a known digest remains for the next attempt.
     @Override
     public void close() throws IOException {
-        channel.close();
+        try {
+            channel.close();
+        } finally {
+            partial.release(file);
+        }
     }
 }

@@ -7,6 +7,7 @@ import io.panal.containerd.diff.ApplyRequest;
 import io.panal.containerd.diff.DiffRequest;
 import io.panal.containerd.leases.CreateRequest;
 import io.panal.containerd.leases.DeleteRequest;
+import io.panal.containerd.leases.ListRequest;
 import io.panal.containerd.snapshots.CommitSnapshotRequest;
 import io.panal.containerd.snapshots.PrepareSnapshotRequest;
 import io.panal.containerd.snapshots.RemoveSnapshotRequest;
@@ -38,12 +39,13 @@ import tools.jackson.databind.node.ObjectNode;
 /// after [#complete], the image's names do.
 public final class ImageImport implements AutoCloseable {
     private static final String OCI_MANIFEST = "application/vnd.oci.image.manifest.v1+json";
+    private static final String LEASE = "panal-import-";
     private static final int PIECE_BYTES = 1 << 16;
     private static final Duration LONGEST = Duration.ofHours(24);
 
     private final Containerd containerd;
     private final ImageStore store;
-    private final String lease = "panal-import-" + UUID.randomUUID();
+    private final String lease = LEASE + UUID.randomUUID();
 
     ImageImport(Containerd containerd, ImageStore store) throws ContainersException {
         this.containerd = containerd;
@@ -56,6 +58,21 @@ public final class ImageImport implements AutoCloseable {
         var _ = Containerd.call(() -> containerd.leases().create(request));
     }
 
+    /// Ends the imports of an earlier daemon, whose leases would keep their layers on the disk for a day.
+    static void endAll(Containerd containerd) throws ContainersException {
+        var leases = Containerd.call(() -> containerd.leases().list(ListRequest.getDefaultInstance()));
+        for (var lease : leases.getLeasesList()) {
+            if (lease.getId().startsWith(LEASE)) {
+                end(containerd, lease.getId());
+            }
+        }
+    }
+
+    private static void end(Containerd containerd, String lease) throws ContainersException {
+        var request = DeleteRequest.newBuilder().setId(lease).build();
+        Containerd.remove(() -> containerd.leases().delete(request));
+    }
+
     /// Opens a blob for writing. Check [ContentWriter#isFinished] first, because the blob may already exist.
     public ContentWriter write(String digest, long sizeBytes) throws ContainersException {
         return ContentWriter.open(Containerd.leased(containerd.contentStreams(), lease), digest, sizeBytes);
@@ -63,7 +80,7 @@ public final class ImageImport implements AutoCloseable {
 
     /// Opens a missing blob for writing, and continues where an earlier attempt has stopped.
     public BlobFile take(String digest) throws IOException {
-        return store.file(this, digest.replace(':', '-'));
+        return store.file(this, Optional.of(digest));
     }
 
     /// Writes a small blob.
@@ -134,11 +151,10 @@ public final class ImageImport implements AutoCloseable {
     public ImageLayer layer(InputStream content, long sizeBytes, Optional<String> unpacked) throws IOException {
         var compression = Compression.NONE;
         var piece = new byte[PIECE_BYTES];
-        try (var blob = store.file(this, "layer-" + UUID.randomUUID())) {
+        try (var blob = store.file(this, Optional.empty())) {
             for (long left = sizeBytes; left > 0; ) {
                 int count = content.readNBytes(piece, 0, (int) Math.min(piece.length, left));
                 if (count == 0) {
-                    blob.remove();
                     throw new EOFException("unexpected EOF");
                 }
                 if (left == sizeBytes) {
@@ -160,7 +176,7 @@ public final class ImageImport implements AutoCloseable {
 
     /// Adds a layer while it is written.
     public ImageLayer layer(LayerSource source) throws IOException, InterruptedException {
-        try (var out = new LayerOutput(store.file(this, "layer-" + UUID.randomUUID()))) {
+        try (var out = new LayerOutput(store.file(this, Optional.empty()))) {
             source.write(out);
             return out.finish();
         }
@@ -349,7 +365,6 @@ public final class ImageImport implements AutoCloseable {
     /// Ends the protection from garbage collection. containerd then deletes blobs that no image uses.
     @Override
     public void close() throws ContainersException {
-        var request = DeleteRequest.newBuilder().setId(lease).build();
-        Containerd.remove(() -> containerd.leases().delete(request));
+        end(containerd, lease);
     }
 }

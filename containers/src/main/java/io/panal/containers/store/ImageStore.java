@@ -18,6 +18,7 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -38,9 +39,14 @@ public final class ImageStore {
     /// Prefix of names for the results of build steps. No registry has this name.
     public static final String BUILD_STEP = "step.build.internal/";
 
+    /// Prefix of the name that each result of a build step has for itself. Its other names are keys of the cache,
+    /// which another build may take at any time.
+    public static final String BUILD_RESULT = BUILD_STEP + "result-";
+
     /// Prefix of names for images without a name.
     public static final String UNNAMED = "none.build.internal/";
 
+    private static final System.Logger LOG = System.getLogger(ImageStore.class.getName());
     private static final int LARGEST_DOCUMENT_BYTES = 16 << 20;
 
     private static final Pattern DIGEST = Pattern.compile("[a-z0-9]{1,20}:[0-9a-f]{1,200}");
@@ -48,8 +54,8 @@ public final class ImageStore {
     private final Containerd containerd;
     /// containerd's directory of complete blobs, with files `ALGORITHM/HEXADECIMAL` (1.0 to 2.1).
     private final Path blobs;
-    /// Directory of incomplete blobs.
-    private final Path arriving;
+
+    private final PartialBlobs partial;
     /// A copy of containerd's names, which only Panal changes in its namespace.
     private final Map<String, Descriptor> names = new ConcurrentHashMap<>();
 
@@ -68,8 +74,13 @@ public final class ImageStore {
     public ImageStore(Containerd containerd, Path data) throws IOException {
         this.containerd = containerd;
         this.blobs = data.resolve("containerd/io.containerd.content.v1.content/blobs");
-        this.arriving = data.resolve("arriving");
-        BlobFile.clear(arriving);
+        this.partial = new PartialBlobs(data.resolve("arriving"));
+        try {
+            ImageImport.endAll(containerd);
+        } catch (ContainersException failed) {
+            // The daemon must start on a full disk too; the leases also expire by themselves.
+            LOG.log(Level.WARNING, () -> "could not end unfinished imports of images reason=" + failed.text());
+        }
         var list = ListImagesRequest.getDefaultInstance();
         for (var image : Containerd.call(() -> containerd.images().list(list)).getImagesList()) {
             names.put(image.getName(), image.getTarget());
@@ -81,9 +92,22 @@ public final class ImageStore {
         return new ImageImport(containerd, this);
     }
 
-    /// @param name which no other import uses
-    BlobFile file(ImageImport making, String name) throws IOException {
-        return new BlobFile(making, arriving.resolve(name), blobs);
+    /// @param digest of a blob that no other import is writing; empty if it is not known yet
+    BlobFile file(ImageImport making, Optional<String> digest) throws IOException {
+        Path file = digest.map(partial::take).orElseGet(partial::takeNew);
+        try {
+            return new BlobFile(making, partial, file, blobs);
+        } catch (IOException failed) {
+            partial.release(file);
+            throw failed;
+        }
+    }
+
+    /// Deletes the parts of blobs that failed pulls have left for their next attempt.
+    ///
+    /// @return their size in bytes
+    public long prunePartialBlobs() throws IOException {
+        return partial.prune();
     }
 
     /// Whether a name is internal to Panal and not shown to users.

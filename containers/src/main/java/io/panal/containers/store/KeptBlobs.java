@@ -46,8 +46,11 @@ public final class KeptBlobs {
         return blobs.resolve(hash);
     }
 
-    /// Protects a blob, and first writes it if the store does not contain it.
+    /// Protects a blob. If the store does not contain it, the file becomes containerd's own, as with [BlobFile].
+    ///
+    /// @param file complete, on the disk, and checked against the hash; it must not be changed afterwards
     public void keep(Path file, String hash) throws IOException {
+        BlobFile.link(file, file(hash));
         var stub = Containerd.leased(containerd.contentStreams(), lease);
         try (var writer = ContentWriter.open(stub, "sha256:" + hash, Files.size(file));
                 var in = Files.newInputStream(file)) {

@@ -37,8 +37,6 @@ public final class LayerOutput extends OutputStream {
             long size = blob.offset();
             String digest = blob.end();
             return new ImageLayer("application/vnd.oci.image.layer.v1.tar", digest, digest, size);
-        } finally {
-            blob.remove();
         }
     }
 
@@ -67,7 +65,7 @@ public final class LayerOutput extends OutputStream {
         try {
             while (!pieces.offer(next, 1, TimeUnit.SECONDS)) {
                 if (upload.isDone()) {
-                    throw new IOException("cannot write the rest of a layer to the store");
+                    throw failure(upload.exceptionNow());
                 }
             }
         } catch (InterruptedException _) {
@@ -84,9 +82,13 @@ public final class LayerOutput extends OutputStream {
         pass(END);
         try {
             return upload.get();
-        } catch (ExecutionException failed) {
-            throw failed.getCause() instanceof IOException known ? known : new IOException(failed);
+        } catch (ExecutionException _) {
+            throw failure(upload.exceptionNow());
         }
+    }
+
+    private static IOException failure(Throwable cause) {
+        return cause instanceof IOException known ? known : new IOException(cause);
     }
 
     /// Discards the layer if [#finish] has not completed it.

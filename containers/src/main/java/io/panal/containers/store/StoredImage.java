@@ -22,6 +22,14 @@ public record StoredImage(
     ///     the same name
     public record Layer(String chain, long sizeBytes) {}
 
+    /// A name that no build gives to another image, if there is one; otherwise its first name.
+    public String lastingName() {
+        return names.stream()
+                .filter(name -> name.startsWith(ImageStore.BUILD_RESULT))
+                .findFirst()
+                .orElseGet(names::getFirst);
+    }
+
     /// The size of the files in all layers.
     public long sizeBytes() {
         return layers.stream().mapToLong(Layer::sizeBytes).sum();

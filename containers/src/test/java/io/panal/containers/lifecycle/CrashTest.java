@@ -62,6 +62,26 @@ class CrashTest {
                         IntStream.rangeClosed(1, 300).mapToObj(i -> "line " + i).toList());
     }
 
+    @Test
+    void theNextDaemonFreesWhatAnUnfinishedImportHeld() throws Exception {
+        byte[] content = {1, 2, 3};
+        var unfinished = host.containers.images().begin();
+        String digest = unfinished.layer(out -> out.write(content)).digest();
+
+        host.killDaemon();
+        host.startDaemon();
+
+        Host.until("the layer is deleted", () -> !hasBlob(digest));
+    }
+
+    private boolean hasBlob(String digest) {
+        try {
+            return host.containers.images().size(digest).isPresent();
+        } catch (IOException failed) {
+            throw new IllegalStateException(failed);
+        }
+    }
+
     private String logOf(String id) {
         try {
             return host.log(id);

@@ -50,7 +50,7 @@ final class BlobUpload {
                 if (!mayPass || attempt == ATTEMPTS) {
                     throw failure;
                 }
-                offset = received();
+                offset = receivedAfter(failure);
             }
         }
     }
@@ -95,6 +95,16 @@ final class BlobUpload {
                 sent.accept(done);
             }
             return count;
+        }
+    }
+
+    /// If the registry has dropped the upload, the first failure says why.
+    private long receivedAfter(RegistryException failure) throws IOException {
+        try {
+            return received();
+        } catch (RegistryException dropped) {
+            failure.addSuppressed(dropped);
+            throw failure;
         }
     }
 

@@ -1,6 +1,7 @@
 package io.panal.images.client;
 
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -10,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -143,7 +145,11 @@ final class Dialer {
         if (failure instanceof SocketTimeoutException) {
             return "i/o timeout";
         }
-        String said = String.valueOf(failure.getMessage()).toLowerCase(Locale.ROOT);
+        // Java's HTTP client reports a refused connection without a message.
+        String said = Objects.requireNonNullElse(
+                        failure.getMessage(),
+                        failure instanceof ConnectException ? "connection refused" : "connection closed")
+                .toLowerCase(Locale.ROOT);
         for (String known : List.of("connection refused", "no route to host", "network is unreachable")) {
             if (said.contains(known)) {
                 return "connect: " + known;

@@ -75,7 +75,8 @@ final class RegistryRoutes {
                     Level.WARNING,
                     () -> "request failed method=%s path=%s reason=%s"
                             .formatted(exchange.method(), exchange.path(), failure));
-            answer(exchange, 500, "UNKNOWN", "unknown error", String.valueOf(failure.getMessage()));
+            // Clients show the message, but not the detail.
+            answer(exchange, 500, "UNKNOWN", "the registry failed: " + failure.getMessage(), exchange.path());
         }
     }
 

@@ -4,6 +4,7 @@ import io.panal.images.reference.Digest;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedChannelException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -90,10 +91,7 @@ final class Uploads {
                 byte[] chunk = new byte[CHUNK];
                 boolean isHashed = upload.hashed == channel.size();
                 for (int count; (count = body.read(chunk)) >= 0; ) {
-                    ByteBuffer bytes = ByteBuffer.wrap(chunk, 0, count);
-                    while (bytes.hasRemaining()) {
-                        channel.write(bytes);
-                    }
+                    write(id, channel, ByteBuffer.wrap(chunk, 0, count));
                     if (isHashed) {
                         upload.hash.update(chunk, 0, count);
                         upload.hashed += count;
@@ -103,6 +101,21 @@ final class Uploads {
             } finally {
                 upload.sender = null;
             }
+        }
+    }
+
+    /// Deletes the upload if the disk refuses it, because it may be what has filled the disk.
+    private void write(String id, FileChannel channel, ByteBuffer bytes) throws IOException {
+        try {
+            while (bytes.hasRemaining()) {
+                channel.write(bytes);
+            }
+        } catch (ClosedChannelException interrupted) {
+            throw interrupted;
+        } catch (IOException refused) {
+            Files.deleteIfExists(file(id));
+            open.remove(id);
+            throw refused;
         }
     }
 
@@ -175,8 +188,17 @@ final class Uploads {
         }
     }
 
-    private Path existing(String id) throws RegistryFailure {
-        if (!id.matches("[0-9a-f-]{36}") || !Files.exists(file(id))) {
+    /// A file with a second name was handed to the store by a server that was killed before it deleted this name.
+    private static boolean isUnfinished(Path file) throws IOException {
+        try {
+            return (int) Files.getAttribute(file, "unix:nlink") == 1;
+        } catch (NoSuchFileException _) {
+            return false;
+        }
+    }
+
+    private Path existing(String id) throws IOException, RegistryFailure {
+        if (!id.matches("[0-9a-f-]{36}") || !isUnfinished(file(id))) {
             open.remove(id);
             throw new RegistryFailure(RegistryFailure.Code.BLOB_UPLOAD_UNKNOWN, id);
         }

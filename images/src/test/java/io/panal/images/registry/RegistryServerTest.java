@@ -138,6 +138,33 @@ class RegistryServerTest {
         second.destroyForcibly().waitFor();
     }
 
+    @Test
+    void aFullDiskIsNamedAndGetsItsSpaceBack() throws Exception {
+        String location = send("POST", base + "/v2/web/blobs/uploads/")
+                .headers()
+                .firstValue("Location")
+                .orElseThrow();
+        Path file = directory.resolve("storage/uploads").resolve(location.substring(location.lastIndexOf('/') + 1));
+        Files.delete(file);
+        Files.createSymbolicLink(file, Path.of("/dev/full"));
+
+        HttpResponse<byte[]> refused = send("PATCH", base + location, random(100), Map.of());
+
+        assertThat(text(refused)).contains("\"message\":\"the registry failed: No space left on device\"");
+        assertThat(file.getParent()).isEmptyDirectory();
+    }
+
+    @Test
+    void anUploadThatTheStoreHasTakenCannotBeContinued() throws Exception {
+        String location = send("POST", base + "/v2/web/blobs/uploads/").headers().firstValue("Location").orElseThrow();
+        Path file = directory.resolve("storage/uploads").resolve(location.substring(location.lastIndexOf('/') + 1));
+        Path stored = Files.createLink(directory.resolve("stored"), file);
+
+        assertThat(send("PATCH", base + location, random(100), Map.of()).statusCode()).isEqualTo(404);
+
+        assertThat(stored).isEmptyFile();
+    }
+
     private String begin(Process process, String name) throws Exception {
         String url = "http://127.0.0.1:" + port(process) + "/v2/" + name + "/blobs/uploads/";
         return send("POST", url).headers().firstValue("Location").orElseThrow();

@@ -2,6 +2,7 @@ package io.panal.node.buildkit;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,19 +14,30 @@ import java.util.UUID;
 
 /// Keeps the last build contexts, so that the next build of the same directory transfers only its changes.
 ///
-/// They are deleted when the daemon ends and when the disk is nearly full.
+/// They are deleted when the next daemon starts and when the disk is nearly full.
 final class ContextStore {
+    private static final System.Logger LOG = System.getLogger(ContextStore.class.getName());
     private static final int CONTEXTS_MAX = 8;
     /// Contexts are kept only if at least this much of the disk is free.
     private static final int FREE_PERCENT = 15;
 
     private final Path directory;
     private final LinkedHashMap<String, Context> latest = new LinkedHashMap<>();
-    private boolean isClear;
 
+    /// Deletes the contexts of an earlier daemon.
+    ///
     /// @param directory for these files alone
     ContextStore(Path directory) {
         this.directory = directory;
+        if (Files.isDirectory(directory)) {
+            try (var left = Files.list(directory)) {
+                for (Path file : left.toList()) {
+                    Files.delete(file);
+                }
+            } catch (IOException failed) {
+                LOG.log(Level.WARNING, () -> "could not delete old build contexts reason=" + failed);
+            }
+        }
     }
 
     /// The files of a context; deleted after every user has closed it and a newer one has replaced it.
@@ -70,16 +82,8 @@ final class ContextStore {
     }
 
     /// Creates an empty context.
-    synchronized Context begin() throws IOException {
-        if (!isClear) {
-            Files.createDirectories(directory);
-            try (var left = Files.list(directory)) {
-                for (Path file : left.toList()) {
-                    Files.delete(file);
-                }
-            }
-            isClear = true;
-        }
+    Context begin() throws IOException {
+        Files.createDirectories(directory);
         return new Context(UUID.randomUUID().toString());
     }
 

@@ -183,7 +183,7 @@ final class BuildCalls {
     private void finish(StoredImage image, List<Reference> tags, ProgressLines lines, Consumer<String> steps)
             throws IOException {
         String id = image.configuration().id();
-        String known = image.names().getFirst();
+        String known = image.lastingName();
         if (tags.isEmpty() && image.names().stream().allMatch(name -> name.startsWith(ImageStore.BUILD_STEP))) {
             store.tag(known, CommitCalls.unnamed());
         }

@@ -48,7 +48,7 @@ final class BuildkitBuilds implements Builds {
 
     @Override
     public void name(StoredImage image, List<Reference> tags) throws IOException {
-        String known = image.names().getFirst();
+        String known = image.lastingName();
         if (tags.isEmpty() && image.names().stream().allMatch(name -> name.startsWith(ImageStore.BUILD_STEP))) {
             store.tag(known, CommitCalls.unnamed());
         }

@@ -387,7 +387,7 @@ final class ImageCalls {
         boolean all = dangling.contains("false") || dangling.contains("0");
         ObjectNode node = JsonBodies.object();
         ArrayNode deleted = node.putArray("ImagesDeleted");
-        long reclaimed = 0;
+        long reclaimed = store.prunePartialBlobs();
         List<ImageJson.Shown> images = imageJson.all();
         Ancestry ancestry = new Ancestry(images);
         ImageUsers users = ImageUsers.of(containers);

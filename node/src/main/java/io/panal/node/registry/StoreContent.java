@@ -24,8 +24,12 @@ record StoreContent(KeptBlobs blobs, ContentFiles others) implements Content {
     @Override
     public void keep(Path draft, Digest digest) throws IOException {
         if (isContainerds(digest)) {
-            blobs.keep(draft, digest.hex());
-            Files.delete(draft);
+            try {
+                blobs.keep(draft, digest.hex());
+            } finally {
+                // Even after a failure the file may be containerd's, and nobody may append to it.
+                Files.delete(draft);
+            }
         } else {
             others.keep(draft, digest);
         }

@@ -8,7 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -79,6 +82,22 @@ class BuildkitTest {
         file("pages/index.html", "another page\n");
         build(dockerfile, "-t", "kit:2");
         assertThat(docker.run("run", "--rm", "kit:2").out()).startsWith("hello\nanother page\n");
+    }
+
+    @Test
+    void equalBuildsAtTheSameTimeAllSucceed() throws Exception {
+        file("Dockerfile", "FROM busybox\nRUN head -c 8 /dev/urandom | md5sum >/a\nRUN cp /a /b\nRUN cmp /a /b\n");
+        String context = directory.resolve("context").toString();
+        Callable<StockDocker.Outcome> build = () -> docker.run("build", "--no-cache", "-t", "twice", context);
+
+        try (var threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (var built : threads.invokeAll(Collections.nCopies(4, build))) {
+                assertThat(built.get().code()).as(built.get().err()).isZero();
+            }
+        }
+
+        assertThat(docker.run("run", "--rm", "twice", "sh", "-c", "cmp /a /b").code())
+                .isZero();
     }
 
     @Test
