@@ -106,7 +106,7 @@ final class RemoteTasks {
         }
     }
 
-    private Optional<Destination> destination(Exchange exchange) {
+    private Optional<Destination> destination(Exchange exchange) throws HttpRefusal {
         Matcher command = ABOUT_COMMAND.matcher(exchange.path());
         if (command.matches()) {
             synchronized (commands) {
@@ -120,19 +120,26 @@ final class RemoteTasks {
             return Optional.empty();
         }
         String name = Query.decode(container.group(2));
-        // `docker inspect TASK` first looks for a container, but the user wants to see the task.
-        boolean isTaskInspected = isInspection(exchange)
-                && !view.get().tasks().beginningWith(name).isEmpty();
-        if (isTaskInspected || containers.has(name)) {
+        if (containers.has(name)) {
             return Optional.empty();
         }
-        return TaskNames.find(view.get(), name)
-                .map(found -> new Destination(
-                        found.task().nodeId().orElseThrow(),
-                        container.group(1)
-                                + found.container()
-                                + container.group(3)
-                                + exchange.target().substring(exchange.path().length())));
+        Optional<TaskNames.Found> task = TaskNames.find(view.get(), name);
+        // `docker inspect TASK` first looks for a container, but the user wants to see the task. `docker exec` and
+        // `docker logs` begin with the same request.
+        if (isInspection(exchange)
+                && task.filter(found -> found.task().id().value().startsWith(name))
+                        .isPresent()) {
+            throw new HttpRefusal(
+                    404,
+                    "No such container: %s. That is a task: use its name in `docker service ps`, or its container %.12s"
+                            .formatted(name, task.get().container()));
+        }
+        return task.map(found -> new Destination(
+                found.task().nodeId().orElseThrow(),
+                container.group(1)
+                        + found.container()
+                        + container.group(3)
+                        + exchange.target().substring(exchange.path().length())));
     }
 
     /// Sends the request with the container's id in place of its name. The body is sent in chunks, because its

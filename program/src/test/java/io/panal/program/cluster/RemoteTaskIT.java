@@ -81,6 +81,17 @@ class RemoteTaskIT {
     }
 
     @Test
+    void aTasksIdShowsTheTaskAndNamesItsContainer() {
+        String task = docker("manager-1", "service", "ps", "--quiet", name).must();
+
+        String container = docker("manager-1", "inspect", "--format", "{{.Status.ContainerStatus.ContainerID}}", task)
+                .must();
+
+        assertThat(docker("manager-1", "exec", task, "true").said())
+                .contains("or its container " + container.substring(0, 12));
+    }
+
+    @Test
     void aWorkerReachesNoOtherNode() {
         assertThat(docker("worker-2", "exec", name + ".1", "true").said()).contains("No such container");
     }
