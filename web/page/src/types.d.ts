@@ -38,8 +38,9 @@ interface Session {
     endsAt: string;
     /** So many machines at most. */
     limit: number;
-    /** What is being made just now. */
+    /** The current step in English, or why the work failed. */
     note: string;
+    step: null | { kind: string; machine: string; detail: string };
     machines: Machine[];
     lesson: null | { name: string; step: number; passed: number[]; begun: number[] };
     /** The teacher may look into the terminals. */

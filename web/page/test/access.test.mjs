@@ -1,7 +1,7 @@
 // The page is for everybody: in both languages, with a keyboard alone, with a screen reader.
 import { strict as assert } from 'node:assert';
 import { after, before, test } from 'node:test';
-import { begin, end, hasNoBarriers, openBrowser, sees } from './browser.mjs';
+import { begin, end, hasNoBarriers, openBrowser, sees, type } from './browser.mjs';
 
 /** @type {Awaited<ReturnType<typeof openBrowser>>} */
 let browser;
@@ -96,4 +96,25 @@ test('a keyboard alone does everything', async () => {
     assert.match(String(await page.evaluate(() => document.activeElement?.textContent)), /Larger text/);
     await page.keyboard.press('Escape');
     await page.waitForFunction(() => document.activeElement?.getAttribute('aria-label') === 'More for terminals');
+});
+
+test('after an hour with a closed laptop the terminal shows what was printed meanwhile', async () => {
+    /** @type {Set<unknown>} */
+    const alive = new Set();
+    await page.routeWebSocket(/./, (route) => {
+        alive.add(route);
+        route.connectToServer().onMessage((message) => alive.has(route) && route.send(message));
+    });
+    await page.clock.install();
+    await page.reload();
+    await type(page, 'mkfifo /tmp/later && echo $((5 * 5))-waits && cat /tmp/later', /25-waits/);
+
+    // The connections of a computer that sleeps die without a word.
+    alive.clear();
+    const exec = page.url().replace(/\/s\/([^/]+).*/, '/api/sessions/$1/machines/manager1/exec');
+    assert.ok((await page.request.post(exec, { data: { command: 'echo $((6 * 6))-meanwhile > /tmp/later' } })).ok());
+    await page.clock.fastForward('01:00:00');
+
+    await sees(page, /36-meanwhile/);
+    await type(page, 'echo $((7 * 7))-awake', /49-awake/);
 });

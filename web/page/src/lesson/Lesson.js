@@ -145,7 +145,7 @@ export function Lesson({ session, live, run }) {
         <div class="lesson-page" ref=${top} tabindex="0">
             <h1>${step.title}</h1>
             ${session.state === 'making' &&
-            html`<p class="mark busy"><span class="spinner" />${say('lesson.making')}${session.note && ': ' + session.note}</p>`}
+            html`<p class="mark busy"><span class="spinner" />${say('lesson.making')}${session.step && ': ' + say('session.step.' + session.step.kind, session.step)}</p>`}
             <${Text} text=${step.text} course=${course.name} folder=${step.folder} scope=${scope} machines=${session.machines} run=${run} />
             ${step.hint &&
             html`<details key=${at} class="lesson-hint">

@@ -61,7 +61,7 @@ export function Top({ session }) {
         <a class="top-home" href="/" aria-label=${say('parts.home')} title=${say('parts.home')}><${Cell} /></a>
         <h1 class="clip">${session.name}</h1>
         <div class="top-note soft clip" role="status">
-            ${isBusy && html`<span class="spinner" />`} ${isBusy && (session.note || say('session.making'))}
+            ${isBusy && html`<span class="spinner" />`} ${isBusy && (session.step ? say('session.step.' + session.step.kind, session.step) : say('session.making'))}
             ${!isBusy && session.note && html`<span class="mark bad clip" title=${session.note}>${session.note}</span>`}
         </div>
         <${Clock} session=${session} />

@@ -16,7 +16,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /// The bridge of one network of machines with the host's address on it, and the address translation for connections
-/// to the outside.
+/// to the outside. Machines do not reach those of another network, such as another student's.
 ///
 /// Its name contains the network's address, and its alias the storage that owns it.
 final class MachineBridge {
@@ -120,6 +120,10 @@ final class MachineBridge {
                     chain postrouting {
                         type nat hook postrouting priority srcnat; policy accept;
                         ip saddr NETWORK ip daddr != NETWORK masquerade
+                    }
+                    chain forward {
+                        type filter hook forward priority filter; policy accept;
+                        iifname "BRIDGE" oifname != "BRIDGE" oifname "panal-*" reject
                     }
                 }
                 RULES

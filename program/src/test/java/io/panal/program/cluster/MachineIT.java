@@ -87,6 +87,15 @@ class MachineIT {
     }
 
     @Test
+    void machinesOfAnotherNetworkAreOutOfReach() {
+        place.machine("create", "--cidr", "192.168.188.1/24", "stranger").must();
+        String connect = "timeout 20 bash -c '</dev/tcp/%s/2376'".formatted(place.address("stranger"));
+
+        Commands.run("sh", "-c", connect).must();
+        assertThat(place.inside("solo", connect).err()).contains("Connection refused");
+    }
+
+    @Test
     void whatIsNotThereIsSaidInDockerMachinesWords() {
         Ran ran = place.machine("ip", "nobody");
         assertThat(ran.status()).isEqualTo(1);

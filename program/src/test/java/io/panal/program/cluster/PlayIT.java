@@ -81,7 +81,11 @@ class PlayIT {
             String url = awaitGreeting(log);
             Ran tests = Commands.run(
                     Map.of("PANAL_PLAY", url),
-                    List.of("sh", "-c", "cd \"$0\" && exec node --test --test-concurrency=1 test/", PAGE.toString()),
+                    List.of(
+                            "sh",
+                            "-c",
+                            "cd \"$0\" && exec node --test --test-concurrency=1 test/*.test.mjs",
+                            PAGE.toString()),
                     WHOLE_LESSONS);
             assertThat(tests.status()).as(tests.out() + tests.err()).isZero();
             number = play("create", "--quiet", "--template", "1-manager").must();

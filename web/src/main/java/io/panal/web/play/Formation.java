@@ -7,6 +7,7 @@ import io.panal.machines.model.EngineOptions;
 import io.panal.machines.model.MachineName;
 import io.panal.machines.model.MachinePlan;
 import io.panal.machines.model.MachineSubnet;
+import io.panal.web.play.SessionStep.Kind;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -35,11 +36,13 @@ final class Formation {
 
     /// Gets the progress.
     interface Witness {
-        /// @param step a few words about the current step
-        void note(String step);
+        void note(SessionStep step);
 
         /// The machines' network exists now. May be called more than once.
         void networkReady();
+
+        /// False once the session is being closed.
+        boolean isWanted();
     }
 
     Formation(Machines machines, MachineSubnet subnet, Allowance allowance, Witness witness) {
@@ -55,6 +58,13 @@ final class Formation {
     ///
     /// @param manager of an existing swarm; without one, the first new manager creates a swarm
     void add(List<SessionTemplate.Member> members, Optional<MachineName> manager) throws IOException {
+        StartQueue.HOST.run(
+                () -> create(members, manager),
+                position -> witness.note(Kind.QUEUE.of("", Integer.toString(position))),
+                witness::isWanted);
+    }
+
+    private void create(List<SessionTemplate.Member> members, Optional<MachineName> manager) throws IOException {
         Map<String, String> roles =
                 members.stream().collect(Collectors.toMap(SessionTemplate.Member::name, SessionTemplate.Member::role));
         var plans = new ArrayList<MachinePlan>();
@@ -72,7 +82,7 @@ final class Formation {
                         .findFirst();
         machines.share(allowance.session());
         machines.create(plans, (name, step) -> {
-            witness.note("%s: %s".formatted(name, step));
+            witness.note(Kind.CREATE.of(name.text(), ""));
             if (step.equals(Machines.UP)) {
                 witness.networkReady();
                 enrol(name, roles.getOrDefault(name.text(), ""), first);
@@ -97,13 +107,13 @@ final class Formation {
     private void enrol(MachineName name, String role, Optional<String> first) {
         try {
             if (first.equals(Optional.of(name.text()))) {
-                witness.note("%s creates the swarm".formatted(name));
+                witness.note(Kind.INIT.of(name.text(), ""));
                 invite(enrolment.begin(machines.existing(name)));
             } else if (!role.isEmpty()) {
                 if (!begun.await(Engines.SLOW.toSeconds(), TimeUnit.SECONDS)) {
                     throw new IOException("there is no swarm to join");
                 }
-                witness.note("%s joins as a %s".formatted(name, role));
+                witness.note(Kind.JOIN.of(name.text(), role));
                 enrolment.join(
                         machines.existing(name),
                         role,
@@ -127,19 +137,19 @@ final class Formation {
             long nodes = template.machines().stream()
                     .filter(each -> !each.role().isEmpty())
                     .count();
-            witness.note("waiting for the swarm");
+            witness.note(Kind.SWARM.of("", ""));
             enrolment.awaitReady(manager.orElseThrow(), (int) nodes);
             furnish(template, manager.orElseThrow());
         }
         for (SessionTemplate.Member member : template.machines()) {
             for (String line : member.run()) {
-                witness.note("%s: %s".formatted(member.name(), line));
+                witness.note(Kind.RUN.of(member.name(), line));
                 run(MachineName.of(member.name()), List.of("/bin/sh", "-c", line), "");
             }
         }
         var first = MachineName.of(template.machines().getFirst().name());
         for (String check : template.checks()) {
-            witness.note("waiting for: " + check);
+            witness.note(Kind.CHECK.of("", check));
             await(manager.orElse(first), check);
         }
     }
@@ -160,7 +170,7 @@ final class Formation {
                 enrolment.label(manager, name, member.labels());
             }
             for (String image : member.images()) {
-                witness.note("%s pulls %s".formatted(name, image));
+                witness.note(Kind.PULL.of(name.text(), image));
                 run(name, List.of("docker", "pull", "-q", image), "");
             }
         }
@@ -171,7 +181,7 @@ final class Formation {
             JsonObject _ = engines.ask(manager, Engines.SLOW, engine -> engine.post("/services/create", service));
         }
         for (var stack : template.stacks().entrySet()) {
-            witness.note("deploying stack " + stack.getKey());
+            witness.note(Kind.DEPLOY.of("", stack.getKey()));
             run(manager, List.of("docker", "stack", "deploy", "-c", "-", stack.getKey()), stack.getValue());
         }
     }

@@ -174,6 +174,7 @@ public final class PlaySession {
                 now.endsAt(),
                 allowance.machines(),
                 work.note(),
+                work.step(),
                 states.views(observer.last()),
                 now.lesson(),
                 now.invited());
@@ -233,7 +234,7 @@ public final class PlaySession {
     public void renew(SessionTemplate template, Errand then) throws IOException {
         SessionTemplate wanted = template.checked(allowance.machines());
         work.begin(() -> {
-            work.tell("removing the machines");
+            work.tell(SessionStep.Kind.REMOVE.of("", ""));
             clear();
             HostMemory.claim(wanted.machines().size());
             try {
@@ -246,8 +247,8 @@ public final class PlaySession {
     }
 
     /// Shows the current step to browsers.
-    public void tell(String what) {
-        work.tell(what);
+    public void tell(SessionStep step) {
+        work.tell(step);
     }
 
     private static String nextName(List<MachineName> there) {
@@ -283,13 +284,18 @@ public final class PlaySession {
         MachineSubnet subnet = subnet();
         return new Formation(machines, subnet, allowance, new Formation.Witness() {
             @Override
-            public void note(String step) {
+            public void note(SessionStep step) {
                 work.tell(step);
             }
 
             @Override
             public void networkReady() {
                 networks.accept(subnet);
+            }
+
+            @Override
+            public boolean isWanted() {
+                return !work.isClosing();
             }
         });
     }
@@ -363,7 +369,7 @@ public final class PlaySession {
     public void power(boolean on) throws HttpRefusal {
         work.begin(() -> {
             for (MachineName name : on ? machines.names() : machines.names().reversed()) {
-                work.tell("%s %s".formatted(on ? "starting" : "stopping", name));
+                work.tell((on ? SessionStep.Kind.START : SessionStep.Kind.STOP).of(name.text(), ""));
                 MachineState state = machines.state(name);
                 if (on && state == MachineState.STOPPED) {
                     machines.start(name, (_, _) -> {});

@@ -8,7 +8,7 @@ import java.util.Optional;
 ///
 /// @param state `ready`, `making` or `closing`
 /// @param limit maximum number of machines
-/// @param note  the current step, or why the work failed; otherwise empty
+/// @param note  the current step in English, or why the work failed; otherwise empty
 public record SessionView(
         String key,
         String name,
@@ -17,6 +17,7 @@ public record SessionView(
         Instant endsAt,
         int limit,
         String note,
+        Optional<SessionStep> step,
         List<MachineView> machines,
         Optional<LessonProgress> lesson,
         boolean invited) {

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /// A session's work in a separate thread, one task at a time.
@@ -15,6 +16,7 @@ final class Work {
 
     private volatile String state = "";
     private volatile String note = "";
+    private volatile Optional<SessionStep> step = Optional.empty();
     /// The current or last work.
     private Thread worker = Thread.ofVirtual().unstarted(() -> {});
 
@@ -23,13 +25,23 @@ final class Work {
         return state;
     }
 
+    boolean isClosing() {
+        return state.equals(CLOSING);
+    }
+
     /// The current step, or why the work failed.
     String note() {
         return note;
     }
 
-    void tell(String what) {
-        note = what;
+    /// Empty before the first step, and without work.
+    Optional<SessionStep> step() {
+        return step;
+    }
+
+    void tell(SessionStep next) {
+        step = Optional.of(next);
+        note = next.text();
     }
 
     /// @throws Refusal 409 if other work is in progress
@@ -55,7 +67,8 @@ final class Work {
 
     /// A closing session stays closing.
     private synchronized void end() {
-        if (!state.equals(CLOSING)) {
+        step = Optional.empty();
+        if (!isClosing()) {
             state = "";
         }
     }

@@ -12,6 +12,7 @@ import io.panal.web.lesson.Tutor;
 import io.panal.web.lesson.Tutor.Verdict;
 import io.panal.web.play.LessonProgress;
 import io.panal.web.play.PlaySession;
+import io.panal.web.play.SessionStep;
 import io.panal.web.play.SessionTemplate;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -202,7 +203,7 @@ record LessonRoutes(Gate gate, Courses courses) implements RouteGroup {
                 tutor.equip();
             }
             for (int each = 0; each < step; each++) {
-                session.tell("step %d of %d".formatted(each + 1, step));
+                session.tell(SessionStep.Kind.SOLVE.of("", "%d/%d".formatted(each + 1, step)));
                 tutor.solve(each);
             }
             session.learn(_ -> Optional.of(LessonProgress.at(course.name(), step)));

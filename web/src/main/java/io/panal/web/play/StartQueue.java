@@ -1,0 +1,63 @@
+package io.panal.web.play;
+
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntConsumer;
+
+/// Lets sessions start their machines in the order in which they asked. A daemon's start takes seconds of processor
+/// time, so if a whole class started at once, no machine would answer in time.
+final class StartQueue {
+    /// The queue of this host.
+    static final StartQueue HOST =
+            new StartQueue(Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
+
+    private static final long LOOK_AGAIN_MILLIS = 200;
+
+    private final int places;
+    /// The sessions that start their machines, then those that wait.
+    private final List<Object> tickets = new ArrayList<>();
+
+    /// @param places how many sessions may start machines at the same time
+    StartQueue(int places) {
+        this.places = places;
+    }
+
+    /// Does the work when its turn has come.
+    ///
+    /// @param waiting gets the position among those who wait, from 1
+    /// @throws IOException also if the work is no longer wanted before its turn
+    void run(Errand work, IntConsumer waiting, BooleanSupplier isWanted) throws IOException {
+        Object ticket = new Object();
+        try {
+            await(ticket, waiting, isWanted);
+            work.run();
+        } finally {
+            leave(ticket);
+        }
+    }
+
+    private synchronized void await(Object ticket, IntConsumer waiting, BooleanSupplier isWanted) throws IOException {
+        tickets.add(ticket);
+        while (tickets.indexOf(ticket) >= places) {
+            if (!isWanted.getAsBoolean()) {
+                throw new IOException("the session was closed");
+            }
+            waiting.accept(tickets.indexOf(ticket) - places + 1);
+            try {
+                TimeUnit.MILLISECONDS.timedWait(this, LOOK_AGAIN_MILLIS);
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException("interrupted while other sessions start");
+            }
+        }
+    }
+
+    private synchronized void leave(Object ticket) {
+        tickets.remove(ticket);
+        notifyAll();
+    }
+}

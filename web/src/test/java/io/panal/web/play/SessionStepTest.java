@@ -1,0 +1,20 @@
+package io.panal.web.play;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.file.Path;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+class SessionStepTest {
+    @ParameterizedTest
+    @EnumSource
+    void thePageHasWordsForEachStep(SessionStep.Kind kind) {
+        SessionStep step = kind.of("worker1", "nginx");
+
+        assertThat(step.text()).doesNotContain("%");
+        assertThat(Path.of("page", "src", "session", "words.js"))
+                .content()
+                .contains("'session.step.%s'".formatted(step.kind()));
+    }
+}
