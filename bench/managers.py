@@ -82,13 +82,13 @@ class Manager:
 
 
 class Swarm:
-    def __init__(self, name, command, logs=""):
+    def __init__(self, name, command, logs="", size=3):
         self.name, self.command, self.logs = name, command, logs
         self.work = tempfile.mkdtemp(prefix=self.name + "-", dir="/var/tmp")
         run("ip", "netns", "add", self.name)
         run("ip", "-n", self.name, "link", "add", "switch", "type", "bridge")
         run("ip", "-n", self.name, "link", "set", "switch", "up")
-        self.managers = [Manager(self, number) for number in (1, 2, 3)]
+        self.managers = [Manager(self, number) for number in range(1, size + 1)]
 
     def form(self):
         for manager in self.managers:
