@@ -321,7 +321,7 @@ DEEDS = {"start-first": update, "stop-first": update, "rollback": rollback, "sca
 
 
 def main():
-    image = f"{re.sub('[.][0-9]+$', '.1', address[managers[0]])}:5000/nginx:latest"
+    image = "nginx"
     docker("network", "create", "-d", "overlay", NETWORK, check=False)
     docker("service", "create", "-d", "--name", CALLER, "--network", NETWORK, "--stop-grace-period", "0s", image, "sleep", "100000", check=False)
     until("the caller runs", lambda: f"{CALLER} 1/1" in docker("service", "ls", "--format", "{{.Name}} {{.Replicas}}"))

@@ -184,7 +184,7 @@ def lab():
 def services():
     """The server on the last node, a caller on each; what is there already stays."""
     have = docker("service", "ls", "--format", "{{.Name}}").split()
-    image = f"{options.cidr.split('/')[0]}:5000/nginx:latest"
+    image = "nginx"
     for other in have:
         if not re.fullmatch(r"bench-.*|t\d+", other):
             docker("service", "rm", other)
