@@ -20,9 +20,9 @@ final class Outside implements AutoCloseable {
     static Outside at(String network) throws Exception {
         sh("""
                 ip netns add panal-outside
-                ip link add panal-out type veth peer name eth0 netns panal-outside
-                ip address add %1$s.1/24 dev panal-out
-                ip link set panal-out up
+                ip link add outside0 type veth peer name eth0 netns panal-outside
+                ip address add %1$s.1/24 dev outside0
+                ip link set outside0 up
                 ip -n panal-outside address add %1$s.2/24 dev eth0
                 ip -n panal-outside link set eth0 up
                 """.formatted(network));
@@ -64,7 +64,7 @@ final class Outside implements AutoCloseable {
     @Override
     public void close() throws Exception {
         listener.destroyForcibly().waitFor();
-        sh("ip netns delete panal-outside; ip link delete panal-out 2>/dev/null || true");
+        sh("ip netns delete panal-outside; ip link delete outside0 2>/dev/null || true");
     }
 
     private static void sh(String script) throws Exception {

@@ -16,6 +16,7 @@ import java.util.concurrent.Executors;
 
 /// Runs programs in a session's machines, as root.
 public record MachineShell(EntryCommands commands) {
+    private static final int PIECE_BYTES = 64 << 10;
     private static final int MOST_BYTES = 1 << 20;
     private static final List<String> ENVIRONMENT = List.of("HOME=/root", "TERM=dumb");
 
@@ -71,11 +72,17 @@ public record MachineShell(EntryCommands commands) {
     }
 
     private static void feed(Process process, InputStream input) throws IOException {
+        byte[] piece = new byte[PIECE_BYTES];
+        boolean isReading = false;
         try (OutputStream target = process.getOutputStream()) {
-            input.transferTo(target);
+            for (int count = 0; count >= 0; isReading = false) {
+                target.write(piece, 0, count);
+                isReading = true;
+                count = input.read(piece);
+            }
         } catch (IOException broken) {
             // A program may end before it has read all input; its exit status shows whether that is an error.
-            if (process.isAlive()) {
+            if (isReading) {
                 throw broken;
             }
         }

@@ -72,6 +72,15 @@ class MachineFilesTest {
     }
 
     @Test
+    void aProgramThatClosesItsInputEarlyIsJudgedByItsStatus() throws IOException {
+        var much = new ByteArrayInputStream(new byte[1 << 20]);
+
+        assertThat(shell.run(machine, List.of("sh", "-c", "exec <&-; sleep 0.2; exit 3"), much)
+                        .status())
+                .isEqualTo(3);
+    }
+
+    @Test
     void whatNobodyWaitsForEnds() throws Exception {
         Path process = directory.resolve("process");
         var ended = new CountDownLatch(1);
