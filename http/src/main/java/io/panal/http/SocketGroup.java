@@ -22,7 +22,7 @@ public final class SocketGroup {
         try {
             return FileSystems.getDefault().getUserPrincipalLookupService().lookupPrincipalByGroupName(name);
         } catch (UserPrincipalNotFoundException missing) {
-            throw new IOException("there is no group %s: make it with groupadd %s".formatted(name, name), missing);
+            throw new IOException("there is no group %s: create it with groupadd %s".formatted(name, name), missing);
         }
     }
 

@@ -36,7 +36,7 @@ public record Tls(Optional<Path> authority, Path certificate, Path key) {
         try {
             return context(identity(), authorities(), authority.isPresent() ? ClientAuth.REQUIRE : ClientAuth.NONE);
         } catch (GeneralSecurityException refused) {
-            throw new IOException("the TLS files do not fit together: " + refused.getMessage(), refused);
+            throw new IOException("the TLS files do not match: " + refused.getMessage(), refused);
         }
     }
 

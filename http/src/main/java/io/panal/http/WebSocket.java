@@ -66,7 +66,7 @@ public final class WebSocket implements Closeable {
                 .orElse(false);
         if (!isAsked || !exchange.header("Sec-WebSocket-Version").orElse("").equals("13")) {
             exchange.answerHeader("Sec-WebSocket-Version", "13");
-            throw new HttpRefusal(426, "this address is a websocket's: connect to it with version 13 of the protocol");
+            throw new HttpRefusal(426, "this address needs a websocket: connect to it with version 13 of the protocol");
         }
         String key = exchange.header("Sec-WebSocket-Key")
                 .orElseThrow(() -> new HttpRefusal(400, "Sec-WebSocket-Key is missing"));

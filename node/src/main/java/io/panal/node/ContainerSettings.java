@@ -72,11 +72,11 @@ final class ContainerSettings {
         String path = runtime.path(PATH).asString("");
         String shim = runtime.path(SHIM).asString("");
         if (name.equals(Runtimes.RUNC)) {
-            throw new IOException("runtimes: runc is always there; give %s another name".formatted(runtime));
+            throw new IOException("runtimes: the name runc is reserved; give %s another name".formatted(runtime));
         }
         if (path.isEmpty() == shim.isEmpty() || !(shim.isEmpty() || Runtimes.isShim(shim))) {
             throw new IOException(
-                    "runtimes: %s has either the path of a program, or a runtimeType as io.containerd.runsc.v1"
+                    "runtimes: %s needs either the path of a program, or a runtimeType such as io.containerd.runsc.v1"
                             .formatted(name));
         }
         for (Map.Entry<String, JsonNode> more : runtime.properties()) {
@@ -122,7 +122,7 @@ final class ContainerSettings {
             try {
                 var _ = Cidr.literal(server);
             } catch (IllegalArgumentException wrong) {
-                throw new IOException("dns: %s is no IP address".formatted(server), wrong);
+                throw new IOException("dns: %s is not an IP address".formatted(server), wrong);
             }
         }
         for (String domain : configuration.list("dns-search")) {
@@ -138,7 +138,7 @@ final class ContainerSettings {
     static Optional<String> controlGroup(Configuration configuration) throws IOException {
         Optional<String> group = configuration.text("cgroup-parent").map(text -> "/" + text.replaceAll("^/+|/+$", ""));
         if (group.isPresent() && List.of(group.get().split("/")).contains("..")) {
-            throw new IOException("cgroup-parent: %s is no path without ..".formatted(group.get()));
+            throw new IOException("cgroup-parent: %s must be a path without ..".formatted(group.get()));
         }
         return group.filter(path -> !path.equals("/"));
     }

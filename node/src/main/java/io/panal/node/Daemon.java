@@ -303,7 +303,7 @@ public final class Daemon {
             }
             LOG.log(
                     INFO,
-                    () -> "settings reloaded changed=%s changed at the next start=%s"
+                    () -> "settings reloaded changed=%s waiting for a restart=%s"
                             .formatted(changes.now(), changes.later()));
         } catch (IOException refused) {
             LOG.log(

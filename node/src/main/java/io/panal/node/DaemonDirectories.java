@@ -42,7 +42,7 @@ final class DaemonDirectories {
         boolean isSticky = ((int) Files.getAttribute(path, "unix:mode") & STICKY) != 0;
         if (isSticky || SHARED.contains(path.toRealPath().toString())) {
             throw new IOException(
-                    "%s is used by others, who could not enter it any more: give the daemon a directory of its own, %s %s"
+                    "%s is a shared directory, and the daemon would lock other users out of it: give the daemon a directory of its own, %s %s"
                             .formatted(path, option, path.resolve("panal")));
         }
         Files.setPosixFilePermissions(path, PosixFilePermissions.fromString(ENTERED_BY_GROUP));

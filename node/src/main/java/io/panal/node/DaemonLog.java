@@ -37,11 +37,11 @@ record DaemonLog(Level level, boolean isJson) {
             case "error", "fatal" -> Level.SEVERE;
             default ->
                 throw new IOException(
-                        "invalid logging level: %s: there are debug, info, warn, error and fatal".formatted(named));
+                        "invalid logging level: %s: use debug, info, warn, error and fatal".formatted(named));
         };
         String format = configuration.text("log-format").orElse("text");
         if (!format.equals("text") && !format.equals("json")) {
-            throw new IOException("invalid log format: %s: there are text and json".formatted(format));
+            throw new IOException("invalid log format: %s: use text or json".formatted(format));
         }
         return new DaemonLog(configuration.isOn("debug", false) ? Level.FINE : level, format.equals("json"));
     }

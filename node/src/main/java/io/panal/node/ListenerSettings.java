@@ -39,7 +39,7 @@ final class ListenerSettings {
         Matcher address = SOCKET.matcher(text.get());
         if (!address.matches()) {
             throw new IOException(
-                    "metrics-addr: %s is no address with a port, as 127.0.0.1:9323".formatted(text.get()));
+                    "metrics-addr: %s is not an address with a port, such as 127.0.0.1:9323".formatted(text.get()));
         }
         String name = address.group(1).isEmpty() ? "0.0.0.0" : address.group(1);
         return Optional.of(new InetSocketAddress(name, Integer.parseInt(address.group(2))));
@@ -53,7 +53,8 @@ final class ListenerSettings {
     private static String host(String text, Path run, boolean isSafe) throws IOException {
         Matcher address = ADDRESS.matcher(text);
         if (!address.matches()) {
-            throw new IOException("invalid bind address (%s): it begins with unix://, tcp:// or fd://".formatted(text));
+            throw new IOException(
+                    "invalid bind address (%s): it must begin with unix://, tcp:// or fd://".formatted(text));
         }
         String where = address.group(2);
         return switch (address.group(1)) {

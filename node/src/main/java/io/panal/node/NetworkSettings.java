@@ -53,7 +53,7 @@ final class NetworkSettings {
         }
         String published = configuration.text("ip").orElse(usual.published());
         if (!published.matches("[0-9]{1,3}(\\.[0-9]{1,3}){3}")) {
-            throw new IOException("ip: %s is no IPv4 address".formatted(published));
+            throw new IOException("ip: %s is not an IPv4 address".formatted(published));
         }
         return new NetworkDefaults.Traffic(
                 configuration.isOn("icc", true),
@@ -93,16 +93,16 @@ final class NetworkSettings {
             }
         } catch (IllegalArgumentException wrong) {
             throw new IOException(
-                    "%s: %s is no address with a prefix, as 10.1.0.1/16".formatted(key, text.get()), wrong);
+                    "%s: %s is not in CIDR notation, such as 10.1.0.1/16".formatted(key, text.get()), wrong);
         }
-        throw new IOException("%s: %s is of the other kind of IP".formatted(key, text.get()));
+        throw new IOException("%s: %s has the wrong IP version".formatted(key, text.get()));
     }
 
     private static Map<String, String> options(JsonNode byDriver) throws IOException {
         for (String driver : byDriver.propertyNames()) {
             if (!driver.equals("bridge")) {
                 throw new IOException(
-                        "default-network-opts: %s: there are defaults for the driver bridge alone".formatted(driver));
+                        "default-network-opts: %s: only the driver bridge has defaults".formatted(driver));
             }
         }
         return Configuration.texts(byDriver.path("bridge"));

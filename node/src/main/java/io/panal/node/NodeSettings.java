@@ -38,7 +38,7 @@ final class NodeSettings {
     private static String[] pair(String key, String text) throws IOException {
         String[] pair = text.split("=", 2);
         if (pair.length < 2 || pair[0].isEmpty()) {
-            throw new IOException("%s: bad attribute format: %s: it is written name=value".formatted(key, text));
+            throw new IOException("%s: bad attribute format: %s: use name=value".formatted(key, text));
         }
         return pair;
     }

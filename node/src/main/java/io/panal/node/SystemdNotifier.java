@@ -72,7 +72,7 @@ record SystemdNotifier(Optional<String> socket, Optional<Duration> watchdog) {
         } catch (IOException failed) {
             LOG.log(
                     Level.WARNING,
-                    () -> "could not notify systemd words=%s reason=%s"
+                    () -> "could not notify systemd message=%s reason=%s"
                             .formatted(words.lines().findFirst().orElse(""), failed.getMessage()));
         }
     }

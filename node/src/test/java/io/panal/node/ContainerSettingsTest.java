@@ -41,9 +41,9 @@ class ContainerSettingsTest {
     @ParameterizedTest(name = "{0}: {1}")
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             {"default-runtime": "none"}                                       | this host has no runtime none
-            {"runtimes": {"runc": {"path": "/usr/bin/runc"}}}                 | runc is always there
-            {"runtimes": {"one": {}}}                                         | one has either the path of a program, or a runtimeType
-            {"runtimes": {"one": {"path": "/a", "runtimeType": "b"}}}         | one has either the path of a program, or a runtimeType
+            {"runtimes": {"runc": {"path": "/usr/bin/runc"}}}                 | the name runc is reserved
+            {"runtimes": {"one": {}}}                                         | one needs either the path of a program, or a runtimeType
+            {"runtimes": {"one": {"path": "/a", "runtimeType": "b"}}}         | one needs either the path of a program, or a runtimeType
             {"runtimes": {"one": {"path": "/a", "runtimeArgs": ["--debug"]}}} | one: runtimeArgs is not supported: name a script
             """)
     void anInvalidRuntimeIsRefused(String json, String told) {

@@ -94,17 +94,17 @@ class ReloadableSettingsTest {
             {"log-opts": {"size": "1"}}                                 | unknown log opt 'size'
             {"labels": ["a"]}                                           | bad attribute format: a
             {"labels": ["a=1", "a=2"]}                                  | conflict labels for a=2 and a=1
-            {"dns": ["x"]}                                              | dns: x is no IP address
+            {"dns": ["x"]}                                              | dns: x is not an IP address
             {"dns-search": ["a b"]}                                     | a b is not a valid domain
             {"hosts": ["foo://x"]}                                      | invalid bind address (foo://x)
             {"registry-mirrors": ["foo"]}                               | write http://HOST:PORT or https://HOST
             {"default-address-pools": [{"base": "10.0.0.0/8", "size": 4}]} | cannot divide 10.0.0.0/8 into subnets of /4
-            {"bip": "10.0.0.1"}                                         | bip: 10.0.0.1 is no address with a prefix
+            {"bip": "10.0.0.1"}                                         | bip: 10.0.0.1 is not in CIDR notation
             {"bip": "10.0.0.1/24", "fixed-cidr": "10.1.0.0/24"}         | fixed-cidr: 10.1.0.0/24 is not in the subnet of bip
             {"mtu": 10}                                                 | mtu: 10 is not between 68 and 65535
-            {"default-shm-size": "many"}                                | "many" is no size
+            {"default-shm-size": "many"}                                | "many" is not a size
             {"tlsverify": true}                                         | --tlscacert is missing
-            {"default-network-opts": {"overlay": {"a": "b"}}}           | for the driver bridge alone
+            {"default-network-opts": {"overlay": {"a": "b"}}}           | only the driver bridge has defaults
             {"default-ulimits": {"nofile": {"Soft": 2, "Hard": 1}}}     | the soft limit, 2, is above the hard one, 1
             """)
     void anInvalidValueIsRefusedBeforeTheDaemonStarts(String json, String told) throws IOException {

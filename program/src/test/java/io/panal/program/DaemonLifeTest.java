@@ -70,14 +70,14 @@ class DaemonLifeTest {
             awaitTold("WATCHDOG=1");
             assertThat(daemon.ask(daemon.socket(), "info", "--format", "{{.Labels}}"))
                     .contains("[zone=a]");
-            assertThat(daemon.logged()).contains("setting without meaning here live-restore=true");
+            assertThat(daemon.logged()).contains("setting ignored live-restore=true");
 
             var _ = Files.writeString(file, "{\"labels\": [\"zone=b\"], \"mtu\": 1400}");
             daemon.signal("HUP");
             awaitTold("RELOADING=1 MONOTONIC_USEC=[0-9]+\n.*READY=1");
             assertThat(daemon.ask(daemon.socket(), "info", "--format", "{{.Labels}}"))
                     .contains("[zone=b]");
-            assertThat(daemon.logged()).contains("changed=[labels] changed at the next start=[mtu]");
+            assertThat(daemon.logged()).contains("changed=[labels] waiting for a restart=[mtu]");
 
             daemon.signal("TERM");
             awaitTold("STOPPING=1");

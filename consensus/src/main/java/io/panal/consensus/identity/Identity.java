@@ -143,7 +143,7 @@ public final class Identity {
                 throw new CertificateException("the peer belongs to another swarm: " + peer.clusterId());
             }
             if (wanted.isPresent() && peer.role() != wanted.get()) {
-                throw new CertificateException("the peer is no manager: " + peer.nodeId());
+                throw new CertificateException("the peer is not a manager: " + peer.nodeId());
             }
         }
     }

@@ -31,7 +31,7 @@ public final class PinnedTrust extends ChainTrust {
             if (NodeName.of(chain[0])
                     .filter(name -> name.role() == NodeRole.MANAGER)
                     .isEmpty()) {
-                throw new CertificateException("the peer is no manager");
+                throw new CertificateException("the peer is not a manager");
             }
         }
     }

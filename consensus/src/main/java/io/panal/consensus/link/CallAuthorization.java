@@ -153,7 +153,7 @@ final class CallAuthorization implements ServerInterceptor {
             return Optional.of(unknown("node %s is not part of this swarm".formatted(peer.nodeId())));
         }
         return allowed == Audience.MANAGERS && role.get() != NodeRole.MANAGER
-                ? Optional.of(unknown("node %s is no manager of this swarm".formatted(peer.nodeId())))
+                ? Optional.of(unknown("node %s is not a manager of this swarm".formatted(peer.nodeId())))
                 : Optional.empty();
     }
 

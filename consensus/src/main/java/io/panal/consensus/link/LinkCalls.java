@@ -163,7 +163,7 @@ final class LinkCalls {
             return new IssuedCertificate.Later("this manager is not certain that it leads").encoded();
         }
         if (services.roleOf(peer.nodeId()).filter(NodeRole.MANAGER::equals).isEmpty()) {
-            return new IssuedCertificate.Refused("node %s is no manager of this swarm".formatted(peer.nodeId()))
+            return new IssuedCertificate.Refused("node %s is not a manager of this swarm".formatted(peer.nodeId()))
                     .encoded();
         }
         String introduction =

@@ -100,7 +100,7 @@ record SharedPort(Identity identity, PortServices services, Callers callers)
     }
 
     private static String notMember(String nodeId) {
-        return "node %s is no member of this swarm's log".formatted(nodeId);
+        return "node %s is not a member of this swarm's log".formatted(nodeId);
     }
 
     private static Optional<String> manager(ServerCall<?, ?> call) {

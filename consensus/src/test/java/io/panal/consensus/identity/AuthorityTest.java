@@ -115,7 +115,7 @@ class AuthorityTest {
         identity.anyNode().checkClientTrusted(worker, "UNKNOWN");
         assertThatThrownBy(() -> identity.managersOnly().checkServerTrusted(worker, "UNKNOWN"))
                 .isInstanceOf(CertificateException.class)
-                .hasMessageContaining("no manager");
+                .hasMessageContaining("not a manager");
         assertThatThrownBy(() -> identity.anyNode().checkClientTrusted(foreign, "UNKNOWN"))
                 .isInstanceOf(CertificateException.class);
         assertThatThrownBy(() -> identity.anyNode().checkClientTrusted(other, "UNKNOWN"))

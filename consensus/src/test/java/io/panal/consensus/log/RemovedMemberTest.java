@@ -271,7 +271,7 @@ class RemovedMemberTest {
                     .satisfies(
                             problem -> assertThat(Status.fromThrowable(problem).getCode())
                                     .isEqualTo(Status.Code.PERMISSION_DENIED))
-                    .hasMessageContaining("is no member of this swarm's log");
+                    .hasMessageContaining("is not a member of this swarm's log");
         }
     }
 }

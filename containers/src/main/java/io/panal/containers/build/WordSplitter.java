@@ -139,7 +139,8 @@ final class WordSplitter {
     }
 
     private static BuildException tooLong() {
-        return new BuildException("the values of variables are too long: more than %d letters".formatted(MOST_FILLED));
+        return new BuildException(
+                "the values of variables are too long: more than %d characters".formatted(MOST_FILLED));
     }
 
     private String variable() throws BuildException {

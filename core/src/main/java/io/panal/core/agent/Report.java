@@ -18,11 +18,11 @@ public record Report(Id<Task> task, TaskStatus status) {
     private static final int PORT_BYTES = 64;
 
     public Report {
-        Objects.requireNonNull(task, "a report is of a task");
-        Objects.requireNonNull(status.timestamp(), "a report has its time");
+        Objects.requireNonNull(task, "a report needs a task");
+        Objects.requireNonNull(status.timestamp(), "a report needs a time");
         Objects.requireNonNull(status.state(), "a report has a state");
         if (bytes(status.portStatus().ports()) > PORTS_BYTES_MAX) {
-            throw new IllegalArgumentException("a report of more ports than the log takes");
+            throw new IllegalArgumentException("a report has more ports than the log can store");
         }
         status = status.told(cut(status.message()), cut(status.err()));
         status = status.containerStatus()

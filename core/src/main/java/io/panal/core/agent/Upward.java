@@ -17,10 +17,10 @@ public sealed interface Upward {
     /// @param managerAddress its address for consensus, host:port; empty on a worker
     record Hello(Node.Description description, String address, String managerAddress) implements Upward {
         public Hello {
-            Objects.requireNonNull(description.platform(), "a greeting says on what the node runs");
-            Objects.requireNonNull(description.resources(), "a greeting says what the node has");
-            Objects.requireNonNull(description.engine(), "a greeting says which engine the node has");
-            Objects.requireNonNull(description.tlsInfo(), "a greeting says whom the node trusts");
+            Objects.requireNonNull(description.platform(), "a greeting needs the node's platform");
+            Objects.requireNonNull(description.resources(), "a greeting needs the node's resources");
+            Objects.requireNonNull(description.engine(), "a greeting needs the node's engine");
+            Objects.requireNonNull(description.tlsInfo(), "a greeting needs the node's trusted roots");
         }
     }
 
@@ -45,7 +45,7 @@ public sealed interface Upward {
     record Hosts(Id<Guest> guest, String container, String network, List<String> names, String address)
             implements Upward {
         public Hosts {
-            Objects.requireNonNull(guest, "a container's place has an id");
+            Objects.requireNonNull(guest, "a container's attachment needs an id");
             Objects.requireNonNull(container, "a container has a name");
             Objects.requireNonNull(network, "a network has a name");
             names = List.copyOf(names);

@@ -74,7 +74,7 @@ record RecordFields(Map<String, RecordComponent> held, Map<String, Ignored> igno
         for (Map.Entry<String, Ignored> field : ignored.entrySet()) {
             String option = field.getValue().option();
             if (!option.isEmpty() && !Blanks.isBlank(tree.path(field.getKey()))) {
-                warnings.add("%s is not supported and was left out.".formatted(option));
+                warnings.add("%s is not supported and is ignored.".formatted(option));
             }
         }
         return warnings;

@@ -141,8 +141,8 @@ class HostRequestsTest {
         assertThat(creation("{'HostConfig':{'KernelMemory':67108864,'CpuPercent':50}}", NEWEST)
                         .warnings())
                 .containsExactly(
-                        "--cpu-percent is not supported and was left out.",
-                        "--kernel-memory is not supported and was left out.");
+                        "--cpu-percent is not supported and is ignored.",
+                        "--kernel-memory is not supported and is ignored.");
     }
 
     @Test

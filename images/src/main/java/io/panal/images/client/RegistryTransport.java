@@ -135,7 +135,7 @@ final class RegistryTransport implements AutoCloseable {
             case HttpTimeoutException _ -> "net/http: timeout awaiting response headers";
             case ConnectException refused -> "dial tcp %s: %s".formatted(authority(request), Dialer.reason(refused));
             case SSLException unsafe ->
-                "tls: failed to verify certificate: %s; a registry of your own network may do without one: panal daemon --insecure-registry %s"
+                "tls: failed to verify certificate: %s; for a registry in your own network, you can skip this check: panal daemon --insecure-registry %s"
                         .formatted(unsafe.getMessage(), request.uri().getAuthority());
             case IOException broken ->
                 broken.getMessage() == null || broken.getMessage().contains("EOF") ? "EOF" : broken.getMessage();

@@ -88,7 +88,7 @@ public final class Repository {
             Digest wanted = Digest.parse(selector);
             return wanted.matches(wanted.hasher().digest(bytes)) ? wanted : Digest.of(bytes);
         } catch (InvalidReferenceException impossible) {
-            throw new IllegalStateException("digest that was one: " + selector, impossible);
+            throw new IllegalStateException("a valid digest cannot be parsed: " + selector, impossible);
         }
     }
 

@@ -51,9 +51,7 @@ public class RequestDecoder extends HttpRequestDecoder {
                     HttpResponseStatus.BAD_REQUEST, "Transfer-Encoding and Content-Length exclude each other");
         }
         if (!request.protocolVersion().equals(HttpVersion.HTTP_1_1)) {
-            throw new FramingException(
-                    HttpResponseStatus.BAD_REQUEST,
-                    "Transfer-Encoding belongs to HTTP/1.1, not to what the request says");
+            throw new FramingException(HttpResponseStatus.BAD_REQUEST, "Transfer-Encoding needs HTTP/1.1");
         }
     }
 }

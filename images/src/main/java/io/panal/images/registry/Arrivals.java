@@ -58,13 +58,13 @@ final class Arrivals implements AutoCloseable {
         if (coming.size() >= MOST_AT_ONCE && !coming.containsKey(key)) {
             throw new RegistryFailure(
                     RegistryFailure.Code.TOOMANYREQUESTS,
-                    "%d images are being fetched: ask again".formatted(MOST_AT_ONCE));
+                    "%d images are being fetched: try again".formatted(MOST_AT_ONCE));
         }
         Future<?> arrival = coming.computeIfAbsent(key, _ -> threads.submit(() -> bringInTime(path, tag)));
         try {
             arrival.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException _) {
-            throw new RegistryFailure(RegistryFailure.Code.TOOMANYREQUESTS, key + " is being fetched: ask again");
+            throw new RegistryFailure(RegistryFailure.Code.TOOMANYREQUESTS, key + " is being fetched: try again");
         } catch (ExecutionException failed) {
             throw new IllegalStateException("a mirror's download failed", failed);
         } catch (InterruptedException _) {

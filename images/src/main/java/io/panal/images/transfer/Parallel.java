@@ -48,7 +48,7 @@ final class Parallel {
             case IOException told -> told;
             case RuntimeException bug -> throw bug;
             case Error bug -> throw bug;
-            case null, default -> throw new IllegalStateException("job failed in a way it cannot", failure);
+            case null, default -> throw new IllegalStateException("a job threw an unexpected exception", failure);
         };
     }
 }

@@ -156,11 +156,15 @@ class RegistryServerTest {
 
     @Test
     void anUploadThatTheStoreHasTakenCannotBeContinued() throws Exception {
-        String location = send("POST", base + "/v2/web/blobs/uploads/").headers().firstValue("Location").orElseThrow();
+        String location = send("POST", base + "/v2/web/blobs/uploads/")
+                .headers()
+                .firstValue("Location")
+                .orElseThrow();
         Path file = directory.resolve("storage/uploads").resolve(location.substring(location.lastIndexOf('/') + 1));
         Path stored = Files.createLink(directory.resolve("stored"), file);
 
-        assertThat(send("PATCH", base + location, random(100), Map.of()).statusCode()).isEqualTo(404);
+        assertThat(send("PATCH", base + location, random(100), Map.of()).statusCode())
+                .isEqualTo(404);
 
         assertThat(stored).isEmptyFile();
     }

@@ -20,9 +20,10 @@ public record MachineName(String text) implements Comparable<MachineName> {
             throw new MachineFailure("Invalid hostname specified. Allowed hostname chars are: 0-9a-zA-Z . -");
         }
         if (!LABEL.matcher(text).matches()) {
-            throw new MachineFailure(("Invalid hostname specified. \"%s\" is no DNS label: at most 63 letters, digits"
-                            + " and hyphens, no dot, no hyphen at the end")
-                    .formatted(text));
+            throw new MachineFailure(
+                    ("Invalid hostname specified. \"%s\" is not a DNS label: at most 63 letters, digits"
+                                    + " and hyphens, no dot, no hyphen at the end")
+                            .formatted(text));
         }
         return new MachineName(text);
     }

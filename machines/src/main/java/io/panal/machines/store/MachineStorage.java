@@ -72,7 +72,8 @@ public final class MachineStorage {
             }
         } catch (MachineFailure foreign) {
             throw new MachineFailure(
-                    "%s holds a directory that is no machine: %s".formatted(machines, foreign.getMessage()), foreign);
+                    "%s holds a directory that is not a machine: %s".formatted(machines, foreign.getMessage()),
+                    foreign);
         }
         return names;
     }

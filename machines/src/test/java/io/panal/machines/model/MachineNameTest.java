@@ -23,6 +23,6 @@ class MachineNameTest {
     @ParameterizedTest
     @ValueSource(strings = {"a.b", "a-", "x123456789x123456789x123456789x123456789x123456789x123456789x123"})
     void whatIsNoLabelIsRefusedAndSaysWhy(String text) {
-        assertThatThrownBy(() -> MachineName.of(text)).hasMessageContaining("\"" + text + "\" is no DNS label");
+        assertThatThrownBy(() -> MachineName.of(text)).hasMessageContaining("\"" + text + "\" is not a DNS label");
     }
 }

@@ -74,7 +74,7 @@ final class NodePorts implements Closeable {
                     // The managers do not know the ports of
                     // standalone containers.
                     found.add(
-                            "port %d/%s is already in use on this node by a container: `docker ps --filter publish=%d` there shows which"
+                            "port %d/%s is already in use on this node by a container: `docker ps --filter publish=%d` on that node shows which"
                                     .formatted(key.port(), key.protocol().word(), key.port()));
                 }
             });

@@ -28,8 +28,9 @@ public final class PortTakenException extends IOException {
     }
 
     PortTakenException(HostPortKey port) {
-        super("port %d/%s is already in use on this node: `ss -lnp 'sport = :%d'` there shows by what"
-                .formatted(port.port(), port.protocol().word(), port.port()));
+        super(
+                "port %d/%s is already in use on this node: `ss -lnp 'sport = :%d'` on that node shows which program uses it"
+                        .formatted(port.port(), port.protocol().word(), port.port()));
         dockerMessage = "Bind for %s:%d failed: port is already allocated: "
                 .formatted(port.address().isEmpty() ? "0.0.0.0" : port.address(), port.port());
     }

@@ -129,7 +129,7 @@ final class ControlService extends ControlImplBase {
     private static void requireKnown(SolveRequest request, List<Exporter> exporters) throws BuildException {
         Exports.require(exporters);
         if (request.getFrontend().isEmpty() && request.getDefinition().getDefCount() > 0) {
-            throw new BuildException("BuildKit's own instructions (LLB) are not run here: build a Dockerfile");
+            throw new BuildException("BuildKit's own instructions (LLB) are not supported: build a Dockerfile");
         }
         if (request.hasSourcePolicy()) {
             throw new BuildException("source policies are not supported");
@@ -165,7 +165,7 @@ final class ControlService extends ControlImplBase {
     @Override
     public void listenBuildHistory(BuildHistoryRequest request, StreamObserver<BuildHistoryEvent> client) {
         client.onError(Status.UNIMPLEMENTED
-                .withDescription("no history of builds is kept")
+                .withDescription("Panal keeps no history of builds")
                 .asRuntimeException());
     }
 
@@ -209,7 +209,8 @@ final class ControlService extends ControlImplBase {
                     request.getReservedSpace() > 0 || request.getMaxUsedSpace() > 0 || request.getMinFreeSpace() > 0;
             requireNoFilter(request.getFilterList());
             if (isBounded) {
-                throw new BuildException("space is not reserved: use --filter until=... to keep what is young");
+                throw new BuildException(
+                        "pruning by size is not supported: use --filter until=... to keep recent cache entries");
             }
             for (StepCache.Kept step : cache.prune(request.getKeepDuration())) {
                 outlet.send(record(step));

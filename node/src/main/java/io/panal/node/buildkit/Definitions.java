@@ -67,6 +67,6 @@ final class Definitions {
 
     private static BuildException refused() {
         return new BuildException(
-                "only Dockerfiles and images are built from here: fetch remote files and contexts before, and name a directory");
+                "remote files and contexts are not supported: fetch them first, and name a directory");
     }
 }

@@ -55,7 +55,7 @@ final class Failures {
                         .withDescription(String.valueOf(told.getMessage()))
                         .asRuntimeException();
             default -> {
-                LOG.log(Level.ERROR, "a call of a build broke", failure);
+                LOG.log(Level.ERROR, "BuildKit request failed", failure);
                 yield Status.INTERNAL
                         .withDescription("internal error, see the daemon's log: "
                                 + failure.getClass().getSimpleName())

@@ -115,7 +115,7 @@ final class Frontend {
                 || (frontend.equals("gateway.v0")
                         && DOCKERFILE.matcher(options.text("source")).matches());
         if (!known) {
-            throw new BuildException("only Dockerfiles are built here, not what the frontend %s %s reads"
+            throw new BuildException("the frontend %s %s is not supported: build a Dockerfile"
                     .formatted(frontend, options.text("source")));
         }
         requireKnown(options.group("build-arg:").getOrDefault("BUILDKIT_SYNTAX", ""));
@@ -131,7 +131,7 @@ final class Frontend {
     private static void requireKnown(String syntax) throws BuildException {
         if (!syntax.isEmpty() && !DOCKERFILE.matcher(syntax).matches()) {
             throw new BuildException(
-                    "the syntax %s is a program of its own, which is not run here: ours is docker/dockerfile"
+                    "syntax %s is not supported, because Panal runs no external frontends: use docker/dockerfile"
                             .formatted(syntax));
         }
     }

@@ -46,7 +46,7 @@ final class RandomAccessArchive implements Closeable {
         while (done < sizeBytes) {
             long count = from.transferTo(start + done, sizeBytes - done, channel);
             if (count <= 0) {
-                throw new IOException("a file that came before is gone");
+                throw new IOException("a file of the previous context is missing");
             }
             done += count;
         }

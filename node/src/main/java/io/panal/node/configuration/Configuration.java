@@ -122,7 +122,7 @@ public record Configuration(ObjectNode values) {
         return values.properties().stream()
                 .map(value -> Map.entry(Keys.named(value.getKey()).orElseThrow(), value.getValue()))
                 .filter(value -> value.getKey().treatment() == Treatment.WITHOUT_MEANING)
-                .map(value -> "setting without meaning here %s=%s reason=%s"
+                .map(value -> "setting ignored %s=%s reason=%s"
                         .formatted(
                                 value.getKey().name(),
                                 value.getValue(),
@@ -184,7 +184,7 @@ public record Configuration(ObjectNode values) {
         int power = letters.isEmpty() ? 0 : "kmgt".indexOf(letters.charAt(letters.length() - 1)) + 1;
         String digits = power == 0 ? letters : letters.substring(0, letters.length() - 1);
         if (!digits.matches(NUMBER) || digits.length() > 15) {
-            throw new IOException("%s: \"%s\" is no size; it is written as 64M".formatted(key, text));
+            throw new IOException("%s: \"%s\" is not a size, such as 64M".formatted(key, text));
         }
         return Long.parseLong(digits) << (10 * power);
     }

@@ -59,7 +59,7 @@ final class ConfigurationFile {
             if (whole instanceof ObjectNode values) {
                 return values;
             }
-            throw refused(file, "invalid JSON: it begins with { and has a name for each value");
+            throw refused(file, "invalid JSON: the file must contain an object");
         } catch (JacksonException broken) {
             TokenStreamLocation place = broken.getLocation();
             throw refused(

@@ -19,17 +19,17 @@ public enum Form {
     /// "text"
     TEXT("string", "a text in quotes"),
     /// ["one", "two"]
-    LIST("list", "a list of texts, as [\"one\", \"two\"]"),
+    LIST("list", "a list of texts, such as [\"one\", \"two\"]"),
     /// {"name": "text"}; the flag is `name=text`
-    MAP("map", "names with texts, as {\"name\": \"text\"}"),
+    MAP("map", "names with texts, such as {\"name\": \"text\"}"),
     /// {"name": true}; the flag is `name=true`, or `name`
-    SWITCHES("map", "names with true or false, as {\"name\": true}"),
+    SWITCHES("map", "names with true or false, such as {\"name\": true}"),
     /// [{"base": "10.10.0.0/16", "size": 24}]; the flag is `base=10.10.0.0/16,size=24`
-    POOLS("pool-options", "a list of pools, as [{\"base\": \"10.10.0.0/16\", \"size\": 24}]"),
+    POOLS("pool-options", "a list of pools, such as [{\"base\": \"10.10.0.0/16\", \"size\": 24}]"),
     /// {"nofile": {"Name": "nofile", "Soft": 1024, "Hard": 2048}}; the flag is `nofile=1024:2048`
-    ULIMITS("ulimit", "limits by name, as {\"nofile\": {\"Name\": \"nofile\", \"Soft\": 1024, \"Hard\": 2048}}"),
+    ULIMITS("ulimit", "limits by name, such as {\"nofile\": {\"Name\": \"nofile\", \"Soft\": 1024, \"Hard\": 2048}}"),
     /// {"bridge": {"option": "text"}}; the flag is `bridge=option=text`
-    DRIVER_OPTIONS("mapmap", "options by driver, as {\"bridge\": {\"option\": \"text\"}}"),
+    DRIVER_OPTIONS("mapmap", "options by driver, such as {\"bridge\": {\"option\": \"text\"}}"),
     /// {"name": {...}}; the flag is `name=path`
     OBJECT("map", "an object, as {\"name\": ...}");
 
@@ -149,7 +149,7 @@ public enum Form {
 
     private static ObjectNode limit(String name, String value) {
         if (!value.matches("-?[0-9]{1,18}(:-?[0-9]{1,18})?")) {
-            throw new IllegalArgumentException("it is written NAME=SOFT:HARD, as nofile=1024:2048");
+            throw new IllegalArgumentException("use NAME=SOFT:HARD, such as nofile=1024:2048");
         }
         String[] bounds = value.split(":", 2);
         return JsonMapper.shared()

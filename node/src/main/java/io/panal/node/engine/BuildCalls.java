@@ -111,7 +111,7 @@ final class BuildCalls {
         BuildParameters.Source source = order.source();
         String file = source.dockerfile().isEmpty() ? "Dockerfile" : source.dockerfile();
         if (!source.cachefrom().isEmpty()) {
-            steps.accept("[Warning] --cache-from was left out: what was built here before is found without it\n");
+            steps.accept("[Warning] --cache-from is ignored: the build uses this host's cache\n");
         }
         var options = new Build.Options(
                 arguments(source),
@@ -202,7 +202,8 @@ final class BuildCalls {
     private void prune(Call call) throws IOException {
         BuildParameters.Prune asked = call.read(BuildParameters.Prune.class);
         if (asked.minFreeSpace() > 0) {
-            throw new HttpRefusal(400, "--min-free-space is not supported: say with --reserved-space how much stays");
+            throw new HttpRefusal(
+                    400, "--min-free-space is not supported: use --reserved-space to set how much cache to keep");
         }
         Optional<Instant> until = PruneFilters.of(call.query(), Instant.now()).until();
         long kept = Math.max(Math.max(asked.reservedSpace(), asked.keepStorage()), asked.maxUsedSpace());

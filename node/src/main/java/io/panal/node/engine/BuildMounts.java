@@ -82,7 +82,7 @@ final class BuildMounts implements AutoCloseable {
 
     private Path write(Build.Mount.Secret secret) throws IOException {
         if (!Files.getFileStore(inMemory()).type().equals("tmpfs")) {
-            throw new BuildException("a secret needs a file system in memory, and %s is none".formatted(inMemory()));
+            throw new BuildException("cannot mount the build secret: %s is not a tmpfs".formatted(inMemory()));
         }
         Path directory = Files.createDirectories(
                 secrets, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));

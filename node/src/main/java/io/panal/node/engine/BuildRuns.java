@@ -110,7 +110,7 @@ final class BuildRuns implements Build.Runs {
             }
             host.uploads().clear();
         } catch (IOException failed) {
-            LOG.log(Level.WARNING, "leftovers of a build not removed", failed);
+            LOG.log(Level.WARNING, "could not remove what a build left", failed);
         }
     }
 
@@ -130,7 +130,7 @@ final class BuildRuns implements Build.Runs {
                 // The author of the Dockerfile may be a stranger to the user who builds it.
                 if (!hasHostNetwork) {
                     throw new BuildException(
-                            "network.host is not allowed: build with --allow network.host if the Dockerfile may have this host's network");
+                            "network.host is not allowed: build with --allow network.host if the Dockerfile may use this host's network");
                 }
                 yield new NetworkPlan.Host();
             }
@@ -168,7 +168,7 @@ final class BuildRuns implements Build.Runs {
         try {
             attachment.forward(output);
         } catch (IOException failed) {
-            LOG.log(Level.DEBUG, "what a build step printed was not passed on", failed);
+            LOG.log(Level.DEBUG, "could not send a build step's output", failed);
         }
     }
 
@@ -183,7 +183,7 @@ final class BuildRuns implements Build.Runs {
                 return true;
             });
         } catch (IOException failed) {
-            LOG.log(Level.WARNING, "container of a build not removed id=" + id, failed);
+            LOG.log(Level.WARNING, "could not remove a build's container id=" + id, failed);
         }
     }
 }

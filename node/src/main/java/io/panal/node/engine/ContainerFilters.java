@@ -45,8 +45,8 @@ final class ContainerFilters {
         Filters filters = Filters.of(query, ACCEPTED);
         refuseOther(filters, "status", "state", STATUSES);
         refuseOther(filters, "health", "health", HEALTHS);
-        refuse(filters, "exited", Pattern.compile("-?[0-9]{1,9}"), "invalid syntax: it is the number of an exit code");
-        refuse(filters, "is-task", Pattern.compile("true|false|0|1"), "it is true or false");
+        refuse(filters, "exited", Pattern.compile("-?[0-9]{1,9}"), "invalid syntax: it must be an exit code");
+        refuse(filters, "is-task", Pattern.compile("true|false|0|1"), "it must be true or false");
         refuse(filters, "publish", PORTS, "it is PORT[-PORT][/PROTOCOL]");
         refuse(filters, "expose", PORTS, "it is PORT[-PORT][/PROTOCOL]");
         return filters;

@@ -175,7 +175,8 @@ final class ContainerMounts {
     private static MountPlan.Below below(ContainerSpec.Mount.BindOptions options) throws HttpRefusal {
         if (options.readOnlyForceRecursive() && !KernelVersion.hasDeepReadOnly()) {
             throw new HttpRefusal(
-                    400, "ReadOnlyForceRecursive needs Linux 5.12: below this mount, file systems would be written");
+                    400,
+                    "ReadOnlyForceRecursive needs Linux 5.12 or later: this kernel would leave submounts writable");
         }
         if (options.nonRecursive()) {
             return MountPlan.Below.ABSENT;

@@ -196,8 +196,7 @@ public final class ContainerNetworks {
         if (!mac.isEmpty() && !mac.startsWith("02:42:")) {
             throw new HttpRefusal(
                     400,
-                    "a MAC address cannot be chosen on network %s, which is of the swarm: leave it out"
-                            .formatted(endpoint.network()));
+                    "a MAC address cannot be chosen on swarm network %s: leave it out".formatted(endpoint.network()));
         }
     }
 
@@ -206,13 +205,13 @@ public final class ContainerNetworks {
         if (!endpoint.asked().driverOpts().isEmpty()) {
             throw new HttpRefusal(
                     400,
-                    "driver options are for networks of this host, and %s is of the swarm: leave them out"
+                    "driver options are for networks of this host, and %s is a swarm network: leave them out"
                             .formatted(endpoint.network()));
         }
         if (endpoint.asked().gwPriority() != 0) {
             throw new HttpRefusal(
                     400,
-                    "--gw-priority is for networks of this host, and %s is of the swarm: leave it out"
+                    "--gw-priority is for networks of this host, and %s is a swarm network: leave it out"
                             .formatted(endpoint.network()));
         }
     }

@@ -117,7 +117,8 @@ final class ContainerRestarts {
             String then = next.map(attempt -> "next_in=" + attempt.pause()).orElse("given_up");
             LOG.log(
                     Level.WARNING,
-                    () -> "container not started again id=%s %s reason=%s".formatted(id, then, refused.getMessage()));
+                    () -> "could not restart the container id=%s %s reason=%s"
+                            .formatted(id, then, refused.getMessage()));
             return next;
         }
     }

@@ -29,7 +29,7 @@ public final class ContainerShutdown {
         } catch (IOException refused) {
             LOG.log(
                     Level.WARNING,
-                    () -> "container not ended with its host id=%s reason=%s"
+                    () -> "could not stop the container at host shutdown id=%s reason=%s"
                             .formatted(container.id(), refused.getMessage()));
         }
     }

@@ -81,7 +81,7 @@ final class ContainerStarts {
         if (container.plan().labels().containsKey(ContainerFilters.TASK_LABEL)) {
             throw new HttpRefusal(
                     409,
-                    "container %s is of a task of the swarm, which runs once: scale or update its service instead"
+                    "container %s belongs to a swarm task and cannot be started again: scale or update its service instead"
                             .formatted(container.plan().name()));
         }
     }

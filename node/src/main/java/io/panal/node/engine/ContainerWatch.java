@@ -247,7 +247,8 @@ public final class ContainerWatch implements ContainerListener {
         } catch (IOException failure) {
             LOG.log(
                     Level.WARNING,
-                    () -> "container not tidied up id=%s reason=%s".formatted(container.id(), failure.getMessage()));
+                    () -> "could not clean up the container id=%s reason=%s"
+                            .formatted(container.id(), failure.getMessage()));
         } finally {
             lock.unlock();
         }

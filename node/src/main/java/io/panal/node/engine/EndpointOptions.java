@@ -38,7 +38,7 @@ record EndpointOptions(String device, Map<String, String> settings) {
                         if (!parts.matches()) {
                             throw new HttpRefusal(
                                     400,
-                                    "invalid endpoint sysctl setting: %s: it is as net.ipv4.conf.IFNAME.log_martians=1"
+                                    "invalid endpoint sysctl setting: %s: use the form net.ipv4.conf.IFNAME.log_martians=1"
                                             .formatted(each));
                         }
                         settings.put(

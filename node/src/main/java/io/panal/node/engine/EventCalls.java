@@ -115,7 +115,7 @@ final class EventCalls {
             throws IOException, InterruptedException {
         while (true) {
             if (listener.isBehind()) {
-                throw new IOException("the client took its events too slowly: some are lost");
+                throw new IOException("the client read its events too slowly: some are lost");
             }
             EngineEvent event = listener.next(LOOK_UP_MILLIS);
             boolean over = until.filter(end -> clock.instant().isAfter(end)).isPresent();

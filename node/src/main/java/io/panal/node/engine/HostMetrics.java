@@ -38,8 +38,8 @@ record HostMetrics(EngineFacts facts, ContainerServices host, EventFeed events) 
                 .sample(labels, 1);
         out.gauge("engine_daemon_engine_cpus_cpus", "Processors of the host", here.cpus());
         out.gauge("engine_daemon_engine_memory_bytes", "Memory of the host", here.memoryBytes());
-        out.counter("engine_daemon_events_total", "Events that were told", events.count());
-        out.gauge("engine_daemon_events_subscribers_total", "Who listens to events now", events.listening());
+        out.counter("engine_daemon_events_total", "Number of events published", events.count());
+        out.gauge("engine_daemon_events_subscribers_total", "Number of clients that follow events", events.listening());
     }
 
     private void containers(Exposition out) {
@@ -63,7 +63,7 @@ record HostMetrics(EngineFacts facts, ContainerServices host, EventFeed events) 
                 host.containers().probes());
         out.counter(
                 "engine_daemon_health_checks_failed_total",
-                "Those that failed",
+                "Health checks that failed",
                 host.containers().failedProbes());
     }
 
@@ -77,11 +77,15 @@ record HostMetrics(EngineFacts facts, ContainerServices host, EventFeed events) 
         try (Stream<Path> open = Files.list(PROCESS.resolve("fd"))) {
             out.gauge("process_open_fds", "Files that the daemon has open", open.count());
         }
-        out.gauge("process_resident_memory_bytes", "Memory of the daemon", kibibytes(status, "VmRSS"));
-        out.gauge("process_virtual_memory_bytes", "Addresses that the daemon has taken", kibibytes(status, "VmSize"));
+        out.gauge(
+                "process_resident_memory_bytes", "Resident memory of the daemon in bytes", kibibytes(status, "VmRSS"));
+        out.gauge(
+                "process_virtual_memory_bytes",
+                "Virtual memory size of the daemon in bytes",
+                kibibytes(status, "VmSize"));
         out.gauge(
                 "process_start_time_seconds",
-                "When the daemon began, since 1970",
+                "Start time of the daemon in Unix seconds",
                 self.startInstant().map(start -> start.toEpochMilli() / 1e3).orElse(0.0));
     }
 
@@ -94,19 +98,22 @@ record HostMetrics(EngineFacts facts, ContainerServices host, EventFeed events) 
 
     private void own(Exposition out) {
         Runtime heap = Runtime.getRuntime();
-        out.gauge("panal_heap_used_bytes", "Java objects, garbage included", heap.totalMemory() - heap.freeMemory());
-        out.gauge("panal_heap_limit_bytes", "What they may grow to", heap.maxMemory());
+        out.gauge(
+                "panal_heap_used_bytes",
+                "Used Java heap in bytes, including garbage",
+                heap.totalMemory() - heap.freeMemory());
+        out.gauge("panal_heap_limit_bytes", "Maximum size of the Java heap in bytes", heap.maxMemory());
         out.gauge(
                 "panal_data_free_bytes",
-                "Room on the disk of the data root",
+                "Free space on the disk of the data root in bytes",
                 facts.dataRoot().toFile().getUsableSpace());
         out.gauge(
                 "panal_data_size_bytes",
-                "Size of that disk",
+                "Size of the disk of the data root in bytes",
                 facts.dataRoot().toFile().getTotalSpace());
         out.gauge(
                 "panal_network_problems",
-                "What this node's networks cannot do now; panal network doctor tells",
+                "Number of network problems on this node; run panal network doctor for details",
                 host.networks().problems());
     }
 }

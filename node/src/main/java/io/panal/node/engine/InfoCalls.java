@@ -106,7 +106,7 @@ final class InfoCalls {
         if (free < NodeHealth.FREE_MEBIBYTES_MIN) {
             node.putArray("Warnings")
                     .add(
-                            ("WARNING: the disk of %s is full: %d MiB free. What runs goes on; nothing new is kept until there"
+                            ("WARNING: the disk of %s is full: %d MiB free. Containers keep running, but nothing new can be stored until there"
                                             + " is room")
                                     .formatted(facts.dataRoot(), free));
         } else {

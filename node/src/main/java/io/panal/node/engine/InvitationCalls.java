@@ -58,16 +58,16 @@ final class InvitationCalls implements AutoCloseable {
 
     private Ticket ticket(NodeRole role) throws IOException {
         if (!(swarm.standing() instanceof Standing.Manager manager)) {
-            throw new HttpRefusal(503, swarm.standing().refusal().orElse("This node is no manager."));
+            throw new HttpRefusal(503, swarm.standing().refusal().orElse("This node is not a manager."));
         }
         View view = swarm.view();
         Id<Node> self = manager.self();
         String address = view.nodes()
                 .find(self)
                 .flatMap(Node::managerAddress)
-                .orElseThrow(() -> new HttpRefusal(503, "this node becomes a manager just now: ask again"));
+                .orElseThrow(() -> new HttpRefusal(503, "this node is still becoming a manager: try again"));
         Cluster.JoinTokens tokens = view.cluster()
-                .orElseThrow(() -> new HttpRefusal(503, "the swarm is being created: ask again"))
+                .orElseThrow(() -> new HttpRefusal(503, "the swarm is being created: try again"))
                 .authority()
                 .joinTokens();
         return new Ticket(address, role == NodeRole.MANAGER ? tokens.manager() : tokens.worker());

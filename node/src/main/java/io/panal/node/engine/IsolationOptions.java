@@ -130,7 +130,7 @@ final class IsolationOptions {
     /// Returns the path below the root of the control groups, as in dockerd without systemd.
     private static Optional<String> parent(String group) throws HttpRefusal {
         if (List.of(group.split("/")).contains("..")) {
-            throw new HttpRefusal(400, "invalid cgroup parent: %s: it is a path without ..".formatted(group));
+            throw new HttpRefusal(400, "invalid cgroup parent: %s: it must be a path without ..".formatted(group));
         }
         String path = group.replaceAll("^/+|/+$", "");
         return path.isEmpty() ? Optional.empty() : Optional.of("/" + path);

@@ -221,7 +221,7 @@ final class NetworkCalls {
         }
         NetworkBodies.refuseUnsupported(body);
         if (!SCOPES.contains(scope)) {
-            throw new HttpRefusal(400, "invalid scope %s: it is swarm or local".formatted(scope));
+            throw new HttpRefusal(400, "invalid scope %s: use swarm or local".formatted(scope));
         }
         if (shared && scope.equals("local")) {
             throw new HttpRefusal(403, "cannot downgrade network scope for overlay networks");

@@ -84,7 +84,7 @@ final class NetworkConnections {
         if (!details.task().isEmpty()) {
             throw new HttpRefusal(
                     400,
-                    ("container %s is a task of a service, whose networks it has: change those with docker service"
+                    ("container %s belongs to a service: change its networks with docker service"
                                     + " update --network-add and --network-rm")
                             .formatted(container.plan().name()));
         }
@@ -114,7 +114,8 @@ final class NetworkConnections {
         Container found = lookup.require(who);
         String id = found.id();
         if (name.equals("none") && ContainerDetails.of(found).networkMode().equals("none")) {
-            throw new HttpRefusal(400, "a container without networks stays without: make it again with --network NAME");
+            throw new HttpRefusal(
+                    400, "a container cannot leave the network none: create it again with --network NAME");
         }
         String network = attached.required(name);
         Optional<ConnectEvents.Joined> joined = networks.joined(network);

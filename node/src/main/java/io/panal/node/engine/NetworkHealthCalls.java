@@ -88,8 +88,7 @@ final class NetworkHealthCalls {
         for (String name : wanted) {
             if (!names.contains(name)) {
                 throw new HttpRefusal(
-                        503,
-                        "node %s cannot be asked by this node, which is no manager: ask a manager".formatted(name));
+                        503, "only a manager can check node %s: run this command on a manager".formatted(name));
             }
         }
         return new Asked(id, hostname, () -> own.health(mending));

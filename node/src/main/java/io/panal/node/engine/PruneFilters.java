@@ -81,7 +81,7 @@ record PruneFilters(Filters filters, Optional<Instant> until) {
         }
         return Times.parse(text)
                 .orElseThrow(() -> new HttpRefusal(
-                        400, "invalid time \"%s\": a duration as 24h or a date expected".formatted(text)));
+                        400, "invalid time \"%s\": use a duration such as 24h, or a date".formatted(text)));
     }
 
     private static Duration duration(String text) {

@@ -43,7 +43,7 @@ final class RequestedPlatforms {
             throw new HttpRefusal(
                     400,
                     isKnown
-                            ? "one image for several platforms is not kept here: name one of them"
+                            ? "multi-platform images are not supported: specify one platform"
                             : "multiple platform parameters are not supported in this API version; use API version 1.52 or later");
         }
     }

@@ -25,11 +25,11 @@ record SwarmMetrics(Swarm swarm) {
                     .sample(Map.of("node_id", membership.nodeId(), "swarm_id", own.swarmId()), 1);
             out.gauge(
                     "panal_node_certificate_end_seconds",
-                    "When this node's certificate ends, since 1970; it is renewed long before",
+                    "Expiry of this node's certificate in Unix seconds; the node renews it long before",
                     own.certificateEnd().getEpochSecond());
             out.gauge(
                     "panal_swarm_root_certificate_end_seconds",
-                    "When the swarm's own authority ends, since 1970; docker swarm ca --rotate makes a new one",
+                    "Expiry of the swarm's root certificate in Unix seconds; docker swarm ca --rotate replaces it",
                     own.rootEnd().getEpochSecond());
         });
         out.gauge("swarm_node_manager", "Whether this node is a manager", membership.control() ? 1 : 0);
@@ -41,7 +41,7 @@ record SwarmMetrics(Swarm swarm) {
                     .ifPresent(times -> out.family(
                                     "swarm_raft_transaction_latency_seconds",
                                     "histogram",
-                                    "How long changes took to be committed; of the leader")
+                                    "How long the leader took to commit changes")
                             .histogram(Map.of(), times));
         }
     }
@@ -55,7 +55,7 @@ record SwarmMetrics(Swarm swarm) {
                 standing.leader().isPresent() ? 1 : 0);
         long managers = view.managers().size();
         long reachable = standing.reachable().size();
-        out.family("panal_swarm_managers", "gauge", "Managers, as this one hears of them")
+        out.family("panal_swarm_managers", "gauge", "Number of managers by their reachability from this one")
                 .sample(Map.of("state", "reachable"), reachable)
                 .sample(Map.of("state", "unreachable"), Math.max(0, managers - reachable));
     }

@@ -92,7 +92,8 @@ final class UnsupportedCombinations {
     /// Refuses text that is no MAC address, and multicast addresses.
     static void refuseMac(String mac) throws HttpRefusal {
         if (!mac.isEmpty() && !MAC.matcher(mac).matches()) {
-            throw new HttpRefusal(400, "invalid MAC address: %s: it is six bytes, as 02:42:0a:00:00:02".formatted(mac));
+            throw new HttpRefusal(
+                    400, "invalid MAC address: %s: it must be six bytes, such as 02:42:0a:00:00:02".formatted(mac));
         }
     }
 
@@ -113,14 +114,14 @@ final class UnsupportedCombinations {
     static List<String> warnings(HostConfig host) {
         List<String> warnings = new ArrayList<>();
         if (!SecurityOptions.hasLabels() && host.rights().securityOpt().stream().anyMatch(SecurityOptions::isLabel)) {
-            warnings.add("this host has no SELinux: --security-opt label was left out.");
+            warnings.add("this host has no SELinux: --security-opt label is ignored.");
         }
         boolean isUnified = HostFacts.isCgroupUnified();
         if (isUnified && host.memorySwappiness().orElse(-1L) >= 0) {
-            warnings.add("control groups of version 2 have no --memory-swappiness: it was left out.");
+            warnings.add("control groups of version 2 have no --memory-swappiness: it is ignored.");
         }
         if (isUnified && host.oomKillDisable().orElse(false)) {
-            warnings.add("control groups of version 2 have no --oom-kill-disable: it was left out.");
+            warnings.add("control groups of version 2 have no --oom-kill-disable: it is ignored.");
         }
         if (host.namespaces().networkMode().equals("host")
                 && !host.portBindings().isEmpty()) {

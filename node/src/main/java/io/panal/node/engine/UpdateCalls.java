@@ -112,7 +112,7 @@ final class UpdateCalls {
         if (!details.isOfUser() && policy.isPresent()) {
             throw new HttpRefusal(
                     400,
-                    "container %s is a task of a service, which says when it starts again: docker service update --restart-condition"
+                    "container %s belongs to a service, which sets its restart policy: use docker service update --restart-condition"
                             .formatted(container.plan().name()));
         }
         if (details.isOfUser() && (policy.isPresent() || quota != 0)) {

@@ -32,7 +32,7 @@ public final class Invitations implements Closeable {
     private static final String SCRIPT = "/join";
     private static final String PACKAGE = "/panal.deb";
     private static final String EXPIRED =
-            "this invitation is over, or the line is not whole: panal swarm invite on a manager gives a new one";
+            "this invitation has expired, or the command is incomplete: run panal swarm invite on a manager for a new one";
     /// A host that began in time can still fetch the package, and one that comes late gets an explanation.
     private static final Duration GRACE = Duration.ofMinutes(10);
 
@@ -86,7 +86,7 @@ public final class Invitations implements Closeable {
             if (port != 0 && port != there) {
                 throw new HttpRefusal(
                         409,
-                        "port %d is open for invitations already: leave out --port, or end them first by panal swarm invite --revoke"
+                        "port %d is open for invitations already: leave out --port, or end them first with panal swarm invite --revoke"
                                 .formatted(there));
             }
             return listener.get();
@@ -139,7 +139,7 @@ public final class Invitations implements Closeable {
                 LOG.log(INFO, "invitations ended");
             }
         } catch (IOException failed) {
-            LOG.log(WARNING, "invitations not ended in order", failed);
+            LOG.log(WARNING, "could not close the invitation port", failed);
         } finally {
             listener = Optional.empty();
             lock.unlock();
@@ -176,7 +176,7 @@ public final class Invitations implements Closeable {
         String host = exchange.header("Host").orElse("");
         LOG.log(
                 INFO,
-                () -> "host comes by invitation address=%s role=%s"
+                () -> "host used an invitation address=%s role=%s"
                         .formatted(
                                 exchange.peer()
                                         .map(peer -> peer.getAddress().getHostAddress())

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 final class OwnPackage {
     private static final System.Logger LOG = System.getLogger(OwnPackage.class.getName());
     private static final String NOT_INSTALLED =
-            "there is no package to hand on, for Panal was not installed from one here: ./panal package makes it in the source tree, apt install ./panal_*.deb installs it";
+            "this manager was not installed from a package, so it has none to send: build one with ./panal package, then run apt install ./panal_*.deb";
 
     private final Path packer;
     private final Path directory;

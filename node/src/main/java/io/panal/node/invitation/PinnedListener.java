@@ -60,7 +60,7 @@ final class PinnedListener implements Closeable {
             throw String.valueOf(failed.getMessage()).contains("in use")
                     ? new HttpRefusal(
                             409,
-                            "port %d is taken by another program, which ss -ltnp shows: choose another one with --port"
+                            "port %d is in use by another program (see ss -ltnp): choose another one with --port"
                                     .formatted(port))
                     : failed;
         }

@@ -174,7 +174,7 @@ public final class SwarmRegistry implements SharedImages.Registry, AutoCloseable
             return RegistryPort.open(loopback(port), this::connect);
         } catch (IOException taken) {
             throw new IOException(
-                    "port %d is already in use on this node: `ss -lnp 'sport = :%d'` there shows by what"
+                    "port %d is already in use on this node: `ss -lnp 'sport = :%d'` on that node shows which program uses it"
                             .formatted(port, port),
                     taken);
         }

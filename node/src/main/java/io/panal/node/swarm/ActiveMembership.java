@@ -444,7 +444,7 @@ final class ActiveMembership implements AutoCloseable {
                             WARNING,
                             "another manager restarted the swarm with --force-new-cluster; this node is a worker now. Its former log is kept in "
                                     + formerRaftOf(host)
-                                    + "; docker swarm init --force-new-cluster goes on with it instead");
+                                    + "; to restore the swarm from that log, run docker swarm init --force-new-cluster");
                     renewals.atOnce();
                 }
             } catch (IOException failed) {

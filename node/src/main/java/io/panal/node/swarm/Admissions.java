@@ -93,7 +93,7 @@ final class Admissions implements Enrollment {
             return new Verdict.Refused("cannot read the node's description: " + malformed.getMessage());
         }
         if (arrival.filter(said -> !ManagerRuntime.isAddress(said.address())).isPresent()) {
-            return new Verdict.Refused("the node's address is no IP address");
+            return new Verdict.Refused("the node's address is not an IP address");
         }
         // The id comes from the key, so a node that repeats its request gets the same id.
         Id<Node> id = new Id<>(Ids.of(applicant.key()));

@@ -25,7 +25,7 @@ final class JoinAttempt {
     private static final String LATE =
             "Timeout was reached before node joined. The attempt to join the swarm will continue in the background. Use the \"docker info\" command to see the current swarm status of your node.";
     private static final String BROKEN_OFF =
-            "This node has not joined: the attempt was given up, or the daemon's log tells why it broke off.";
+            "This node has not joined: the attempt was cancelled or failed. See the daemon's log.";
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final Duration SHOWN_PATIENCE = Duration.ofSeconds(5);
 

@@ -56,7 +56,7 @@ final class ManagerRuntime implements AutoCloseable {
     /// The record stays in the state as long as the container exists.
     private static final int ATTACHMENT_BYTES_MAX = 16 << 10;
 
-    /// The manager's actor accepts fifty times as many requests.
+    /// Limits one node's open requests, so that it cannot fill the leader's queue.
     private static final int REQUESTS_PER_NODE = 200;
 
     private static final String NOT_LEADER = "this manager is no longer the leader";
@@ -323,7 +323,7 @@ final class ManagerRuntime implements AutoCloseable {
     private void carryOutAndRelease(NodeSession from, Command command) {
         try {
             Answer answer = ask(command, PATIENCE);
-            LOG.log(INFO, () -> "node gone word=%s answer=%s".formatted(command, answer));
+            LOG.log(INFO, () -> "node is leaving or shutting down command=%s answer=%s".formatted(command, answer));
             if (command instanceof Command.FarewellNode(Id<Node> gone)
                     && state.view().nodes().find(gone).filter(Node::isManager).isEmpty()) {
                 // The node leaves the log only when it is released: its own removal may need its vote.

@@ -119,7 +119,7 @@ final class SwarmKeys implements KeyMaker {
 
     private static void checkRoot(X509Certificate root) {
         if (root.getBasicConstraints() < 0) {
-            throw ApiRefusal.invalid("the given certificate is no CA's");
+            throw ApiRefusal.invalid("the given certificate is not a CA certificate");
         }
         try {
             root.checkValidity();

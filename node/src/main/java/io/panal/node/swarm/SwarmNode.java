@@ -214,7 +214,7 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     private ManagerRole requireManager() throws HttpRefusal {
         awaitRestored();
         return manager()
-                .orElseThrow(() -> new HttpRefusal(503, standing().refusal().orElse("This node is no manager.")));
+                .orElseThrow(() -> new HttpRefusal(503, standing().refusal().orElse("This node is not a manager.")));
     }
 
     @Override

@@ -193,7 +193,7 @@ final class ContainerPlans {
                 && !KernelVersion.hasDeepReadOnly()) {
             throw new ContainersException(
                     ContainersException.Reason.INVALID,
-                    "ReadOnlyForceRecursive needs Linux 5.12: below this mount, file systems would be written");
+                    "ReadOnlyForceRecursive needs Linux 5.12 or later: this kernel would leave submounts writable");
         }
         if (options.filter(ContainerSpec.Mount.BindOptions::nonRecursive).isPresent()) {
             return MountPlan.Below.ABSENT;

@@ -53,11 +53,11 @@ class ConfigurationTest {
             {"debug": tru                       | invalid JSON in line 1, column
             {"debug": true,}                    | invalid JSON in line 1, column 16
             {"debug": true, "debug": false}     | invalid JSON in line 1, column
-            []                                  | it begins with { and has a name for each value
+            []                                  | the file must contain an object
             {"debug": "yes"}                    | debug is true or false, not "yes"
             {"mtu": "1400"}                     | mtu is a number, not "1400"
-            {"labels": "a=b"}                   | labels is a list of texts, as ["one", "two"], not "a=b"
-            {"default-address-pools": ["x"]}    | default-address-pools is a list of pools, as [{"base": "10.10.0.0/16", "size": 24}], not ["x"]
+            {"labels": "a=b"}                   | labels is a list of texts, such as ["one", "two"], not "a=b"
+            {"default-address-pools": ["x"]}    | default-address-pools is a list of pools, such as [{"base": "10.10.0.0/16", "size": 24}], not ["x"]
             {"userns-remap": "default"}         | userns-remap "default" is not supported: containers have the host's users
             {"iptables": false}                 | iptables false is not supported: networks and published ports are made of nf_tables
             {"storage-driver": "btrfs"}         | storage-driver "btrfs" is not supported
@@ -138,7 +138,7 @@ class ConfigurationTest {
 
         assertThat(read.withoutMeaning())
                 .containsExactly(
-                        "setting without meaning here live-restore=true reason=containers always go on when the daemon stops");
+                        "setting ignored live-restore=true reason=containers always go on when the daemon stops");
     }
 
     @Test

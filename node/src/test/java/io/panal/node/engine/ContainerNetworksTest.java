@@ -175,7 +175,7 @@ class ContainerNetworksTest extends OnOneEngine {
         assertThat(host.docker.run("network", "connect", "bridge", "alone").err())
                 .contains("networks in private (none) mode");
         assertThat(host.docker.run("network", "disconnect", "none", "alone").err())
-                .contains("make it again with --network NAME");
+                .contains("create it again with --network NAME");
         host.docker.run("rm", "alone");
     }
 

@@ -56,7 +56,7 @@ class SecurityOptionsTest {
         } else {
             assertThat(SecurityOptions.of(List.of(label))).isEqualTo(SecurityOptions.of(List.of()));
             assertThat(UnsupportedCombinations.warnings(host("{'SecurityOpt':['label=type:web_t']}")))
-                    .containsExactly("this host has no SELinux: --security-opt label was left out.");
+                    .containsExactly("this host has no SELinux: --security-opt label is ignored.");
         }
     }
 

@@ -131,7 +131,7 @@ class InvitationsTest {
                     .isEqualTo(
                             new Ran(
                                     1,
-                                    "panal: this invitation is over, or the line is not whole: panal swarm invite on a manager gives a new one\n"));
+                                    "panal: this invitation has expired, or the command is incomplete: run panal swarm invite on a manager for a new one\n"));
         }
     }
 
@@ -141,7 +141,7 @@ class InvitationsTest {
         Invitations.Invitation other = open(NodeRole.MANAGER, HOUR);
 
         assertThat(brief.pin()).isEqualTo(other.pin());
-        assertThat(fetch("curl", brief.pin(), brief.url()).out()).contains("this invitation is over");
+        assertThat(fetch("curl", brief.pin(), brief.url()).out()).contains("this invitation has expired");
         assertThat(fetch("curl", other.pin(), other.url()).out()).contains("TOKEN-1 of a MANAGER");
         token.set("TOKEN-2");
         assertThat(fetch("curl", other.pin(), other.url()).out())
@@ -161,9 +161,8 @@ class InvitationsTest {
         try (var _ = new ServerSocket(port, 1, InetAddress.ofLiteral("::1"))) {
             assertThatThrownBy(() -> open(NodeRole.WORKER, HOUR))
                     .isInstanceOf(HttpRefusal.class)
-                    .hasMessage(
-                            "port %d is taken by another program, which ss -ltnp shows: choose another one with --port"
-                                    .formatted(port));
+                    .hasMessage("port %d is in use by another program (see ss -ltnp): choose another one with --port"
+                            .formatted(port));
         }
         Files.delete(packer);
         assertThatThrownBy(() -> open(NodeRole.WORKER, HOUR))

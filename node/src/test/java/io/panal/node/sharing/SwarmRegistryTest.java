@@ -151,8 +151,9 @@ class SwarmRegistryTest {
                 registry.keptBy(KEEPER, false);
                 assertThat(registry.await(now -> now.keeper().equals(KEEPER), PATIENCE)
                                 .problem())
-                        .isEqualTo("port %d is already in use on this node: `ss -lnp 'sport = :%d'` there shows by what"
-                                .formatted(port, port));
+                        .isEqualTo(
+                                "port %d is already in use on this node: `ss -lnp 'sport = :%d'` on that node shows which program uses it"
+                                        .formatted(port, port));
                 other.close();
                 assertThat(registry.await(now -> now.problem().isEmpty(), PATIENCE)
                                 .problem())

@@ -134,7 +134,7 @@ class ManagersPortTest {
             assertRefused(Optional.of(worker), call, "for the swarm's managers only");
         }
         for (String call : List.of("Forward", "Introduce", "Join")) {
-            assertRefused(Optional.of(demoted), call, "node %s is no manager of this swarm");
+            assertRefused(Optional.of(demoted), call, "node %s is not a manager of this swarm");
             assertRefused(Optional.of(formerManager()), call, "node %s is not part of this swarm");
         }
         for (String call : List.of("Renew", "Session", "Stream")) {

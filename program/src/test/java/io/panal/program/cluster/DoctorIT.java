@@ -95,6 +95,6 @@ class DoctorIT {
         Ran ran = doctor(BROKEN);
         assertThat(ran.must().strip()).isEqualTo("The networks of worker-1 have no differences.");
         assertThat(ran.err()).contains("it checked only its own networks");
-        assertThat(doctor(BROKEN, "--node", STOPPED).err()).contains("ask a manager");
+        assertThat(doctor(BROKEN, "--node", STOPPED).err()).contains("run this command on a manager");
     }
 }

@@ -88,7 +88,7 @@ class InviteIT {
         String secret = line.replaceFirst("^.*/join[?]([^']*)'.*$", "$1");
         assertThat(secret).hasSize(43);
         assertThat(place.inside("first", "cat /var/log/panal.log").must())
-                .contains("host comes by invitation")
+                .contains("host used an invitation")
                 .doesNotContain(secret, "SWMTKN");
     }
 

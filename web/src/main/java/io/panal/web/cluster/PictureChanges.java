@@ -129,11 +129,7 @@ final class PictureChanges {
                 case "rollback_started" ->
                     add("service", name, name + " is rolled back", name + " vuelve a la versión anterior");
                 case "rollback_completed" ->
-                    add(
-                            "service",
-                            name,
-                            name + " is as before its update",
-                            name + " está como antes de la actualización");
+                    add("service", name, name + " is rolled back", name + " está como antes de la actualización");
                 case "rollback_paused" ->
                     add(
                             "service",

@@ -34,7 +34,7 @@ record PageAddress(InetSocketAddress address, Guard guard, Optional<Tls> tls) {
     static PageAddress of(Arguments arguments, Session session, String usual, Path directory)
             throws CommandFailure, IOException {
         if (arguments.has("tlscert") != arguments.has("tlskey")) {
-            throw CommandFailure.because("--tlscert and --tlskey need each other");
+            throw CommandFailure.because("--tlscert and --tlskey must be given together");
         }
         Optional<Tls> own = arguments.has("tlscert")
                 ? Optional.of(new Tls(

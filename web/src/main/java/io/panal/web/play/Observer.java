@@ -83,7 +83,7 @@ final class Observer {
                 ports.put(answer.getKey(), List.copyOf(own));
             }
         } catch (ExecutionException broken) {
-            throw new IllegalStateException("a look at a machine broke", broken.getCause());
+            throw new IllegalStateException("could not check a machine", broken.getCause());
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }

@@ -98,7 +98,7 @@ public final class Terminal implements Closeable {
             process.waitFor();
             output.awaitEnd();
         } catch (IOException ended) {
-            LOG.log(Level.DEBUG, () -> "terminal takes no more reason=" + ended.getMessage());
+            LOG.log(Level.DEBUG, () -> "terminal accepts no more input reason=" + ended.getMessage());
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }

@@ -143,7 +143,7 @@ final class NetworkChecks {
                 text.matches("[0-9]{1,5}") && Integer.parseInt(text) >= smallest && Integer.parseInt(text) <= largest;
         return fits
                 ? Optional.empty()
-                : invalid("invalid MTU value: %s: it is %d to %d".formatted(text, smallest, largest));
+                : invalid("invalid MTU value: %s: it must be from %d to %d".formatted(text, smallest, largest));
     }
 
     private static Optional<Answer> vxlanId(String text, View view) {
@@ -231,7 +231,7 @@ final class NetworkChecks {
             return invalid("ipam configuration: invalid subnet %s: it should be %s".formatted(text, subnet));
         }
         if (!subnet.isUnicast()) {
-            return invalid("ipam configuration: subnet %s: nobody can have an address of it".formatted(text));
+            return invalid("ipam configuration: subnet %s: hosts cannot have addresses in it".formatted(text));
         }
         Optional<Subnet> range = Subnet.parse(asked.ipRange());
         if (!asked.ipRange().isEmpty()) {

@@ -48,7 +48,7 @@ public final class Dispatcher {
     /// exceeds the default of three heartbeats from 500 nodes on.
     private static final Duration RECONNECTION = Duration.ofMillis(30);
 
-    /// While nodes still arrive, the others get up to so many times as long.
+    /// Factor by which the time to reconnect may grow while nodes are still connecting.
     private static final int RECONNECTION_EXTENDED = 4;
 
     private final Limits limits;
