@@ -4,7 +4,7 @@
 # Commands that Panal needs on a host, each with the Debian package that brings it.
 PANAL_NEEDS='containerd:containerd runc:runc nft:nftables ip:iproute2 iptables:iptables ps:procps nsenter:util-linux mount:mount tini-static:tini'
 # What the tests need beside that.
-PANAL_TEST_NEEDS='bzip2:bzip2 xz:xz-utils zstd:zstd skopeo:skopeo docker-registry:docker-registry htpasswd:apache2-utils busybox:busybox-static python3:python3 curl:curl openssl:openssl wrk:wrk npm:npm chromium:chromium buildah:buildah debootstrap:debootstrap zip:zip strip:binutils ssh:openssh-client dropbear:dropbear-bin cfssl:golang-cfssl'
+PANAL_TEST_NEEDS='git:git bzip2:bzip2 xz:xz-utils zstd:zstd skopeo:skopeo docker-registry:docker-registry htpasswd:apache2-utils busybox:busybox-static python3:python3 curl:curl openssl:openssl wrk:wrk npm:npm chromium:chromium buildah:buildah debootstrap:debootstrap zip:zip strip:binutils ssh:openssh-client dropbear:dropbear-bin cfssl:golang-cfssl'
 
 # Java names files in the locale's letters, and has plain ASCII where the one that is named was never generated, as after
 # ssh from elsewhere: names such as año.txt need UTF-8.
@@ -59,14 +59,36 @@ panal_needs() {
     panal_install $missing
 }
 
-# The stock docker client: the one on the path, else the one inside Debian's docker.io package, whose daemon is neither
-# installed nor started. Prints where it is.
+# panal_unpack_newer DIR PACKAGE...: unpacks packages of Debian 13 under DIR, from this host's mirror; installs nothing.
+panal_unpack_newer() (
+    dir=$1
+    shift
+    mirror=$(cat /etc/apt/sources.list /etc/apt/sources.list.d/* 2>/dev/null | grep -oE 'https?://[^ ]+/debian/?( |$)' | head -n 1 | tr -d ' ')
+    [ -n "$mirror" ] || panal_fail "there is no mirror of Debian in /etc/apt"
+    trap 'rm -rf "$dir/apt"' EXIT
+    mkdir -p "$dir/apt/lists/partial" "$dir/apt/cache/archives/partial" && cd "$dir/apt" || exit 1
+    echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror trixie main" >sources.list
+    apt() {
+        apt-get -q -o Dir::Etc::sourcelist="$dir/apt/sources.list" -o Dir::Etc::sourceparts=/dev/null -o Dir::State::lists="$dir/apt/lists" \
+            -o Dir::Cache="$dir/apt/cache" -o APT::Sandbox::User=root "$@" >log 2>&1 || { cat log >&2; exit 1; }
+    }
+    apt update
+    apt download "$@"
+    for package in ./*.deb; do dpkg -x "$package" "$dir" || exit 1; done
+)
+
+# panal_docker_client [recent]: the stock docker client: the one on the path, else the one inside Debian's package, whose daemon is
+# neither installed nor started. Prints where it is. Lessons and tests need a recent one: Debian 12's is 20.10.
 panal_docker_client() {
     if command -v docker >/dev/null 2>&1; then
         command -v docker
         return
     fi
     cache=${PANAL_CACHE:-/var/cache/panal}/docker-client
+    if [ ! -x "$cache/usr/bin/docker" ] && [ "${1:-}" = recent ] && grep -qs '^12\.' /etc/debian_version; then
+        panal_say "taking the docker client out of Debian 13's package"
+        panal_unpack_newer "$cache" docker-cli || :
+    fi
     if [ ! -x "$cache/usr/bin/docker" ]; then
         panal_say "taking the docker client out of Debian's package"
         mkdir -p "$cache"

@@ -117,10 +117,10 @@ class DevicesTest extends OnOneEngine {
 
     @Test
     void infoShowsDevicesAndDirectories() throws Exception {
-        assertThat(host.docker
-                        .run("info", "--format", "{{json .CDISpecDirs}} {{json .DiscoveredDevices}}")
-                        .out())
-                .contains(directory.toString())
-                .contains("acme.com/tool=one");
+        // The client of Debian 13 does not know the devices yet.
+        var info = SdkCallsTest.json(SdkCallsTest.askIn("1.50", "GET", "/info", ""));
+
+        assertThat(info.path("CDISpecDirs").toString()).contains(directory.toString());
+        assertThat(info.path("DiscoveredDevices").toString()).contains("acme.com/tool=one");
     }
 }

@@ -162,8 +162,11 @@ class IsolationTest extends OnOneEngine {
         assertThat(made.err().contains("Weight discarded.")).isEqualTo(shown.equals("0\n"));
         assertThat(host.docker.run("start", "-a", "light").code()).isZero();
         host.docker.run("rm", "light");
-        assertThat(run("--device-read-bps /dev/nobody:1mb", "true"))
-                .contains("stat /dev/nobody: no such file or directory");
+        // The client of Debian 13 drops --device-read-bps (findings/docker-26-drops-disk-limits.sh).
+        String refused = SdkCallsTest.ask("POST", "/containers/create", """
+                {"Image": "busybox", "Cmd": ["true"],
+                 "HostConfig": {"BlkioDeviceReadBps": [{"Path": "/dev/nobody", "Rate": 1048576}]}}""");
+        assertThat(refused).contains("stat /dev/nobody: no such file or directory");
     }
 
     @Test
