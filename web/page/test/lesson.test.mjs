@@ -9,6 +9,7 @@ const PATIENCE_MS = 300_000;
 
 /** @type {Awaited<ReturnType<typeof openBrowser>>} */
 let browser;
+let waits = 0;
 
 before(async () => {
     browser = await openBrowser();
@@ -24,10 +25,22 @@ async function clickAll(page) {
     const buttons = page.locator('.lesson-page > .lesson-text').getByRole('button').filter({ hasNot: page.locator('.unseen') });
     for (const button of await buttons.all()) {
         if (/^(Copy|Copiar)$/.test((await button.getAttribute('aria-label')) ?? '')) continue;
+        if ((await button.getAttribute('aria-label'))?.includes('docker service rollback')) await isPaused(page);
         await button.click();
         // A check mark instead of the sign before: it was typed, or done.
         await button.locator('path[d="M3 8.5l3.5 3.5L13 4.5"]').waitFor({ timeout: PATIENCE_MS });
     }
+}
+
+/** Waits as the text says: a rollback at the moment in which the update pauses is refused as out of sequence. @param {Page} page */
+async function isPaused(page) {
+    const service = page.url().replace(/\/s\/([^/]+).*/, '/api/sessions/$1/engine/services/nginx_server');
+    const end = Date.now() + PATIENCE_MS;
+    while ((await (await page.request.get(service)).json()).UpdateStatus?.State !== 'paused') {
+        assert.ok(Date.now() < end, 'the update does not pause');
+        await page.waitForTimeout(200);
+    }
+    waits++;
 }
 
 /** Asks again and again, as a student does who waits for the machines. @param {Page} page @param {{ check: string, done: RegExp }} words */
@@ -80,4 +93,5 @@ test('another one is solved in the same machines, in Spanish', async () => {
     await page.getByLabel('¿Qué máquinas?').selectOption({ label: 'Las actuales' });
     await page.getByRole('button', { name: 'Empezar', exact: true }).click();
     await solve(page, { check: 'Comprobar', done: /^\s*Hecho/, next: 'Siguiente', steps: 8 });
+    assert.equal(waits, 1, 'the lesson has one rollback');
 });
