@@ -25,7 +25,8 @@ async function clickAll(page) {
     const buttons = page.locator('.lesson-page > .lesson-text').getByRole('button').filter({ hasNot: page.locator('.unseen') });
     for (const button of await buttons.all()) {
         if (/^(Copy|Copiar)$/.test((await button.getAttribute('aria-label')) ?? '')) continue;
-        if ((await button.getAttribute('aria-label'))?.includes('docker service rollback')) await isPaused(page);
+        const code = await button.evaluate((own) => own.closest('.tools')?.previousElementSibling?.textContent);
+        if (code?.includes('rollback')) await isPaused(page);
         await button.click();
         // A check mark instead of the sign before: it was typed, or done.
         await button.locator('path[d="M3 8.5l3.5 3.5L13 4.5"]').waitFor({ timeout: PATIENCE_MS });
