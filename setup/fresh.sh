@@ -7,7 +7,7 @@
 #   setup/fresh.sh --boot DIRECTORY COMMAND...       boots it with systemd first, with neither JDK nor Maven: a server
 #   setup/fresh.sh --rm DIRECTORY                    takes it away
 #
-# What is in DIRECTORY is used again as it is: a second command finds what the first one left. FRESH_RELEASE=trixie takes Debian 13.
+# What is in DIRECTORY is used again as it is: a second command finds what the first one left.
 set -eu
 
 fail() { echo "fresh: $1" >&2; exit 1; }
@@ -64,7 +64,7 @@ done
 if [ ! -e "$place/made" ]; then
     began=$(date +%s)
     rm -rf --one-file-system "$root"
-    debootstrap --variant=minbase ${packages:+--include=$packages} "${FRESH_RELEASE:-bookworm}" "$root" ${DEBIAN_MIRROR:-} >"$place/debootstrap.log" 2>&1 ||
+    debootstrap --variant=minbase ${packages:+--include=$packages} bookworm "$root" ${DEBIAN_MIRROR:-} >"$place/debootstrap.log" 2>&1 ||
         fail "debootstrap failed: see $place/debootstrap.log"
     mkdir -p "$root/usr/lib/jvm" "$root/root/panal"
     if [ -z "$boot" ]; then
@@ -76,7 +76,7 @@ if [ ! -e "$place/made" ]; then
     [ ! -e "$HOME/.m2/settings.xml" ] || { mkdir -p "$root/root/.m2"; cp "$HOME/.m2/settings.xml" "$root/root/.m2/"; }
     git clone -q --no-hardlinks "$tree" "$root/root/panal"
     touch "$place/made"
-    echo "fresh: a Debian in $place after $(($(date +%s) - began)) s" >&2
+    echo "fresh: a Debian 12 in $place after $(($(date +%s) - began)) s" >&2
 fi
 cp -L /etc/resolv.conf "$root/etc/resolv.conf"
 
