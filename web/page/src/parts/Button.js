@@ -19,7 +19,7 @@ export function Button({ label, icon, bare, small, kind, busy, disabled, pressed
         class=${classes}
         disabled=${disabled || busy}
         aria-pressed=${pressed === undefined ? undefined : String(pressed)}
-        aria-label=${bare ? label : undefined}
+        aria-label=${more['aria-label'] ?? (bare ? label : undefined)}
         title=${tip ?? (bare ? label : undefined)}
     >
         ${busy ? html`<span class="spinner" />` : icon && html`<${Icon} name=${icon} />`}${!bare && label}
