@@ -18,10 +18,19 @@ import tools.jackson.databind.JsonNode;
 /// @param ignored fields that are accepted without effect
 /// @param refused unsupported fields with their own error message
 record RecordFields(Map<String, RecordComponent> held, Map<String, Ignored> ignored, Map<String, Refused> refused) {
+    /// Reflection on a record costs more than reading a body into it.
+    private static final ClassValue<RecordFields> KNOWN = new ClassValue<>() {
+        @Override
+        protected RecordFields computeValue(Class<?> type) {
+            var fields = new RecordFields(empty(), empty(), empty());
+            fields.add(type);
+            return fields;
+        }
+    };
+
+    /// The result is shared; do not change its maps.
     static RecordFields of(Class<?> type) {
-        var fields = new RecordFields(empty(), empty(), empty());
-        fields.add(type);
-        return fields;
+        return KNOWN.get(type);
     }
 
     private static <V> Map<String, V> empty() {

@@ -46,8 +46,9 @@ import tools.jackson.dataformat.smile.SmileWriteFeature;
 /// Missing collections and texts are read as empty ones. Durations are nanoseconds, instants are RFC 3339. A
 /// number is not accepted as a text, nor a text as a number.
 public final class Codec {
-    /// The Engine API's JSON.
-    public static final Codec JSON = new Codec(configured(JsonMapper.builder()));
+    /// The Engine API's JSON; as in Docker, names are not case-sensitive.
+    public static final Codec JSON =
+            new Codec(configured(JsonMapper.builder().enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_PROPERTIES)));
 
     /// The compact binary format, with the same field names.
     ///
@@ -82,8 +83,9 @@ public final class Codec {
                                 .setCoercion(CoercionInputShape.Boolean, CoercionAction.Fail))
                 .disable(DateTimeFeature.WRITE_DATES_AS_TIMESTAMPS)
                 .disable(MapperFeature.SORT_PROPERTIES_ALPHABETICALLY)
-                .enable(MapperFeature.ACCEPT_CASE_INSENSITIVE_PROPERTIES)
-                .addModule(new SimpleModule()
+                // Otherwise each method such as `isLive()` would be stored as a field too.
+                .enable(MapperFeature.INFER_RECORD_GETTERS_FROM_COMPONENTS_ONLY)
+                .addModule(new OwnModule()
                         .addSerializer(Duration.class, new NanosecondsOut())
                         .addDeserializer(Duration.class, new NanosecondsIn())
                         .addSerializer(double.class, new ShortestOut())
@@ -200,6 +202,16 @@ public final class Codec {
 
         Malformed(String message, JacksonException cause) {
             super(message, cause);
+        }
+    }
+
+    private static final class OwnModule extends SimpleModule {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        public void setupModule(SetupContext context) {
+            super.setupModule(context);
+            context.addValueInstantiators(new RecordConstructors());
         }
     }
 

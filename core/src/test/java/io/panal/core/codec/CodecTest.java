@@ -7,6 +7,8 @@ import io.panal.core.manager.control.Command;
 import io.panal.core.model.Id;
 import io.panal.core.model.PortConfig;
 import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskState;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,6 +45,15 @@ class CodecTest {
 
         assertThat(Codec.BINARY.read(Codec.BINARY.write(command), Command.class))
                 .isEqualTo(command);
+    }
+
+    @Test
+    void onlyARecordsComponentsAreStored() {
+        var origin = new Task.Origin(new Id<>("service"), 1, new Id<>("revision"), 0);
+        Task task = Task.created(new Id<>("task"), origin, TaskState.RUNNING, Instant.EPOCH);
+
+        assertThat(Codec.BINARY.parse(Codec.BINARY.write(task)).propertyNames())
+                .containsExactly("ID", "Meta", "Origin", "DesiredState", "Pace", "Status");
     }
 
     @Test

@@ -1,0 +1,44 @@
+package io.panal.core.codec;
+
+import java.lang.reflect.Constructor;
+import tools.jackson.databind.BeanDescription;
+import tools.jackson.databind.DeserializationConfig;
+import tools.jackson.databind.DeserializationContext;
+import tools.jackson.databind.deser.ValueInstantiator;
+import tools.jackson.databind.deser.ValueInstantiators;
+import tools.jackson.databind.deser.std.StdValueInstantiator;
+
+/// Creates records by calling their constructors directly.
+///
+/// Jackson 3 adapts a method handle again for each record, which takes a third of the time to read a task.
+final class RecordConstructors extends ValueInstantiators.Base {
+    @Override
+    public ValueInstantiator modifyValueInstantiator(
+            DeserializationConfig configuration, BeanDescription.Supplier type, ValueInstantiator usual) {
+        return usual instanceof StdValueInstantiator known
+                        && known.canCreateFromObjectWith()
+                        && known.getWithArgsCreator().getAnnotated() instanceof Constructor<?> constructor
+                        && constructor.trySetAccessible()
+                ? new Direct(known, constructor)
+                : usual;
+    }
+
+    private static final class Direct extends StdValueInstantiator {
+        private final Constructor<?> constructor;
+
+        Direct(StdValueInstantiator usual, Constructor<?> constructor) {
+            super(usual);
+            this.constructor = constructor;
+        }
+
+        @Override
+        public Object createFromObjectWith(DeserializationContext context, Object[] arguments) {
+            try {
+                return constructor.newInstance(arguments);
+            } catch (ReflectiveOperationException | IllegalArgumentException _) {
+                // Jackson fails in the same way, and reports it with the place in the input.
+                return super.createFromObjectWith(context, arguments);
+            }
+        }
+    }
+}
