@@ -20,7 +20,10 @@ final class BytesMarshaller
     @Override
     public byte[] parse(InputStream in) {
         try {
-            return in.readAllBytes();
+            // Without a length, the JDK would begin with a buffer of 16 KiB, even for a heartbeat.
+            boolean isKnown =
+                    in instanceof KnownLength || in instanceof org.apache.ratis.thirdparty.io.grpc.KnownLength;
+            return isKnown ? in.readNBytes(in.available()) : in.readAllBytes();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -40,6 +40,7 @@ public final class Consensus implements AutoCloseable {
     private final RaftGroupId group;
     private final Generation generation;
     private final ClientId client = ClientId.randomId();
+    private final CommitNotes notes = new CommitNotes();
     private final RaftServer server;
     private final MemberWatch watch;
     private final DiskRoom room;
@@ -181,7 +182,7 @@ public final class Consensus implements AutoCloseable {
                 .setStateMachine(machine)
                 .setProperties(RatisSettings.properties(settings))
                 .setParameters(SecureRpc.parameters(
-                        port.identity(), new SharedPort(port.identity(), port.services(), new Callers())))
+                        port.identity(), new SharedPort(port.identity(), port.services(), new Callers()), notes))
                 .setOption(RaftStorage.StartupOption.RECOVER);
         if (entry.alone()) {
             builder.setGroup(RaftGroup.valueOf(group, MemberChanges.peer(self())));
@@ -276,6 +277,12 @@ public final class Consensus implements AutoCloseable {
     /// Sends an empty entry through the log, because Ratis's own read index may return old data.
     public boolean readBarrier(Duration limit) throws InterruptedException {
         return proofs.isGiven(limit);
+    }
+
+    /// Tells the followers at once what is committed, because one of them waits for it. Otherwise they learn it with
+    /// the next entry, or after 10 ms.
+    public void announceCommits() {
+        division().ifPresent(own -> notes.hurry(own.getRaftLog().getLastCommittedIndex()));
     }
 
     /// Adds a node; it votes once it has received the log. Blocks for up to a minute; may be repeated.

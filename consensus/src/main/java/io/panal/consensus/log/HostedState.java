@@ -45,11 +45,11 @@ final class HostedState extends BaseStateMachine {
     private final KeyRing keys;
     private final MemberEvents events;
     private final Supplier<Retention> retention;
-    private final SimpleStateMachineStorage storage = new KeptSnapshots();
+    private final KeptSnapshots storage = new KeptSnapshots();
     /// Keys that may be needed for the next snapshot, which can replace the entries that contain them.
     private volatile Optional<DataKeys> ahead = Optional.empty();
 
-    /// Index of the newest snapshot, cached: Ratis would search the directory for each entry while there is none.
+    /// Index of the newest snapshot; 0 if there is none.
     private long snapshotIndex;
 
     /// The snapshot that another thread is writing, or has written.
@@ -57,6 +57,15 @@ final class HostedState extends BaseStateMachine {
 
     /// Keeps as many snapshots as the cluster's present settings say.
     private final class KeptSnapshots extends SimpleStateMachineStorage {
+        /// Whether there is certainly no snapshot: none was found at the start, and none has been written since.
+        private volatile boolean isEmpty;
+
+        // While there is none, Ratis would search the directory for each message.
+        @Override
+        public @Nullable SingleFileSnapshotInfo getLatestSnapshot() {
+            return isEmpty ? null : super.getLatestSnapshot();
+        }
+
         @Override
         public void cleanupOldSnapshots(SnapshotRetentionPolicy fixed) throws IOException {
             int kept = (int) Math.min(Integer.MAX_VALUE, 1 + retention.get().oldSnapshots());
@@ -87,6 +96,8 @@ final class HostedState extends BaseStateMachine {
     // Ratis requires the state PAUSED before it loads an installed snapshot; the base class does nothing here.
     @Override
     public void pause() {
+        // Ratis now stores the leader's snapshot, and must see it before it answers a request for a vote.
+        storage.isEmpty = false;
         try {
             RaftLog log = getServer().join().getDivision(getGroupId()).getRaftLog();
             TermIndex last = getLastAppliedTermIndex();
@@ -110,6 +121,7 @@ final class HostedState extends BaseStateMachine {
 
     private void load() throws IOException {
         SingleFileSnapshotInfo snapshot = storage.loadLatestSnapshot();
+        storage.isEmpty = snapshot == null;
         snapshotIndex = snapshot == null ? 0 : snapshot.getIndex();
         if (snapshot == null) {
             return;
@@ -155,6 +167,7 @@ final class HostedState extends BaseStateMachine {
             if (written.isEmpty()) {
                 next.write();
             }
+            storage.isEmpty = false;
             SingleFileSnapshotInfo snapshot = next.publish();
             storage.updateLatestSnapshot(snapshot);
             snapshotIndex = snapshot.getIndex();

@@ -10,6 +10,9 @@ import org.apache.ratis.grpc.server.GrpcServicesImpl;
 import org.apache.ratis.rpc.RpcFactory;
 import org.apache.ratis.rpc.RpcType;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.leader.LogAppender;
 
 /// Makes Ratis use mutual TLS with the swarm's certificates.
 ///
@@ -17,6 +20,7 @@ import org.apache.ratis.server.RaftServer;
 /// for it: 0.3 s of processor time at each start of a manager.
 final class SecureRpc implements RpcType {
     private static final String IDENTITY = "panal.identity";
+    private static final String NOTES = "panal.notes";
 
     /// Ratis creates the object by the name of its class.
     SecureRpc() {}
@@ -26,9 +30,10 @@ final class SecureRpc implements RpcType {
     }
 
     /// @param port services of this member's port, which has its own TLS
-    static Parameters parameters(Identity identity, GrpcServices.Customizer port) {
+    static Parameters parameters(Identity identity, GrpcServices.Customizer port, CommitNotes notes) {
         var parameters = new Parameters();
         parameters.put(IDENTITY, identity, Identity.class);
+        parameters.put(NOTES, notes, CommitNotes.class);
         GrpcConfigKeys.Server.setServicesCustomizer(parameters, port);
         return parameters;
     }
@@ -49,6 +54,11 @@ final class SecureRpc implements RpcType {
         Factory(Parameters parameters) {
             super(parameters);
             this.parameters = parameters;
+        }
+
+        @Override
+        public LogAppender newLogAppender(RaftServer.Division leader, LeaderState state, FollowerInfo follower) {
+            return parameters.getNonNull(NOTES, CommitNotes.class).sender(leader, state, follower);
         }
 
         @Override

@@ -24,6 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServerConfigKeys;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -67,6 +68,23 @@ class ConsensusTest {
         assertThat(one.state.all()).containsExactly("x", "y");
         cluster.write("z");
         assertThat(one.state.all()).containsExactly("x", "y", "z");
+    }
+
+    /// The note of the last commit is held back for a next entry, and must be sent when none comes.
+    @Test
+    void aFollowerThatRestartsAloneHasTheLastEntry() throws Exception {
+        MemberUnderTest leader = cluster.bootstrap("a");
+        MemberUnderTest follower = cluster.join("b");
+        cluster.write("x");
+        var last = (Submission.Committed) leader.consensus.submit(leader.term, bytes("y"));
+        RaftLog log = follower.consensus.division().orElseThrow().getRaftLog();
+        Cluster.await("the note", () -> log.getFlushIndex() > last.index());
+        cluster.stop(leader);
+
+        follower.restartAfterClose();
+
+        Cluster.await("the state", () -> follower.state.all().equals(List.of("x", "y")));
+        assertThat(follower.consensus.leader()).isEmpty();
     }
 
     @Test

@@ -27,6 +27,11 @@ public final class ClusterApi {
         return (CLUSTER_ROOTS.contains(path.getFirst()) && !hosts) || OwnCalls.isOwn(path);
     }
 
+    /// Whether the request asks for a new object, so that it cannot succeed without a commit.
+    public static boolean isCreation(ApiRequest request) {
+        return request.method().equals("POST") && request.path().endsWith("/create");
+    }
+
     /// @param view the state, at least as new as everything that the client has seen
     /// @param standing this node's role in the swarm
     public ApiResult handle(ApiRequest request, View view, Standing standing) {

@@ -7,11 +7,13 @@ import io.panal.core.api.Standing;
 import io.panal.core.manager.control.Answer;
 import io.panal.core.store.View;
 import io.panal.http.Call;
+import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
 import io.panal.network.local.LocalNetworks;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Passes requests about the cluster to [ClusterApi], and its commands to the leader.
@@ -58,6 +60,32 @@ final class ClusterCalls {
     }
 
     private void answer(Call call, ApiRequest request) throws IOException {
+        Optional<View> busy = ClusterApi.isCreation(request) ? swarm.viewOfBusyLeader() : Optional.empty();
+        Optional<ApiResult.Answered> created = busy.isPresent() ? created(request, busy.get()) : Optional.empty();
+        if (created.isPresent()) {
+            JsonBodies.answer(call, created.get());
+        } else {
+            answerFromNewestState(call, request);
+        }
+    }
+
+    /// Creates an object without another round through the log to prove the lead. The leader checks the command
+    /// against its own state in any case.
+    ///
+    /// @return empty if no command was sent, because the request was refused; the reason may be out of date
+    private Optional<ApiResult.Answered> created(ApiRequest request, View view) throws IOException {
+        ApiRequest completed;
+        try {
+            completed = services.completed(request, view);
+        } catch (HttpRefusal _) {
+            return Optional.empty();
+        }
+        return api.handle(completed, view, swarm.standing()) instanceof ApiResult.Submit submit
+                ? Optional.of(submit.outcome(swarm.submit(submit.command())))
+                : Optional.empty();
+    }
+
+    private void answerFromNewestState(Call call, ApiRequest request) throws IOException {
         Standing asked = swarm.standing();
         boolean isManager = asked instanceof Standing.Manager;
         View view = isManager ? swarm.view() : View.EMPTY;

@@ -26,6 +26,12 @@ public interface Swarm {
     /// Returns a state that includes every change that was answered before the call. Call it only on a manager.
     View view() throws IOException;
 
+    /// Returns the state without asking other managers, if this node leads and a majority has stored a change that it
+    /// proposed in the last 100 ms. Unlike [#view], it lacks the changes of a leader that was elected since.
+    default Optional<View> viewOfBusyLeader() {
+        return Optional.empty();
+    }
+
     /// Returns this node's own copy of the state, which may be old; empty on a worker and outside a swarm.
     Optional<View> copy();
 

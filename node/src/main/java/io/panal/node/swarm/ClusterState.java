@@ -3,14 +3,18 @@ package io.panal.node.swarm;
 import io.panal.consensus.log.ReplicatedState;
 import io.panal.core.codec.Codec;
 import io.panal.core.codec.Release;
+import io.panal.core.model.Task;
 import io.panal.core.store.Batch;
+import io.panal.core.store.Change;
 import io.panal.core.store.Snapshot;
 import io.panal.core.store.View;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
@@ -24,6 +28,10 @@ public final class ClusterState implements ReplicatedState {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition advanced = lock.newCondition();
     private volatile View view = View.EMPTY;
+    private volatile Optional<Proposed> proposed = Optional.empty();
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Proposed(Batch batch, byte[] entry) {}
 
     /// Receives each change after it is applied, on the log's thread; must not block.
     @FunctionalInterface
@@ -57,9 +65,22 @@ public final class ClusterState implements ReplicatedState {
         }
     }
 
+    /// Encodes a batch that this manager proposes, and keeps one of only tasks, so that it need not decode it.
+    ///
+    /// Other objects may contain a client's text, which the encoding changes if it is not valid Unicode.
+    byte[] entryOf(Batch batch) {
+        byte[] entry = Codec.BINARY.write(batch);
+        boolean isOfTasks = batch.changes().stream()
+                .allMatch(change -> !(change instanceof Change.Put put) || put.object() instanceof Task);
+        proposed = isOfTasks ? Optional.of(new Proposed(batch, entry)) : Optional.empty();
+        return entry;
+    }
+
     @Override
     public void apply(long term, long index, byte[] entry) {
-        Batch batch = Codec.BINARY.read(entry, Batch.class);
+        Batch batch = proposed.filter(own -> Arrays.equals(own.entry(), entry))
+                .map(Proposed::batch)
+                .orElseGet(() -> Codec.BINARY.read(entry, Batch.class));
         Release.mustRead(batch.needs());
         View before = view;
         View after = before.after(batch);

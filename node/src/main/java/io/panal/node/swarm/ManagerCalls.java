@@ -26,14 +26,18 @@ final class ManagerCalls implements ManagerServices {
     private final ClusterState state;
     private final ManagerRuntime runtime;
     private final Supplier<Optional<String>> leaderAddress;
-    private final Proof lead;
+    private final Lead lead;
 
-    /// Confirms with the other managers that this one leads now.
-    interface Proof {
-        boolean isGiven(Duration patience) throws InterruptedException;
+    /// What this manager does as the log's leader.
+    interface Lead {
+        /// Confirms with the other managers that this one leads now.
+        boolean isConfirmed(Duration patience) throws InterruptedException;
+
+        /// Tells the other managers at once what is committed: the one that asked waits until its state has it.
+        void announceCommits();
     }
 
-    ManagerCalls(ClusterState state, ManagerRuntime runtime, Supplier<Optional<String>> leaderAddress, Proof lead) {
+    ManagerCalls(ClusterState state, ManagerRuntime runtime, Supplier<Optional<String>> leaderAddress, Lead lead) {
         this.state = state;
         this.runtime = runtime;
         this.leaderAddress = leaderAddress;
@@ -85,11 +89,12 @@ final class ManagerCalls implements ManagerServices {
     /// @return empty if this manager is no longer the leader: its state may be old
     private Optional<byte[]> version(Duration left) {
         try {
-            return lead.isGiven(left)
-                    ? Optional.of(ByteBuffer.allocate(Long.BYTES)
-                            .putLong(state.view().version())
-                            .array())
-                    : Optional.empty();
+            if (!lead.isConfirmed(left)) {
+                return Optional.empty();
+            }
+            long version = state.view().version();
+            lead.announceCommits();
+            return Optional.of(ByteBuffer.allocate(Long.BYTES).putLong(version).array());
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return Optional.empty();
@@ -111,7 +116,9 @@ final class ManagerCalls implements ManagerServices {
 
     private Answer ask(Command command, Duration left) {
         try {
-            return runtime.ask(command, left);
+            Answer answer = runtime.ask(command, left);
+            lead.announceCommits();
+            return answer;
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return new Answer.Unavailable("interrupted");

@@ -96,7 +96,7 @@ public final class ManagerRole implements AutoCloseable {
                 identity, root::now, () -> root.standIn(identity.credentials().roots()), endings.leftOut());
         server = new LinkServer(
                 new Admissions(state, Optional.of(identity), runtime, this::leaderAddress),
-                new ManagerCalls(state, runtime, this::leaderAddress, this::confirmLeadership),
+                new ManagerCalls(state, runtime, this::leaderAddress, new OwnLead()),
                 generations);
         liveness = new HostLiveness(self, server.connections(), runtime::kernelsAnswered);
         state.watch((before, _, after) -> applyRetention(before, after));
@@ -160,6 +160,11 @@ public final class ManagerRole implements AutoCloseable {
     /// This manager's present copy of the state.
     public View view() {
         return state.view();
+    }
+
+    /// This manager's state if it leads and has committed a change a moment ago.
+    Optional<View> viewOfBusyLeader() {
+        return runtime.hasJustCommitted() ? Optional.of(state.view()) : Optional.empty();
     }
 
     public ClusterState state() {
@@ -288,6 +293,18 @@ public final class ManagerRole implements AutoCloseable {
         server.close();
         member.get().ifPresent(Consensus::close);
         runtime.close();
+    }
+
+    private final class OwnLead implements ManagerCalls.Lead {
+        @Override
+        public boolean isConfirmed(Duration patience) throws InterruptedException {
+            return confirmLeadership(patience);
+        }
+
+        @Override
+        public void announceCommits() {
+            consensus().announceCommits();
+        }
     }
 
     private final class OwnLog implements ManagerRuntime.Log {

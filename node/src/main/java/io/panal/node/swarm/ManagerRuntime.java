@@ -23,6 +23,7 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.sharing.NodeWord;
 import io.panal.core.store.Batch;
+import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Histogram;
 import io.panal.kernel.time.Stopwatch;
 import java.net.InetAddress;
@@ -49,7 +50,9 @@ final class ManagerRuntime implements AutoCloseable {
     private static final int KEY_SEED_BYTES = 32;
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
-    private final Histogram transactions = new Histogram();
+    /// From a proposal on: so short that a leader hardly ever loses its majority within it.
+    private static final Duration BUSY = Duration.ofMillis(100);
+
     /// The description of a host with thousands of routes lists all of them.
     private static final int HELLO_BYTES_MAX = 256 << 10;
 
@@ -74,7 +77,9 @@ final class ManagerRuntime implements AutoCloseable {
     private final Map<NodeSession, Opened> opened = new ConcurrentHashMap<>();
     private final ExecutorService blockingWork = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("leader-", 0).factory());
+    private final Histogram transactions = new Histogram();
     private volatile long leadingTerm;
+    private volatile Deadline busy = Deadline.after(Duration.ZERO);
 
     /// A node's session and the orders last sent on it; only the actor's thread sends orders.
     private record SessionOrders(NodeSession node, LastOrders last) {}
@@ -112,6 +117,11 @@ final class ManagerRuntime implements AutoCloseable {
 
     boolean isLeading() {
         return leadingTerm > 0;
+    }
+
+    /// Whether this manager leads and has committed a change a moment ago.
+    boolean hasJustCommitted() {
+        return isLeading() && !busy.isOver();
     }
 
     void led(long term) {
@@ -360,8 +370,10 @@ final class ManagerRuntime implements AutoCloseable {
         switch (effect) {
             case ManagerEffect.Propose(long term, long batch, Batch changes) -> {
                 Stopwatch begin = Stopwatch.started();
-                log.submit(term, Codec.BINARY.write(changes), outcome -> {
+                log.submit(term, state.entryOf(changes), outcome -> {
                     transactions.took(begin.elapsed());
+                    busy = Deadline.after(
+                            outcome instanceof Submission.Committed ? BUSY.minus(begin.elapsed()) : Duration.ZERO);
                     loop.tell(proposed(batch, outcome));
                 });
             }

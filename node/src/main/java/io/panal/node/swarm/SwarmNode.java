@@ -181,6 +181,11 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     }
 
     @Override
+    public Optional<View> viewOfBusyLeader() {
+        return manager().flatMap(ManagerRole::viewOfBusyLeader);
+    }
+
+    @Override
     public Optional<View> copy() {
         return manager().map(ManagerRole::view);
     }

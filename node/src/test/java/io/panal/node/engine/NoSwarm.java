@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// The swarm membership of a node outside a swarm.
-final class NoSwarm implements Swarm {
+class NoSwarm implements Swarm {
     @Override
     public KeyMaker keys() {
         return new KeyMaker() {

@@ -26,8 +26,21 @@ class ManagerCallsTest {
     private final ClusterState state = new ClusterState();
     private final ManagerRuntime runtime = new ManagerRuntime(new Id<>("self"), state, new NoLog(), _ -> {});
     private boolean isLeader = true;
-    private final ManagerCalls reception = new ManagerCalls(state, runtime, Optional::empty, _ -> isLeader);
+    private final ManagerCalls reception = new ManagerCalls(state, runtime, Optional::empty, new ToldLead());
     private long index;
+    private int announcements;
+
+    private final class ToldLead implements ManagerCalls.Lead {
+        @Override
+        public boolean isConfirmed(Duration patience) {
+            return isLeader;
+        }
+
+        @Override
+        public void announceCommits() {
+            announcements++;
+        }
+    }
 
     private static final class NoLog implements ManagerRuntime.Log {
         @Override
@@ -69,6 +82,7 @@ class ManagerCallsTest {
         assertThat(reception.forwarded(
                         new NodeName("other", NodeRole.MANAGER, "cluster"), QUESTION, Duration.ofSeconds(5)))
                 .isPresent();
+        assertThat(announcements).as("the asker waits for the commits").isOne();
     }
 
     @Test

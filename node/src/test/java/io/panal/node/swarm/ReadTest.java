@@ -34,6 +34,8 @@ class ReadTest {
         assertThat(leader.manager().catchUp(Managers.LIMIT)).isTrue();
         assertThat(third.manager().catchUp(Managers.LIMIT)).isTrue();
 
+        assertThat(third.manager().viewOfBusyLeader()).isEmpty();
+
         second.manager().close();
         third.manager().close();
 

@@ -1,0 +1,114 @@
+package io.panal.node.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.api.Standing;
+import io.panal.core.manager.control.Answer;
+import io.panal.core.manager.control.Answers;
+import io.panal.core.manager.control.Command;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.store.View;
+import io.panal.http.ClientLimits;
+import io.panal.http.HttpServer;
+import io.panal.http.Router;
+import io.panal.network.local.LocalNetworks;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ClusterCallsTest {
+    private static final Id<Node> SELF = new Id<>("self");
+
+    @TempDir
+    private Path directory;
+
+    /// A leader that gives one answer to each command, and notes what it was asked.
+    private static final class ToldLeader extends NoSwarm {
+        private final List<String> steps = new CopyOnWriteArrayList<>();
+        private final boolean isBusy;
+        private final Answer answer;
+
+        ToldLeader(boolean isBusy, Answer answer) {
+            this.isBusy = isBusy;
+            this.answer = answer;
+        }
+
+        @Override
+        public Standing standing() {
+            return new Standing.Manager(SELF, Optional.of(SELF), List.of(SELF));
+        }
+
+        @Override
+        public Optional<View> viewOfBusyLeader() {
+            return isBusy ? Optional.of(View.EMPTY) : Optional.empty();
+        }
+
+        @Override
+        public View view() {
+            steps.add("proof");
+            return View.EMPTY;
+        }
+
+        @Override
+        public Answer submit(Command command) {
+            steps.add("command");
+            return answer;
+        }
+    }
+
+    /// A second command would have another id and perhaps another name, so it could create the object twice.
+    @ParameterizedTest(name = "busy {0}, {1} {2} is {3}: {5}")
+    @CsvSource(delimiter = '|', textBlock = """
+            true  | /services/create   | ''      | done    | 201 | command
+            false | /services/create   | ''      | done    | 201 | proof command
+            true  | /services/create   | ''      | refused | 409 | command
+            true  | /services/create   | ''      | unknown | 500 | command
+            true  | /services/create   | missing | done    | 404 | proof
+            true  | /services/x/update | ''      | done    | 404 | proof
+            """)
+    void aBusyLeaderCreatesWithoutProvingItsLeadFirst(
+            boolean isBusy, String path, String network, String outcome, int status, String steps) throws Exception {
+        var leader = new ToldLeader(
+                isBusy,
+                switch (outcome) {
+                    case "done" -> new Answer.Done("id", 1, List.of());
+                    case "refused" -> new Answer.Conflict("the name is in use");
+                    default -> Answers.NO_LEADER;
+                });
+        String body = """
+                {"Name": "web", "TaskTemplate": {"ContainerSpec": {"Image": "nginx"}, "Networks": [%s]}}
+                """.formatted(network.isEmpty() ? "" : "{\"Target\": \"%s\"}".formatted(network));
+
+        assertThat(post(leader, path + "?version=1", body)).isEqualTo(status);
+        assertThat(String.join(" ", leader.steps)).isEqualTo(steps);
+    }
+
+    private int post(Swarm swarm, String target, String body) throws IOException, InterruptedException {
+        var calls = new ClusterCalls(swarm, LocalNetworks.withoutDataplane(directory), new MovedTags((name, _) -> {
+            throw new IOException("no registry has " + name);
+        }));
+        try (var server = new HttpServer(new Router(calls::otherwise)::handle, ClientLimits.standard(), Map.of());
+                var client = HttpClient.newBuilder()
+                        .version(HttpClient.Version.HTTP_1_1)
+                        .build()) {
+            InetSocketAddress address = server.listenTcp(new InetSocketAddress(InetAddress.ofLiteral("127.0.0.1"), 0));
+            var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + address.getPort() + target))
+                    .POST(HttpRequest.BodyPublishers.ofString(body))
+                    .build();
+            return client.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
+        }
+    }
+}
