@@ -83,10 +83,15 @@ final class Fleet {
     }
 
     static ServiceSpec spec(String name, long replicas) {
+        return spec(name, replicas, "");
+    }
+
+    /// @param more further fields of the task's template, each followed by a comma
+    static ServiceSpec spec(String name, long replicas, String more) {
         String json = """
-                {"Name": "%s", "TaskTemplate": {"ContainerSpec": {"Image": "nginx:1.27"}, "Resources": {"Reservations":
+                {"Name": "%s", "TaskTemplate": {%s "ContainerSpec": {"Image": "nginx:1.27"}, "Resources": {"Reservations":
                 {"NanoCPUs": 10000000, "MemoryBytes": 1048576}}}, "Mode": {"Replicated": {"Replicas": %d}}}
-                """.formatted(name, replicas);
+                """.formatted(name, more, replicas);
         return Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), ServiceSpec.class);
     }
 

@@ -11,6 +11,17 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.TreeSet;
+import io.panal.core.agent.Assignment;
+import io.panal.core.agent.Downward;
+import io.panal.core.agent.LastOrders;
+import io.panal.core.agent.Report;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.TaskState;
+import io.panal.core.model.TaskStatus;
+import java.util.List;
+import java.util.Map;
+import java.util.LinkedHashMap;
 
 /// A leader alone with its state: every batch is committed at once, and time is given.
 final class Leader {
@@ -18,6 +29,7 @@ final class Leader {
 
     private final Manager manager = new Manager();
     private final Deque<ManagerEvent> events = new ArrayDeque<>();
+    private final Map<Id<Node>, LastOrders> sessions = new LinkedHashMap<>();
     private Instant now = Fleet.BEGIN.plusSeconds(1);
     private View view;
     private long requests;
@@ -27,7 +39,7 @@ final class Leader {
 
     Leader(View view) {
         this.view = view;
-        events.add(new ManagerEvent.MembersChanged(new TreeSet<>(java.util.List.of(Fleet.MANAGER))));
+        events.add(new ManagerEvent.MembersChanged(new TreeSet<>(List.of(Fleet.MANAGER))));
         events.add(new ManagerEvent.Led(1, view, Fleet.MANAGER, new ManagerEvent.Chance(42, "a seed of the bench")));
         settle();
         forget();
@@ -64,6 +76,44 @@ final class Leader {
         settle();
     }
 
+    /// Opens a session for each node. The nodes then acknowledge their orders, and report each new task as running.
+    void connect() {
+        for (Node node : view.nodes().all()) {
+            sessions.put(node.id(), new LastOrders());
+            events.add(new ManagerEvent.SessionOpened(
+                    node.id(), node.id().value(), node.description().orElseThrow(), node.status().addr()));
+        }
+        settle();
+    }
+
+    /// Lets time pass, so that delayed orders are sent. The nodes' heartbeats are not measured.
+    void pass(int seconds) {
+        for (int i = 0; i < seconds; i++) {
+            for (Id<Node> node : sessions.keySet()) {
+                manager.on(new ManagerEvent.Beaten(node, node.value()), now).forEach(this::perform);
+            }
+            now = now.plusSeconds(1);
+            settle();
+        }
+    }
+
+    private void obey(ManagerEffect.Assign order) {
+        long begin = THREADS.getCurrentThreadCpuTime();
+        Downward told = sessions.get(order.node()).told(order.session(), order.assignments());
+        turnNanos += THREADS.getCurrentThreadCpuTime() - begin;
+        List<Assignment> fresh = told instanceof Downward.Changes news
+                ? news.changes().tasks().put()
+                : order.assignments().tasks();
+        events.add(new ManagerEvent.Connected(order.node(), order.session(), order.assignments().generation()));
+        if (!fresh.isEmpty()) {
+            TaskStatus running = TaskStatus.of(now, TaskState.RUNNING, "started");
+            events.add(new ManagerEvent.Reported(
+                    order.node(),
+                    order.session(),
+                    fresh.stream().map(own -> new Report(own.task(), running)).toList()));
+        }
+    }
+
     private void settle() {
         while (true) {
             while (!events.isEmpty()) {
@@ -87,6 +137,8 @@ final class Leader {
             commitNanos += THREADS.getCurrentThreadCpuTime() - begin;
             batches++;
             events.add(new ManagerEvent.Committed(number, view));
+        } else if (effect instanceof ManagerEffect.Assign order) {
+            obey(order);
         }
     }
 }

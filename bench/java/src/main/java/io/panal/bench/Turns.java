@@ -6,11 +6,17 @@ import io.panal.core.model.Task;
 import io.panal.core.store.View;
 import java.util.Map;
 import java.util.TreeMap;
+import io.panal.core.codec.Codec;
+import io.panal.core.model.Network;
+import java.nio.charset.StandardCharsets;
 
 /// What the leader's turns cost in processor time, without log, links and nodes.
 ///
-/// `place NODES TASKS [SERVICES]`, `more NODES SERVICES TASKS_OF_EACH`, `lists NODES SERVICES TASKS_OF_EACH`
+/// `place NODES TASKS [SERVICES]`, or `more`, `waiting`, `network` or `lists` with `NODES SERVICES TASKS_OF_EACH`
 public final class Turns {
+    private static final String IN_NETWORK = "\"Networks\": [{\"Target\": \"net\"}],";
+    private static final String NOWHERE = "\"Placement\": {\"Constraints\": [\"node.labels.zone==none\"]},";
+
     private Turns() {}
 
     public static void main(String[] arguments) {
@@ -21,6 +27,8 @@ public final class Turns {
         switch (arguments[0]) {
             case "place" -> place(numbers[0], numbers[1], numbers.length > 2 ? numbers[2] : 1);
             case "more" -> more(numbers[0], numbers[1], numbers[2]);
+            case "waiting" -> waiting(numbers[0], numbers[1], numbers[2]);
+            case "network" -> network(numbers[0], numbers[1], numbers[2]);
             case "lists" ->
                 Lists.measure(
                         new Fleet(numbers[0]).running(numbers[1], numbers[2]).view());
@@ -76,7 +84,57 @@ public final class Turns {
                         leader.turnMillis(), leader.commitMillis());
             }
         }
+    }
+
+    /// Half of the services find no node, the others no address.
+    private static void waiting(int nodes, int services, int tasksOfEach) {
+        Leader leader = new Leader(new Fleet(nodes).view());
+        createNetwork(leader, "10.200.0.0/29");
+        for (int i = 0; i < services; i++) {
+            create(leader, "waiting" + i, tasksOfEach, i % 2 == 0 ? NOWHERE : IN_NETWORK);
         }
+        System.out.printf("%,d tasks wait%n", leader.view().tasks().all().stream().filter(task -> !task.isAssigned()).count());
+        for (int round = 0; round < 4; round++) {
+            leader.forget();
+            for (int i = 0; i < 10; i++) {
+                String name = "one" + round + i;
+                create(leader, name, 1, "");
+                leader.ask(new Command.RemoveService(new Id<>(name)));
+            }
+            System.out.printf("one service created and removed: turns %.2f ms%n", leader.turnMillis() / 10);
+        }
+    }
+
+    /// Every node of the network gets orders for each new task: when it has its address, and when it runs.
+    private static void network(int nodes, int services, int tasksOfEach) {
+        Leader leader = new Leader(new Fleet(nodes).view());
+        createNetwork(leader, "10.200.0.0/14");
+        for (int i = 0; i < services; i++) {
+            create(leader, "web" + i, tasksOfEach, IN_NETWORK);
+        }
+        leader.connect();
+        int quiet = 1 + nodes / 500;
+        leader.pass(quiet);
+        System.out.printf("%,d tasks on one network%n", leader.view().tasks().size());
+        for (int round = 0; round < 6; round++) {
+            leader.forget();
+            create(leader, "one" + round, 1, IN_NETWORK);
+            leader.pass(quiet);
+            System.out.printf("one service more, until all nodes have their orders: turns %.0f ms%n", leader.turnMillis());
+        }
+    }
+
+    private static void create(Leader leader, String name, int replicas, String more) {
+        leader.ask(new Command.CreateService(new Id<>(name), Fleet.spec(name, replicas, more), ""));
+    }
+
+    private static void createNetwork(Leader leader, String subnet) {
+        String json = """
+                {"Name": "net", "Driver": "overlay", "IPAM": {"Config": [{"Subnet": "%s"}]}}
+                """.formatted(subnet);
+        leader.ask(new Command.CreateNetwork(
+                new Id<>("net"), Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), Network.NetworkSpec.class)));
+    }
 
     private static long heap() {
         System.gc();

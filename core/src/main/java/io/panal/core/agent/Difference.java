@@ -15,7 +15,10 @@ public record Difference<T, K extends Comparable<K>>(List<T> put, List<K> gone) 
         gone = List.copyOf(gone);
     }
 
-    static <T, K extends Comparable<K>> Difference<T, K> between(List<T> former, List<T> next, Function<T, K> key) {
+    static <T, K extends Comparable<K>> Difference<T, K> between(List<T> before, List<T> after, Function<T, K> key) {
+        // Copying is quicker than calls to lists of several classes; a network may have ten thousand peers.
+        var former = new ArrayList<>(before);
+        var next = new ArrayList<>(after);
         List<T> put = new ArrayList<>();
         List<K> gone = new ArrayList<>();
         int old = 0;

@@ -21,6 +21,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
+import java.util.Optional;
 import java.util.TreeSet;
 
 /// Finds out which nodes' orders a committed batch may change.
@@ -31,6 +32,7 @@ final class Changed {
         Collector collector = new Collector();
         for (Change change : batch.changes()) {
             switch (change) {
+                case Change.Put(Task task) -> collector.moved(before.tasks().find(task.id()), task, after);
                 case Change.Put(Stored<?> object) -> {
                     formerly(object, before, after, collector);
                     collector.add(object, after);
@@ -59,8 +61,7 @@ final class Changed {
             switch (object) {
                 case Task task -> {
                     task.nodeId().ifPresent(node -> mark(node).add(task.id()));
-                    services.add(task.serviceId());
-                    networksOf(task.networksAttachments());
+                    endpointsOf(task);
                 }
                 case Node node -> {
                     // Templates in a task's files may use the node's description.
@@ -87,6 +88,30 @@ final class Changed {
                 // Their content never changes, and none can be deleted while a service uses it.
                 case Secret _, Config _ -> {}
             }
+        }
+
+        void moved(Optional<Task> former, Task next, View view) {
+            if (former.filter(known -> hasSameOrder(known, next, view)).isPresent()) {
+                endpointsOf(next);
+            } else {
+                former.ifPresent(known -> add(known, view));
+                add(next, view);
+            }
+        }
+
+        /// Most changes are a node's own reports that a task gets on. They change its order only if its hooks depend
+        /// on which task ran first.
+        private static boolean hasSameOrder(Task former, Task next, View view) {
+            return former.isAssigned()
+                    && former.desiredState() == next.desiredState()
+                    && next.isLive()
+                    && former.networksAttachments().equals(next.networksAttachments())
+                    && view.revisionOf(next).extensions().isEmpty();
+        }
+
+        private void endpointsOf(Task task) {
+            services.add(task.serviceId());
+            networksOf(task.networksAttachments());
         }
 
         /// All nodes must learn when a manager's address changes or a node stops being a manager. Whether nodes

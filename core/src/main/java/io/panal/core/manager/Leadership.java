@@ -243,8 +243,7 @@ final class Leadership {
                 effects.add(new ManagerEffect.Reply(asked.request(), answer));
             }
         }
-        TurnSteps.run(turn, agenda, dispatcher, secrets);
-        overdue = dispatcher.overdueAt(turn.view());
+        overdue = TurnSteps.run(turn, agenda, dispatcher, secrets);
         postponed = turn.isPostponed();
         if (turn.draft().isEmpty()) {
             reply(answers, effects);

@@ -24,17 +24,19 @@ import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
 import io.panal.core.store.Change;
 import io.panal.core.store.View;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.TreeSet;
+import java.util.Set;
 
 /// Runs the steps of a turn in their order. Each step sees the changes of the earlier ones.
 final class TurnSteps {
     private TurnSteps() {}
 
-    static void run(Turn turn, Agenda agenda, Dispatcher dispatcher, Secrets secrets) {
+    /// @return see [Dispatcher#overdueAt]
+    static Instant run(Turn turn, Agenda agenda, Dispatcher dispatcher, Secrets secrets) {
         dispatcher.reconcile(turn);
         ClusterControl.endRotation(turn);
         ClusterControl.predefine(turn);
@@ -56,13 +58,21 @@ final class TurnSteps {
             turn.apply(plan);
             plan.askAgain().ifPresent(at -> agenda.askAgain(service, at));
         }
+        Set<Id<Revision>> retried = Retries.due(turn, asked, allocator);
+        turn.retry(retried);
         allocator.tasks();
-        Scheduler.reconcile(turn, Dependencies.hold(turn));
-        for (Id<Node> node : touched(turn)) {
-            turn.view().nodes().find(node).ifPresent(allocator::node);
-        }
+        allocator.nodes();
         allocator.departed();
+        NavigableSet<Id<Task>> held = Dependencies.hold(turn);
+        // The rest needs none of the scheduler's changes, so the draft's view need not store them.
+        View allocated = turn.view();
+        Scheduler.reconcile(turn, held);
+        if (turn.isPostponed()) {
+            retried.forEach(revision ->
+                    agenda.askAgain(allocated.revisions().require(revision).serviceId(), turn.now()));
+        }
         turn.draft().changes().forEach(change -> note(change, agenda));
+        return dispatcher.overdueAt(allocated);
     }
 
     /// Changes made by this turn do not wake their service again. They are examined when something else wakes it.
@@ -112,28 +122,5 @@ final class TurnSteps {
         } else {
             agenda.wake(task.serviceId(), task.origin().slot());
         }
-    }
-
-    /// The nodes that the turn's changes affect; all nodes if the ingress network was created or removed.
-    private static NavigableSet<Id<Node>> touched(Turn turn) {
-        NavigableSet<Id<Node>> nodes = new TreeSet<>();
-        View before = turn.draft().base();
-        for (Change change : turn.draft().changes()) {
-            Optional<? extends Stored<?>> object = switch (change) {
-                case Change.Put(Stored<?> put) -> Optional.of(put);
-                case Change.Delete(String kind, String id) -> before.find(kind, id);
-            };
-            object.ifPresent(found -> {
-                switch (found) {
-                    case Task task -> task.nodeId().ifPresent(nodes::add);
-                    case Node node -> nodes.add(node.id());
-                    case Network _ -> turn.view().nodes().all().forEach(node -> nodes.add(node.id()));
-                    case Service _, Revision _ -> {}
-                    case Cluster _ -> {}
-                    case Secret _, Config _, Guest _ -> {}
-                }
-            });
-        }
-        return nodes;
     }
 }

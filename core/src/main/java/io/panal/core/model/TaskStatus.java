@@ -17,6 +17,8 @@ public record TaskStatus(
         String err,
         Optional<ContainerStatus> containerStatus,
         @JsonInclude(JsonInclude.Include.ALWAYS) PortStatus portStatus) {
+    /// How `err` begins if the scheduler has found no node; Docker's words.
+    public static final String NO_SUITABLE_NODE = "no suitable node";
 
     /// @param exitCode 0 while the container is running
     public record ContainerStatus(String containerId, long pid, int exitCode) {

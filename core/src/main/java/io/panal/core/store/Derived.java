@@ -1,7 +1,7 @@
 package io.panal.core.store;
 
 import io.panal.core.model.Stored;
-import java.util.Optional;
+import java.util.List;
 
 /// Values calculated from the objects of the state, and updated with each change, so that queries need not search
 /// all objects.
@@ -10,9 +10,6 @@ import java.util.Optional;
 ///
 /// @param <D> the implementing class
 sealed interface Derived<D extends Derived<D>> permits Leases, Loads, Slots {
-    /// Returns the values after a change of one object.
-    ///
-    /// @param former the object before the change; empty if it is new
-    /// @param next the object after the change; empty if it was deleted
-    D after(Optional<? extends Stored<?>> former, Optional<? extends Stored<?>> next);
+    /// Returns the values after changes of objects of one kind; each object changes once.
+    <T extends Stored<T>> D after(List<Move<T>> moves);
 }

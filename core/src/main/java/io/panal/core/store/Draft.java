@@ -3,10 +3,11 @@ package io.panal.core.store;
 import io.panal.core.model.Id;
 import io.panal.core.model.Stored;
 import java.time.Instant;
-import java.util.Collection;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.SequencedMap;
-import java.util.TreeMap;
+import java.util.Map;
+import java.util.Optional;
 
 /// The state with the changes of the current turn, so that later steps of the turn see the earlier ones.
 ///
@@ -23,8 +24,12 @@ public final class Draft {
 
     private final View base;
     private final Instant at;
-    private final SequencedMap<Key, Change> changes = new TreeMap<>();
+    private final Map<Key, Change> changes = new LinkedHashMap<>();
+    /// The values of `changes` in the order of their keys; empty until somebody asks.
+    private Optional<List<Change>> sorted = Optional.empty();
     private View view;
+    /// Changes that `view` lacks. Many at once cost less than each by itself, so they wait for the next reader.
+    private final List<Change> pending = new ArrayList<>();
 
     public Draft(View base, Instant at) {
         this.base = base;
@@ -40,6 +45,10 @@ public final class Draft {
     /// The state with all changes so far. Its version and its objects' versions differ from those after the
     /// commit.
     public View view() {
+        if (!pending.isEmpty()) {
+            view = view.after(pending, at);
+            pending.clear();
+        }
         return view;
     }
 
@@ -67,15 +76,23 @@ public final class Draft {
                 }
             }
         }
-        view = view.after(change, at);
+        pending.add(change);
+        sorted = Optional.empty();
     }
 
     public boolean changes(Stored<?> object) {
         return changes.containsKey(new Key(Kind.of(object).name(), object.id().value()));
     }
 
-    public Collection<Change> changes() {
-        return List.copyOf(changes.values());
+    /// In the order of their kinds' names, then of their ids.
+    public List<Change> changes() {
+        if (sorted.isEmpty()) {
+            sorted = Optional.of(changes.entrySet().stream()
+                    .sorted(Map.Entry.comparingByKey())
+                    .map(Map.Entry::getValue)
+                    .toList());
+        }
+        return sorted.get();
     }
 
     public boolean isEmpty() {
@@ -87,6 +104,6 @@ public final class Draft {
     }
 
     public Batch batch() {
-        return new Batch(at, List.copyOf(changes.values()));
+        return new Batch(at, changes());
     }
 }

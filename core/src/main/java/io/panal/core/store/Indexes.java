@@ -13,6 +13,7 @@ import io.panal.core.model.ServiceSpec.Mode;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskSpec;
 import io.panal.core.model.TaskState;
+import io.panal.core.model.TaskStatus;
 import io.panal.core.store.Table.Index;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,13 @@ final class Indexes {
     static final String BY_NETWORK = "network";
     static final String BY_PORT = "port";
     static final String BY_FILE = "file";
+    /// The names of the services whose updates restart a service.
+    static final String BY_FOLLOWED = "followed";
     static final String BY_FAILURE = "failure";
+    /// The revisions of tasks that have found no address, and of those that have found no node.
+    static final String BY_UNADDRESSED = "unaddressed";
+
+    static final String BY_UNPLACED = "unplaced";
     /// Contains only the few objects with a certain property, such as tasks without a node, under one key for each
     /// property.
     static final String BY_STANDING = "standing";
@@ -68,6 +75,7 @@ final class Indexes {
                         new Index<>(BY_NETWORK, Indexes::networks),
                         new Index<>(BY_PORT, Indexes::ports),
                         new Index<>(BY_FILE, Indexes::files),
+                        new Index<>(BY_FOLLOWED, Indexes::followed),
                         new Index<>(BY_STANDING, Indexes::standing))));
         tables.put(
                 Kind.REVISION.name(),
@@ -85,7 +93,9 @@ final class Indexes {
                                         .orElse(List.of())),
                         new Index<>(BY_NETWORK, Indexes::networks),
                         new Index<>(BY_FAILURE, Indexes::failures),
-                        new Index<>(BY_STANDING, task -> isWaiting(task) ? List.of(WAITING) : List.of()))));
+                        new Index<>(BY_UNADDRESSED, task -> revisionIf(isUnaddressed(task), task)),
+                        new Index<>(BY_UNPLACED, task -> revisionIf(isUnplaced(task), task)),
+                        new Index<>(BY_STANDING, Indexes::standing))));
         tables.put(
                 Kind.SECRET.name(),
                 Table.<Secret>empty(List.of(
@@ -136,6 +146,26 @@ final class Indexes {
         return task.isWanted() && task.status().state().compareTo(TaskState.ASSIGNED) < 0;
     }
 
+    private static boolean isUnaddressed(Task task) {
+        return task.status().state() == TaskState.NEW
+                && task.isWanted()
+                && !task.status().err().isEmpty();
+    }
+
+    private static boolean isUnplaced(Task task) {
+        return task.status().state() == TaskState.PENDING
+                && task.isWanted()
+                && task.status().err().startsWith(TaskStatus.NO_SUITABLE_NODE);
+    }
+
+    private static List<String> standing(Task task) {
+        return isWaiting(task) && !isUnaddressed(task) && !isUnplaced(task) ? List.of(WAITING) : List.of();
+    }
+
+    private static List<String> revisionIf(boolean isListed, Task task) {
+        return isListed ? List.of(task.origin().revision().value()) : List.of();
+    }
+
     private static List<String> networks(Task task) {
         return task.networksAttachments().isEmpty() || task.isReleased()
                 ? List.of()
@@ -148,9 +178,7 @@ final class Indexes {
     private static List<String> failures(Task task) {
         boolean hasFailed =
                 task.status().state() == TaskState.FAILED || task.status().state() == TaskState.REJECTED;
-        return hasFailed && task.nodeId().isPresent()
-                ? List.of(task.origin().revision().value())
-                : List.of();
+        return revisionIf(hasFailed && task.nodeId().isPresent(), task);
     }
 
     /// The networks in the service's spec, by id or name, and those in which it has a virtual address.
@@ -180,6 +208,13 @@ final class Indexes {
                         container.secrets().stream().map(own -> own.secretId()),
                         container.configs().stream().map(own -> own.configId())))
                 .distinct()
+                .toList();
+    }
+
+    private static List<String> followed(Service service) {
+        return service.spec().extensions().dependsOn().entrySet().stream()
+                .filter(entry -> entry.getValue().restart())
+                .map(Map.Entry::getKey)
                 .toList();
     }
 

@@ -47,11 +47,16 @@ public record Kind<T extends Stored<T>>(String name, Class<T> type) {
     }
 
     public static Kind<?> of(Stored<?> object) {
-        for (Kind<?> kind : ALL) {
-            if (kind.type.isInstance(object)) {
-                return kind;
-            }
-        }
-        throw new IllegalStateException("no kind of " + object.getClass());
+        return switch (object) {
+            case Task _ -> TASK;
+            case Cluster _ -> CLUSTER;
+            case Node _ -> NODE;
+            case Network _ -> NETWORK;
+            case Service _ -> SERVICE;
+            case Revision _ -> REVISION;
+            case Secret _ -> SECRET;
+            case Config _ -> CONFIG;
+            case Guest _ -> GUEST;
+        };
     }
 }

@@ -48,12 +48,16 @@ public final class Leases implements Derived<Leases> {
         }
     }
 
-    /// Returns the addresses after a change of one object.
-    ///
-    /// @param former the object before the change; empty if it is new
-    /// @param next the object after the change; empty if it was deleted
     @Override
-    public Leases after(Optional<? extends Stored<?>> former, Optional<? extends Stored<?>> next) {
+    public <T extends Stored<T>> Leases after(List<Move<T>> moves) {
+        Leases next = this;
+        for (Move<T> move : moves) {
+            next = next.after(move.former(), move.next());
+        }
+        return next;
+    }
+
+    private Leases after(Optional<? extends Stored<?>> former, Optional<? extends Stored<?>> next) {
         List<Task.Attachment> before = former.map(Leases::of).orElse(List.of());
         List<Task.Attachment> now = next.map(Leases::of).orElse(List.of());
         if (former.isPresent() && next.isEmpty() && former.get() instanceof Network gone) {

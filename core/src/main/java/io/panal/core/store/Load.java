@@ -23,7 +23,7 @@ public record Load(
     }
 
     boolean isNone() {
-        return equals(none(node));
+        return tasks == 0 && nanoCpus == 0 && memoryBytes == 0 && generic.isEmpty() && ports.isEmpty();
     }
 
     /// @param more 1 if a task is added, -1 if one is removed

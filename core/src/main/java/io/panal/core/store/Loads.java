@@ -7,9 +7,10 @@ import io.panal.core.model.Service;
 import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
 import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import org.pcollections.HashTreePMap;
-import org.pcollections.PMap;
 
 /// The load of each node: how many tasks of which services it has, and what they reserve. Immutable.
 public final class Loads implements Derived<Loads> {
@@ -54,9 +55,6 @@ public final class Loads implements Derived<Loads> {
     }
 
     private static final int NUMBERED = 9;
-    private static final Sorted.Order<Load> BY_NODE = new Sorted.Order<>(
-            load -> Sorted.number(load.node().value(), NUMBERED),
-            (one, other) -> one.node().compareTo(other.node()));
     private static final Sorted.Order<Load> BY_TASKS = new Sorted.Order<>(
             load -> (long) load.tasks() << Integer.SIZE
                     | Sorted.number(load.node().value(), 4),
@@ -67,21 +65,20 @@ public final class Loads implements Derived<Loads> {
             share -> Sorted.number(share.node().value(), NUMBERED),
             (one, other) -> one.node().compareTo(other.node()));
 
-    static final Loads NONE =
-            new Loads(HashTreePMap.empty(), Sorted.by(BY_NODE), Sorted.by(BY_TASKS), HashTreePMap.empty());
+    private static final Sorted<Share> NO_SHARES = Sorted.by(SHARES);
 
-    private final PMap<Id<Revision>, Use> uses;
+    static final Loads NONE = new Loads(Keyed.empty(), Keyed.empty(), Sorted.by(BY_TASKS), Keyed.empty());
+
+    /// By revision.
+    private final Keyed<Use> uses;
     /// Only nodes that have tasks.
-    private final Sorted<Load> nodes;
+    private final Keyed<Load> nodes;
     /// Only nodes that the state contains.
     private final Sorted<Load> ranking;
-    private final PMap<Id<Service>, Sorted<Share>> shares;
+    /// By service.
+    private final Keyed<Sorted<Share>> shares;
 
-    private Loads(
-            PMap<Id<Revision>, Use> uses,
-            Sorted<Load> nodes,
-            Sorted<Load> ranking,
-            PMap<Id<Service>, Sorted<Share>> shares) {
+    private Loads(Keyed<Use> uses, Keyed<Load> nodes, Sorted<Load> ranking, Keyed<Sorted<Share>> shares) {
         this.uses = uses;
         this.nodes = nodes;
         this.ranking = ranking;
@@ -89,7 +86,7 @@ public final class Loads implements Derived<Loads> {
     }
 
     public Load of(Id<Node> node) {
-        return nodes.find(BY_NODE.of(Load.none(node))).orElseGet(() -> Load.none(node));
+        return nodes.find(node.value()).orElseGet(() -> Load.none(node));
     }
 
     /// All nodes of the state, those with the fewest tasks first; equal ones in the order of their ids.
@@ -104,15 +101,15 @@ public final class Loads implements Derived<Loads> {
 
     /// How many tasks of a service are on a node.
     public int share(Id<Service> service, Id<Node> node) {
-        return sharesOf(service)
-                .find(SHARES.of(new Share(node, 0)))
-                .map(Share::tasks)
-                .orElse(0);
+        return tasksOn(node, sharesOf(service));
+    }
+
+    private static int tasksOn(Id<Node> node, Sorted<Share> shares) {
+        return shares.find(SHARES.of(new Share(node, 0))).map(Share::tasks).orElse(0);
     }
 
     private Sorted<Share> sharesOf(Id<Service> service) {
-        Sorted<Share> known = shares.get(service);
-        return known == null ? Sorted.by(SHARES) : known;
+        return shares.find(service.value()).orElse(NO_SHARES);
     }
 
     /// Whether the state contains a task of this revision, even an ended one.
@@ -121,68 +118,99 @@ public final class Loads implements Derived<Loads> {
     }
 
     private Use useOf(Id<Revision> revision) {
-        return uses.getOrDefault(revision, Use.NONE);
+        return uses.find(revision.value()).orElse(Use.NONE);
     }
 
     @Override
-    public Loads after(Optional<? extends Stored<?>> former, Optional<? extends Stored<?>> next) {
-        boolean isOther = former.isEmpty() || next.isEmpty();
-        return switch (next.isPresent() ? next.get() : former.orElseThrow()) {
-            case Task task -> task(task, former.map(Task.class::cast), next.map(Task.class::cast));
-            case Node node when isOther -> listed(of(node.id()), next.isPresent());
-            case Revision revision
-            when isOther ->
-                using(
-                        revision.id(),
-                        next.isPresent()
-                                ? useOf(revision.id()).known(revision)
-                                : useOf(revision.id()).gone());
-            case Stored<?> _ -> this;
-        };
-    }
-
-    private Loads listed(Load load, boolean isThere) {
-        return new Loads(uses, nodes, isThere ? ranking.with(load) : ranking.without(load), shares);
-    }
-
-    private Loads using(Id<Revision> revision, Use use) {
-        boolean isNone = use.tasks() == 0 && !use.isThere();
-        return new Loads(isNone ? uses.minus(revision) : uses.plus(revision, use), nodes, ranking, shares);
-    }
-
-    private Loads task(Task task, Optional<Task> former, Optional<Task> next) {
-        Optional<Part> was = former.flatMap(Part::of);
-        Optional<Part> is = next.flatMap(Part::of);
-        Id<Revision> revision = task.origin().revision();
-        Loads moved = this;
-        if (!was.equals(is)) {
-            Reservation reserved = useOf(revision).reserved();
-            moved = was.map(part -> moved(task.serviceId(), part, reserved, -1)).orElse(moved);
-            Loads left = moved;
-            moved = is.map(part -> left.moved(task.serviceId(), part, reserved, 1))
-                    .orElse(moved);
+    public <T extends Stored<T>> Loads after(List<Move<T>> moves) {
+        var next = new Changes();
+        for (Move<T> move : moves) {
+            switch (move.object()) {
+                case Task task ->
+                    next.task(
+                            task,
+                            move.former().map(Task.class::cast),
+                            move.next().map(Task.class::cast));
+                case Node node when move.added() > 0 -> next.listed.put(of(node.id()));
+                case Node node when move.added() < 0 -> next.listed.remove(of(node.id()));
+                case Revision revision
+                when move.added() > 0 ->
+                    next.used.put(revision.id().value(), useOf(revision.id()).known(revision));
+                case Revision revision
+                when move.added() < 0 ->
+                    next.used.put(revision.id().value(), useOf(revision.id()).gone());
+                case Stored<?> _ -> {}
+            }
         }
-        int more = (next.isPresent() ? 1 : 0) - (former.isPresent() ? 1 : 0);
-        return more == 0 ? moved : moved.using(revision, useOf(revision).moved(more));
+        return next.done();
     }
 
-    /// @param more 1 if a task is added, -1 if one is removed
-    private Loads moved(Id<Service> service, Part part, Reservation reserved, int more) {
-        Load load = of(part.node());
-        Load next = load.moved(reserved, more, more * part.wanted());
-        boolean isListed = ranking.find(BY_TASKS.of(load)).isPresent();
-        return new Loads(
-                uses,
-                next.isNone() ? nodes.without(next) : nodes.with(next),
-                isListed ? ranking.without(load).with(next) : ranking,
-                part.isWanted() ? shared(service, part.node(), more) : shares);
-    }
+    /// Sums up changes, so that each node and service is stored once for all of its tasks.
+    private final class Changes {
+        private final Map<String, Use> used = new LinkedHashMap<>();
+        private final Map<String, Load> loaded = new LinkedHashMap<>();
+        private final Sorted.Editor<Load> listed = ranking.edit();
+        /// By service: how many more tasks each node has.
+        private final Map<String, Growth> shared = new LinkedHashMap<>();
 
-    private PMap<Id<Service>, Sorted<Share>> shared(Id<Service> service, Id<Node> node, int more) {
-        Sorted<Share> known = sharesOf(service);
-        int tasks = more + share(service, node);
-        Share share = new Share(node, tasks);
-        Sorted<Share> now = tasks == 0 ? known.without(share) : known.with(share);
-        return now.isEmpty() ? shares.minus(service) : shares.plus(service, now);
+        private record Growth(Id<Service> service, Map<Id<Node>, Integer> tasks) {}
+
+        void task(Task task, Optional<Task> former, Optional<Task> next) {
+            Optional<Part> was = former.flatMap(Part::of);
+            Optional<Part> is = next.flatMap(Part::of);
+            int more = (next.isPresent() ? 1 : 0) - (former.isPresent() ? 1 : 0);
+            boolean isMoved = !was.equals(is);
+            if (!isMoved && more == 0) {
+                return;
+            }
+            Id<Revision> revision = task.origin().revision();
+            Use use = used.computeIfAbsent(revision.value(), _ -> useOf(revision));
+            used.put(revision.value(), use.moved(more));
+            if (isMoved) {
+                was.ifPresent(part -> move(task.serviceId(), part, use.reserved(), -1));
+                is.ifPresent(part -> move(task.serviceId(), part, use.reserved(), 1));
+            }
+        }
+
+        /// @param more 1 if a task is added, -1 if one is removed
+        private void move(Id<Service> service, Part part, Reservation reserved, int more) {
+            Load known = loaded.get(part.node().value());
+            Load load = known == null ? of(part.node()) : known;
+            loaded.put(part.node().value(), load.moved(reserved, more, more * part.wanted()));
+            if (part.isWanted()) {
+                shared.computeIfAbsent(service.value(), _ -> new Growth(service, new LinkedHashMap<>()))
+                        .tasks()
+                        .merge(part.node(), more, Integer::sum);
+            }
+        }
+
+        Loads done() {
+            for (Load next : loaded.values()) {
+                ranking.find(BY_TASKS.of(of(next.node()))).ifPresent(former -> {
+                    listed.remove(former);
+                    listed.put(next);
+                });
+            }
+            return new Loads(
+                    uses.with(used, use -> use.tasks() == 0 && !use.isThere() ? Optional.empty() : Optional.of(use)),
+                    nodes.with(loaded, load -> load.isNone() ? Optional.empty() : Optional.of(load)),
+                    listed.done(),
+                    shares.with(shared, this::grown));
+        }
+
+        private Optional<Sorted<Share>> grown(Growth growth) {
+            Sorted<Share> known = sharesOf(growth.service());
+            Sorted.Editor<Share> editor = known.edit();
+            growth.tasks().forEach((node, more) -> {
+                Share next = new Share(node, more + tasksOn(node, known));
+                if (next.tasks() == 0) {
+                    editor.remove(next);
+                } else {
+                    editor.put(next);
+                }
+            });
+            Sorted<Share> next = editor.done();
+            return next.isEmpty() ? Optional.empty() : Optional.of(next);
+        }
     }
 }

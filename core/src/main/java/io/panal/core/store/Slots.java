@@ -5,9 +5,11 @@ import io.panal.core.model.Service;
 import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import org.pcollections.HashTreePMap;
-import org.pcollections.PMap;
+import java.util.function.Predicate;
 
 /// How many tasks each service has, and in which slots. Immutable.
 public final class Slots implements Derived<Slots> {
@@ -19,41 +21,57 @@ public final class Slots implements Derived<Slots> {
     public record Count(Numbers taken, int running, int live) {
         static final Count NONE = new Count(Numbers.NONE, 0, 0);
 
-        private Count moved(Task task, int more) {
+        private Count moved(Optional<Task> former, Optional<Task> next) {
+            int inSlot = change(former, next, Slots::isInSlot);
             return new Count(
-                    isInSlot(task) ? taken.moved(task.origin().slot(), more) : taken,
-                    running + (isRunning(task) ? more : 0),
-                    live + (task.isLive() ? more : 0));
+                    inSlot == 0
+                            ? taken
+                            : taken.moved(
+                                    next.or(() -> former).orElseThrow().origin().slot(), inSlot),
+                    running + change(former, next, Slots::isRunning),
+                    live + change(former, next, Task::isLive));
+        }
+
+        private static int change(Optional<Task> former, Optional<Task> next, Predicate<Task> counts) {
+            return (next.filter(counts).isPresent() ? 1 : 0)
+                    - (former.filter(counts).isPresent() ? 1 : 0);
         }
     }
 
-    static final Slots NONE = new Slots(HashTreePMap.empty());
+    static final Slots NONE = new Slots(Keyed.empty());
 
-    private final PMap<Id<Service>, Count> services;
+    private final Keyed<Count> services;
 
-    private Slots(PMap<Id<Service>, Count> services) {
+    private Slots(Keyed<Count> services) {
         this.services = services;
     }
 
     Count of(Id<Service> service) {
-        return services.getOrDefault(service, Count.NONE);
+        return services.find(service.value()).orElse(Count.NONE);
     }
 
     @Override
-    public Slots after(Optional<? extends Stored<?>> former, Optional<? extends Stored<?>> next) {
-        return (next.isPresent() ? next.get() : former.orElseThrow()) instanceof Task task
-                ? moved(task.serviceId(), former.map(Task.class::cast), next.map(Task.class::cast))
-                : this;
+    public <T extends Stored<T>> Slots after(List<Move<T>> moves) {
+        Map<String, Count> counts = new LinkedHashMap<>();
+        for (Move<T> move : moves) {
+            if (move.object() instanceof Task task) {
+                count(
+                        task.serviceId(),
+                        move.former().map(Task.class::cast),
+                        move.next().map(Task.class::cast),
+                        counts);
+            }
+        }
+        return new Slots(
+                services.with(counts, count -> count.equals(Count.NONE) ? Optional.empty() : Optional.of(count)));
     }
 
-    private Slots moved(Id<Service> service, Optional<Task> former, Optional<Task> next) {
+    private void count(Id<Service> service, Optional<Task> former, Optional<Task> next, Map<String, Count> counts) {
         if (former.isPresent() && next.isPresent() && isSame(former.get(), next.get())) {
-            return this;
+            return;
         }
-        Count known = of(service);
-        Count left = former.map(task -> known.moved(task, -1)).orElse(known);
-        Count now = next.map(task -> left.moved(task, 1)).orElse(left);
-        return new Slots(now.equals(Count.NONE) ? services.minus(service) : services.plus(service, now));
+        Count known = counts.get(service.value());
+        counts.put(service.value(), (known == null ? of(service) : known).moved(former, next));
     }
 
     /// A task's service and slot never change.

@@ -38,6 +38,9 @@ public final class Snapshot {
             @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
             Stored<?> object) {}
 
+    /// Objects that are added to the view together.
+    private static final int AT_ONCE = 50_000;
+
     private Snapshot() {}
 
     public static byte[] write(View view) {
@@ -93,10 +96,18 @@ public final class Snapshot {
 
     private static View objects(JsonParser from) {
         View view = View.EMPTY;
+        List<Stored<?>> run = new ArrayList<>();
+        Kind<?> kind = Kind.CLUSTER;
         while (from.nextToken() != JsonToken.END_ARRAY) {
-            view = view.kept(from.readValueAs(Entry.class).object());
+            Stored<?> object = from.readValueAs(Entry.class).object();
+            if (run.size() == AT_ONCE || !kind.type().isInstance(object)) {
+                view = view.kept(kind, run);
+                run.clear();
+                kind = Kind.of(object);
+            }
+            run.add(object);
         }
-        return view;
+        return view.kept(kind, run);
     }
 
     private static Contents readable(ObjectNode fields) {

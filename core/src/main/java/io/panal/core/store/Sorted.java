@@ -1,10 +1,11 @@
 package io.panal.core.store;
 
 import java.util.AbstractCollection;
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.Iterator;
+import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
 import java.util.function.ToIntFunction;
@@ -14,10 +15,8 @@ import java.util.function.ToLongFunction;
 ///
 /// It is a tree of small arrays: a million elements need at most five levels and 16 bytes each, a third of a
 /// binary tree's memory. Each element's sort number is stored next to it, so that a search reads few elements.
+/// An [Editor] makes many changes at once, and copies each array only once for all of them.
 final class Sorted<E> {
-    private static final int MOST = 32;
-    private static final int FEW = 8;
-
     /// Sorts elements first by a number, then by a complete comparison.
     ///
     /// @param number never decreases from one element to the next
@@ -49,15 +48,15 @@ final class Sorted<E> {
     private static final int BITS = 7;
 
     private final Order<E> order;
-    private final Part root;
+    private final Branch root;
 
-    private Sorted(Order<E> order, Part root) {
+    private Sorted(Order<E> order, Branch root) {
         this.order = order;
         this.root = root;
     }
 
     static <E> Sorted<E> by(Order<E> order) {
-        return new Sorted<>(order, Part.NOTHING);
+        return new Sorted<>(order, Branch.EMPTY);
     }
 
     int size() {
@@ -65,37 +64,24 @@ final class Sorted<E> {
     }
 
     boolean isEmpty() {
-        return root.size() == 0;
+        return root.width() == 0;
     }
 
     Optional<E> find(Place<E> place) {
-        Part part = root;
-        while (part.parts.length > 0) {
-            part = part.parts[Math.max(0, count(part, place, 1) - 1)];
+        Branch branch = root;
+        while (!branch.isLeaf()) {
+            branch = branch.children()[childOf(branch, place, 0)];
         }
-        int at = count(part, place, 0);
-        return isIn(part, at, place) ? Optional.of(element(part, at)) : Optional.empty();
-    }
-
-    /// Adds an element, or replaces the one that compares as equal.
-    Sorted<E> with(E element) {
-        return grown(with(root, element, order.of(element)));
-    }
-
-    Sorted<E> without(E element) {
-        return grown(without(root, order.of(element)));
-    }
-
-    private Sorted<E> grown(Part[] parts) {
-        Part top = parts.length == 1 ? parts[0] : parts.length == 0 ? Part.NOTHING : Part.of(parts);
-        while (top.parts.length == 1) {
-            top = top.parts[0];
-        }
-        return new Sorted<>(order, top);
+        int at = search(branch, place, 0);
+        return at < 0 ? Optional.empty() : Optional.of(element(branch, at));
     }
 
     Collection<E> all() {
         return new Range(0, root.size());
+    }
+
+    Optional<E> last() {
+        return isEmpty() ? Optional.empty() : Optional.of(new Walk(size() - 1, size()).next());
     }
 
     /// All elements in a range.
@@ -103,200 +89,163 @@ final class Sorted<E> {
         return new Range(rank(place, 0), rank(place, 1));
     }
 
-    /// A node of the tree. All its parts have the same height.
-    ///
-    /// @param elements in a leaf, all its elements; otherwise the first element of each part
-    /// @param numbers the sort numbers of `elements`
-    /// @param ends for each part, the number of elements up to its end
-    @SuppressWarnings("ArrayRecordComponent") // never compared
-    private record Part(Object[] elements, long[] numbers, Part[] parts, int[] ends) {
-        private static final Part[] NONE = {};
-        private static final int[] NO_ENDS = {};
-        static final Part NOTHING = leaf(new Object[0], new long[0]);
+    /// Begins a changed copy.
+    Editor<E> edit() {
+        return new Editor<>(this);
+    }
 
-        static Part leaf(Object[] elements, long[] numbers) {
-            return new Part(elements, numbers, NONE, NO_ENDS);
+    /// Collects changes of a set. Of several changes of equal elements, the last one counts.
+    static final class Editor<E> {
+        private final Sorted<E> base;
+        private final List<Edit<E>> edits = new ArrayList<>();
+
+        private Editor(Sorted<E> base) {
+            this.base = base;
         }
 
-        static Part of(Part[] parts) {
-            Object[] firsts = new Object[parts.length];
-            long[] numbers = new long[parts.length];
-            int[] ends = new int[parts.length];
-            int end = 0;
-            for (int i = 0; i < parts.length; i++) {
-                firsts[i] = parts[i].elements[0];
-                numbers[i] = parts[i].numbers[0];
-                end += parts[i].size();
-                ends[i] = end;
+        /// Adds an element, or replaces the one that compares as equal.
+        void put(E element) {
+            edits.add(new Edit<>(element, base.order.of(element), true));
+        }
+
+        /// Removes the element that compares as equal, if there is one.
+        void remove(E element) {
+            edits.add(new Edit<>(element, base.order.of(element), false));
+        }
+
+        /// The set after all changes.
+        Sorted<E> done() {
+            if (edits.isEmpty()) {
+                return base;
             }
-            return new Part(firsts, numbers, parts, ends);
-        }
-
-        int size() {
-            return parts.length == 0 ? elements.length : ends[ends.length - 1];
-        }
-
-        /// Replaces one of the parts. Reads none of the others, and shares the arrays that stay the same.
-        @SuppressWarnings("ReferenceEquality") // the same element needs no new array
-        Part replaced(int at, Part next) {
-            Part[] below = new Part[parts.length];
-            System.arraycopy(parts, 0, below, 0, below.length);
-            below[at] = next;
-            int grown = next.size() - parts[at].size();
-            int[] moved = grown == 0 ? ends : Arrays.copyOf(ends, ends.length);
-            for (int i = at; grown != 0 && i < moved.length; i++) {
-                moved[i] += grown;
+            edits.sort(null);
+            int kept = 0;
+            for (int i = 0; i < edits.size(); i++) {
+                if (i == edits.size() - 1 || edits.get(i).compareTo(edits.get(i + 1)) != 0) {
+                    edits.set(kept++, edits.get(i));
+                }
             }
-            Object first = next.elements[0];
-            long number = next.numbers[0];
-            return new Part(
-                    first == elements[at] ? elements : spliced(elements, at, 1, new Object[] {first}),
-                    number == numbers[at] ? numbers : spliced(numbers, at, 1, new long[] {number}),
-                    below,
-                    moved);
+            edits.subList(kept, edits.size()).clear();
+            return new Sorted<>(
+                    base.order, base.edited(base.root, edits, 0, kept).asRoot());
         }
+    }
 
-        Part joined(Part next) {
-            return parts.length == 0
-                    ? leaf(
-                            spliced(elements, elements.length, 0, next.elements),
-                            spliced(numbers, numbers.length, 0, next.numbers))
-                    : of(spliced(parts, parts.length, 0, next.parts));
+    private record Edit<E>(E element, Place<E> place, boolean isPut) implements Comparable<Edit<E>> {
+        @Override
+        public int compareTo(Edit<E> other) {
+            int byNumber = Long.compare(place.first(), other.place.first());
+            return byNumber != 0 ? byNumber : other.place.side().applyAsInt(element);
         }
+    }
+
+    /// @param edits sorted, and each for another element; those from `from` to before `to` belong to this branch
+    /// @return a branch that may be too wide, or empty
+    private Branch edited(Branch branch, List<Edit<E>> edits, int from, int to) {
+        if (branch.isLeaf()) {
+            return editedLeaf(branch, edits, from, to);
+        }
+        Branch[] next = new Branch[branch.width()];
+        System.arraycopy(branch.children(), 0, next, 0, next.length);
+        int child = childOf(branch, edits.get(from).place(), 0);
+        int first = from;
+        for (int i = from + 1; i <= to; i++) {
+            int following = i < to ? childOf(branch, edits.get(i).place(), child) : next.length;
+            if (following != child) {
+                next[child] = edited(next[child], edits, first, i);
+                child = following;
+                first = i;
+            }
+        }
+        return branch.replaced(next);
+    }
+
+    private Branch editedLeaf(Branch leaf, List<Edit<E>> edits, int from, int to) {
+        int[] found = new int[to - from];
+        int width = leaf.width();
+        boolean onlyReplaces = true;
+        for (int i = 0, low = 0; i < found.length; i++) {
+            Edit<E> edit = edits.get(from + i);
+            found[i] = search(leaf, edit.place(), low);
+            low = found[i] < 0 ? ~found[i] : found[i] + 1;
+            width += (edit.isPut() ? 1 : 0) - (found[i] < 0 ? 0 : 1);
+            onlyReplaces &= edit.isPut() && found[i] >= 0;
+        }
+        Branch next = Branch.leaf(new Object[width], onlyReplaces ? leaf.numbers() : new long[width]);
+        int read = 0;
+        int written = 0;
+        for (int i = 0; i <= found.length; i++) {
+            int at = i == found.length ? leaf.width() : found[i] < 0 ? ~found[i] : found[i];
+            System.arraycopy(leaf.elements(), read, next.elements(), written, at - read);
+            if (!onlyReplaces) {
+                System.arraycopy(leaf.numbers(), read, next.numbers(), written, at - read);
+            }
+            written += at - read;
+            read = i < found.length && found[i] >= 0 ? at + 1 : at;
+            if (i < found.length && edits.get(from + i).isPut()) {
+                next.elements()[written] = edits.get(from + i).element();
+                if (!onlyReplaces) {
+                    next.numbers()[written] = edits.get(from + i).place().first();
+                }
+                written++;
+            }
+        }
+        return next;
     }
 
     @SuppressWarnings("unchecked") // only elements are stored
-    private E element(Part part, int at) {
-        return (E) part.elements[at];
+    private E element(Branch branch, int at) {
+        return (E) branch.elements()[at];
     }
 
-    /// How many of a part's `elements` are before a range.
+    /// The child that contains an element, or would contain it.
     ///
-    /// @param from 0, or 1 to include those in the range
-    private int count(Part part, Place<E> place, int from) {
-        int low = 0;
-        int high = part.numbers.length;
+    /// @param low no earlier child does
+    private int childOf(Branch branch, Place<E> place, int low) {
+        int at = search(branch, place, low);
+        return at >= 0 ? at : Math.max(0, ~at - 1);
+    }
+
+    /// Finds one element among a branch's own, like [java.util.Arrays#binarySearch(long[], long)].
+    ///
+    /// @param from no earlier position has it
+    private int search(Branch branch, Place<E> place, int from) {
+        long[] numbers = branch.numbers();
+        int low = from;
         // The processor reads a short array faster in order than by bisection.
-        while (low < high && part.numbers[low] < place.first()) {
+        while (low < numbers.length && numbers[low] < place.first()) {
             low++;
         }
-        if (low == high || part.numbers[low] > place.last()) {
-            return low;
+        int high = low;
+        while (high < numbers.length && numbers[high] <= place.last()) {
+            high++;
         }
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (part.numbers[middle] <= place.last() && place.side().applyAsInt(element(part, middle)) < from) {
-                low = middle + 1;
-            } else {
-                high = middle;
+            int side = place.side().applyAsInt(element(branch, middle));
+            if (side == 0) {
+                return middle;
             }
+            low = side < 0 ? middle + 1 : low;
+            high = side < 0 ? high : middle;
         }
-        return low;
-    }
-
-    /// @param at the result of [#count]
-    private boolean isIn(Part part, int at, Place<E> place) {
-        return at < part.elements.length
-                && part.numbers[at] <= place.last()
-                && place.side().applyAsInt(element(part, at)) == 0;
+        return ~low;
     }
 
     /// How many elements of the set are before a range.
-    private int rank(Place<E> place, int from) {
+    ///
+    /// @param inside 0, or 1 to count those in the range too
+    private int rank(Place<E> place, int inside) {
+        Place<E> edge =
+                new Place<>(place.first(), place.last(), own -> place.side().applyAsInt(own) < inside ? -1 : 1);
         int rank = 0;
-        Part part = root;
-        while (part.parts.length > 0) {
-            int at = Math.max(0, count(part, place, from) - 1);
-            rank += at == 0 ? 0 : part.ends[at - 1];
-            part = part.parts[at];
+        Branch branch = root;
+        while (!branch.isLeaf()) {
+            int child = childOf(branch, edge, 0);
+            rank += child == 0 ? 0 : branch.ends()[child - 1];
+            branch = branch.children()[child];
         }
-        return rank + count(part, place, from);
-    }
-
-    /// @return one part, or two if it became too large
-    private Part[] with(Part part, E element, Place<E> place) {
-        if (part.parts.length > 0) {
-            int at = Math.max(0, count(part, place, 1) - 1);
-            Part[] next = with(part.parts[at], element, place);
-            return next.length == 1
-                    ? new Part[] {part.replaced(at, next[0])}
-                    : cut(spliced(part.parts, at, 1, next), at);
-        }
-        int at = count(part, place, 0);
-        int gone = isIn(part, at, place) ? 1 : 0;
-        Object[] elements = spliced(part.elements, at, gone, new Object[] {element});
-        long[] numbers = gone == 1 ? part.numbers : spliced(part.numbers, at, 0, new long[] {place.first()});
-        if (elements.length <= MOST) {
-            return new Part[] {Part.leaf(elements, numbers)};
-        }
-        int middle = middle(elements.length, at);
-        return new Part[] {
-            Part.leaf(Arrays.copyOf(elements, middle), Arrays.copyOf(numbers, middle)),
-            Part.leaf(
-                    Arrays.copyOfRange(elements, middle, elements.length),
-                    Arrays.copyOfRange(numbers, middle, numbers.length))
-        };
-    }
-
-    private static Part[] cut(Part[] parts, int at) {
-        if (parts.length <= MOST) {
-            return new Part[] {Part.of(parts)};
-        }
-        int middle = middle(parts.length, at + 1);
-        return new Part[] {
-            Part.of(Arrays.copyOf(parts, middle)), Part.of(Arrays.copyOfRange(parts, middle, parts.length))
-        };
-    }
-
-    /// If elements are added in order, the arrays stay full.
-    private static int middle(int length, int at) {
-        return at == length - 1 ? at : length / 2;
-    }
-
-    /// @return one part, or none if it is empty
-    private Part[] without(Part part, Place<E> place) {
-        if (part.parts.length > 0) {
-            int at = Math.max(0, count(part, place, 1) - 1);
-            Part[] left = without(part.parts[at], place);
-            if (left.length == 1 && left[0].elements.length >= FEW) {
-                return new Part[] {part.replaced(at, left[0])};
-            }
-            Part[] next = joined(spliced(part.parts, at, 1, left), at);
-            return next.length == 0 ? Part.NONE : new Part[] {Part.of(next)};
-        }
-        int at = count(part, place, 0);
-        if (!isIn(part, at, place)) {
-            return part.elements.length == 0 ? Part.NONE : new Part[] {part};
-        }
-        return part.elements.length == 1
-                ? Part.NONE
-                : new Part[] {
-                    Part.leaf(spliced(part.elements, at, 1, new Object[0]), spliced(part.numbers, at, 1, new long[0]))
-                };
-    }
-
-    /// Joins a part that became small with its neighbour, if both fit into one.
-    private static Part[] joined(Part[] parts, int at) {
-        int first = Math.min(at, parts.length - 2);
-        if (first < 0 || at >= parts.length || parts[at].elements.length >= FEW) {
-            return parts;
-        }
-        int width = parts[first].elements.length + parts[first + 1].elements.length;
-        return width > MOST ? parts : spliced(parts, first, 2, new Part[] {parts[first].joined(parts[first + 1])});
-    }
-
-    private static <A> A[] spliced(A[] from, int at, int gone, A[] put) {
-        A[] next = Arrays.copyOf(from, from.length - gone + put.length);
-        System.arraycopy(put, 0, next, at, put.length);
-        System.arraycopy(from, at + gone, next, at + put.length, from.length - at - gone);
-        return next;
-    }
-
-    private static long[] spliced(long[] from, int at, int gone, long[] put) {
-        long[] next = Arrays.copyOf(from, from.length - gone + put.length);
-        System.arraycopy(put, 0, next, at, put.length);
-        System.arraycopy(from, at + gone, next, at + put.length, from.length - at - gone);
-        return next;
+        return rank + ~search(branch, edge, 0);
     }
 
     private final class Range extends AbstractCollection<E> {
@@ -322,7 +271,7 @@ final class Sorted<E> {
     private final class Walk implements Iterator<E> {
         private int next;
         private final int end;
-        private Part leaf = Part.NOTHING;
+        private Branch leaf = Branch.EMPTY;
         private int at;
 
         Walk(int next, int end) {
@@ -340,7 +289,7 @@ final class Sorted<E> {
             if (next >= end) {
                 throw new NoSuchElementException();
             }
-            if (at == leaf.elements.length) {
+            if (at == leaf.width()) {
                 seek();
             }
             next++;
@@ -350,13 +299,13 @@ final class Sorted<E> {
         private void seek() {
             leaf = root;
             at = next;
-            while (leaf.parts.length > 0) {
-                int part = 0;
-                while (leaf.ends[part] <= at) {
-                    part++;
+            while (!leaf.isLeaf()) {
+                int child = 0;
+                while (leaf.ends()[child] <= at) {
+                    child++;
                 }
-                at -= part == 0 ? 0 : leaf.ends[part - 1];
-                leaf = leaf.parts[part];
+                at -= child == 0 ? 0 : leaf.ends()[child - 1];
+                leaf = leaf.children()[child];
             }
         }
     }

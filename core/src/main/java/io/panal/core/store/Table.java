@@ -4,12 +4,12 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Stored;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.pcollections.HashTreePMap;
-import org.pcollections.PMap;
 
 /// The objects of one kind in the order of their ids, with their indexes. Immutable.
 ///
@@ -35,17 +35,17 @@ public final class Table<T extends Stored<T>> {
 
     private final List<Index<T>> indexes;
     private final Sorted<T> rows;
-    private final List<PMap<String, Sorted<T>>> entries;
+    private final List<Keyed<Sorted<T>>> entries;
 
-    private Table(List<Index<T>> indexes, Sorted<T> rows, List<PMap<String, Sorted<T>>> entries) {
+    private Table(List<Index<T>> indexes, Sorted<T> rows, List<Keyed<Sorted<T>>> entries) {
         this.indexes = indexes;
         this.rows = rows;
         this.entries = entries;
     }
 
     static <T extends Stored<T>> Table<T> empty(List<Index<T>> indexes) {
-        List<PMap<String, Sorted<T>>> entries = new ArrayList<>();
-        indexes.forEach(_ -> entries.add(HashTreePMap.empty()));
+        List<Keyed<Sorted<T>>> entries = new ArrayList<>();
+        indexes.forEach(_ -> entries.add(Keyed.empty()));
         return new Table<>(indexes, Sorted.by(Table.<T>byId()), List.copyOf(entries));
     }
 
@@ -88,9 +88,14 @@ public final class Table<T extends Stored<T>> {
         return entry(index, key).in(place);
     }
 
+    /// The last object with this key, in the index's order.
+    Optional<T> last(String index, String key) {
+        return entry(index, key).last();
+    }
+
     /// All keys of an index.
     Stream<String> keys(String index) {
-        return entries.get(position(index)).keySet().stream();
+        return entries.get(position(index)).keys();
     }
 
     private Sorted<T> entry(String index, String key) {
@@ -107,40 +112,46 @@ public final class Table<T extends Stored<T>> {
     }
 
     private Sorted<T> entry(int index, String key) {
-        Sorted<T> found = entries.get(index).get(key);
-        return found == null ? Sorted.by(indexes.get(index).order()) : found;
+        return entries.get(index)
+                .find(key)
+                .orElseGet(() -> Sorted.by(indexes.get(index).order()));
     }
 
-    /// Returns the table after a change of one object.
-    ///
-    /// @param former the object before the change; empty if it is new
-    /// @param next the object after the change; empty if it was deleted
-    Table<T> after(Optional<T> former, Optional<T> next) {
-        Sorted<T> moved = next.isPresent() ? rows.with(next.get()) : rows.without(former.orElseThrow());
-        return new Table<>(indexes, moved, reindexed(former, next));
-    }
-
-    private List<PMap<String, Sorted<T>>> reindexed(Optional<T> former, Optional<T> next) {
-        if (indexes.isEmpty()) {
-            return entries;
+    /// Returns the table after changes of objects; each object changes once.
+    Table<T> after(List<Move<T>> moves) {
+        Sorted.Editor<T> moved = rows.edit();
+        for (Move<T> move : moves) {
+            if (move.next().isPresent()) {
+                moved.put(move.object());
+            } else {
+                moved.remove(move.object());
+            }
         }
-        List<PMap<String, Sorted<T>>> changed = new ArrayList<>(entries);
-        for (int i = 0; i < changed.size(); i++) {
-            Function<T, Collection<String>> keysOf = indexes.get(i).keys();
-            Collection<String> was = former.map(keysOf).orElse(List.of());
-            Collection<String> is = next.map(keysOf).orElse(List.of());
-            PMap<String, Sorted<T>> index = changed.get(i);
-            for (String key : was) {
+        List<Keyed<Sorted<T>>> reindexed = new ArrayList<>(indexes.size());
+        for (int i = 0; i < indexes.size(); i++) {
+            reindexed.add(reindexed(i, moves));
+        }
+        return new Table<>(indexes, moved.done(), reindexed);
+    }
+
+    private Keyed<Sorted<T>> reindexed(int index, List<Move<T>> moves) {
+        Function<T, Collection<String>> keysOf = indexes.get(index).keys();
+        Map<String, Sorted.Editor<T>> editors = new LinkedHashMap<>();
+        Function<String, Sorted.Editor<T>> begin = key -> entry(index, key).edit();
+        for (Move<T> move : moves) {
+            Collection<String> is = move.next().map(keysOf).orElse(List.of());
+            for (String key : move.former().map(keysOf).orElse(List.of())) {
                 if (!is.contains(key)) {
-                    Sorted<T> left = entry(i, key).without(former.orElseThrow());
-                    index = left.isEmpty() ? index.minus(key) : index.plus(key, left);
+                    editors.computeIfAbsent(key, begin).remove(move.former().orElseThrow());
                 }
             }
             for (String key : is) {
-                index = index.plus(key, entry(i, key).with(next.orElseThrow()));
+                editors.computeIfAbsent(key, begin).put(move.object());
             }
-            changed.set(i, index);
         }
-        return changed;
+        return entries.get(index).with(editors, editor -> {
+            Sorted<T> left = editor.done();
+            return left.isEmpty() ? Optional.empty() : Optional.of(left);
+        });
     }
 }

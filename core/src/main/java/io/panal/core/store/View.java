@@ -16,10 +16,13 @@ import io.panal.core.model.Task;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
@@ -43,8 +46,8 @@ public final class View {
     private record Tallies(Leases leases, Slots slots, Loads loads) {
         static final Tallies NONE = new Tallies(Leases.NONE, Slots.NONE, Loads.NONE);
 
-        Tallies after(Optional<? extends Stored<?>> former, Optional<? extends Stored<?>> next) {
-            return new Tallies(leases.after(former, next), slots.after(former, next), loads.after(former, next));
+        <T extends Stored<T>> Tallies after(List<Move<T>> moves) {
+            return new Tallies(leases.after(moves), slots.after(moves), loads.after(moves));
         }
     }
 
@@ -145,6 +148,11 @@ public final class View {
         return nodes().under(Indexes.BY_NETWORK, network.value());
     }
 
+    /// The networks in which any node has an address of its own.
+    public Stream<Id<Network>> networksOfNodes() {
+        return nodes().keys(Indexes.BY_NETWORK).map(Id::new);
+    }
+
     /// The containers on a node that belong to no service and are attached to networks of the swarm.
     public Collection<Guest> guestsOn(Id<Node> node) {
         return guests().under(Indexes.BY_NODE, node.value());
@@ -181,8 +189,40 @@ public final class View {
     }
 
     /// The tasks that should run but have no node yet, in the order of their ids.
-    public Collection<Task> tasksWaiting() {
-        return tasks().under(Indexes.BY_STANDING, Indexes.WAITING);
+    ///
+    /// @param retried tasks that have found no address or no node are included only for these revisions
+    public Collection<Task> tasksWaiting(Collection<Id<Revision>> retried) {
+        Collection<Task> untried = tasks().under(Indexes.BY_STANDING, Indexes.WAITING);
+        if (retried.isEmpty()) {
+            return untried;
+        }
+        List<Task> all = new ArrayList<>(untried);
+        for (Id<Revision> revision : retried) {
+            all.addAll(tasks().under(Indexes.BY_UNADDRESSED, revision.value()));
+            all.addAll(tasks().under(Indexes.BY_UNPLACED, revision.value()));
+        }
+        all.sort(Comparator.comparing(Task::id));
+        return all;
+    }
+
+    /// The revisions with tasks that have found no address.
+    public Stream<Id<Revision>> revisionsUnaddressed() {
+        return tasks().keys(Indexes.BY_UNADDRESSED).map(Id::new);
+    }
+
+    /// The revisions with tasks that have found no node.
+    public Stream<Id<Revision>> revisionsUnplaced() {
+        return tasks().keys(Indexes.BY_UNPLACED).map(Id::new);
+    }
+
+    /// Of a revision's tasks that have found no address, the one with the highest id.
+    public Optional<Task> lastUnaddressed(Id<Revision> revision) {
+        return tasks().last(Indexes.BY_UNADDRESSED, revision.value());
+    }
+
+    /// Of a revision's tasks that have found no node, the one with the highest id.
+    public Optional<Task> lastUnplaced(Id<Revision> revision) {
+        return tasks().last(Indexes.BY_UNPLACED, revision.value());
     }
 
     /// The tasks created from a revision. Searches all tasks of its service.
@@ -211,6 +251,11 @@ public final class View {
     /// The services that use a secret or config.
     public Collection<Service> servicesWith(Id<?> file) {
         return services().under(Indexes.BY_FILE, file.value());
+    }
+
+    /// The services whose tasks restart after each update of the service with this name.
+    public Collection<Service> servicesFollowing(String name) {
+        return services().under(Indexes.BY_FOLLOWED, name);
     }
 
     /// The services that use a network, in the order of their ids: their specs name it, or they have an address in
@@ -256,72 +301,85 @@ public final class View {
 
     /// Applies a batch. This never fails; each change increases the version by one.
     public View after(Batch batch) {
+        return after(batch.changes(), batch.at());
+    }
+
+    View after(List<Change> changes, Instant at) {
         View next = this;
-        for (Change change : batch.changes()) {
-            next = next.after(change, batch.at());
+        for (int from = 0; from < changes.size(); from = (int) (next.version - version)) {
+            next = next.afterRun(kindOf(changes.get(from)), changes.subList(from, changes.size()), at);
         }
         return next;
     }
 
-    View after(Change change, Instant at) {
+    private static Kind<?> kindOf(Change change) {
         return switch (change) {
-            case Change.Put(Stored<?> object) -> put(object, at);
-            case Change.Delete(String kind, String id) -> deleted(Kind.of(kind), id);
+            case Change.Put(Stored<?> object) -> Kind.of(object);
+            case Change.Delete(String kind, String _) -> Kind.of(kind);
         };
     }
 
-    private <T extends Stored<T>> View put(Stored<T> object, Instant at) {
-        @SuppressWarnings("unchecked") // Kind.of found it by the object's own class
-        Kind<T> kind = (Kind<T>) Kind.of(object);
-        Optional<T> former = table(kind).find(object.id());
-        Meta known = former.map(Stored::meta).orElse(object.meta());
-        return with(kind, former, object.stamped(known.stamped(version + 1, at)));
+    /// Applies the first changes together, as long as they concern different objects of one kind.
+    private <T extends Stored<T>> View afterRun(Kind<T> kind, List<Change> changes, Instant at) {
+        Table<T> table = table(kind);
+        Set<String> ids = new LinkedHashSet<>();
+        List<Move<T>> moves = new ArrayList<>();
+        Removed gone = removed;
+        for (Change change : changes) {
+            if (change instanceof Change.Put(Stored<?> put)
+                    && kind.type().isInstance(put)
+                    && ids.add(put.id().value())) {
+                T object = kind.type().cast(put);
+                Optional<T> former = table.find(object.id());
+                Meta known = former.isPresent() ? former.get().meta() : object.meta();
+                moves.add(move(former, object.stamped(known.stamped(version + ids.size(), at))));
+            } else if (change instanceof Change.Delete(String name, String id)
+                    && name.equals(kind.name())
+                    && ids.add(id)) {
+                gone = gone.with(kind, new Id<>(id));
+                table.find(new Id<>(id))
+                        .ifPresent(former -> moves.add(new Move<>(Optional.of(former), Optional.empty())));
+            } else {
+                break;
+            }
+        }
+        return new View(version + ids.size(), tablesAfter(kind, moves), tallies.after(moves), gone);
     }
 
-    private <T extends Stored<T>> View with(Kind<T> kind, Optional<T> former, T object) {
-        @SuppressWarnings("unchecked") // the shared object has the same kind
-        Optional<T> next =
-                Optional.of(object instanceof Task task ? (T) sharing(task, former.map(Task.class::cast)) : object);
-        return replaced(kind, table(kind).after(former, next), tallies.after(former, next), removed);
+    private <T extends Stored<T>> List<Table<?>> tablesAfter(Kind<T> kind, List<Move<T>> moves) {
+        List<Table<?>> changed = new ArrayList<>(tables);
+        changed.set(kind.position(), table(kind).after(moves));
+        return changed;
+    }
+
+    @SuppressWarnings("unchecked") // the shared object has the same kind
+    private <T extends Stored<T>> Move<T> move(Optional<T> former, T object) {
+        return new Move<>(
+                former,
+                Optional.of(object instanceof Task task ? (T) sharing(task, former.map(Task.class::cast)) : object));
     }
 
     /// A task that was read from bytes has copies of the ids in it, a third of its size. Sharing them saves
     /// memory.
     private Task sharing(Task task, Optional<Task> former) {
-        Task.Origin origin = former.map(Task::origin)
-                .filter(task.origin()::equals)
-                .or(() -> revisions()
-                        .find(task.origin().revision())
-                        .filter(revision -> revision.serviceId().equals(task.serviceId()))
-                        .map(revision -> new Task.Origin(
-                                revision.serviceId(),
-                                task.origin().slot(),
-                                revision.id(),
-                                task.origin().jobIteration())))
-                .orElse(task.origin());
-        Optional<Id<Node>> node = former.flatMap(Task::nodeId)
-                .filter(own -> task.nodeId().filter(own::equals).isPresent())
-                .or(() -> task.nodeId().flatMap(at -> nodes().find(at)).map(Node::id));
-        return task.sharing(origin, node.isPresent() ? node : task.nodeId());
+        boolean isSameOrigin = former.isPresent() && former.get().origin().equals(task.origin());
+        boolean isSameNode = former.isPresent() && former.get().nodeId().equals(task.nodeId());
+        return task.sharing(
+                isSameOrigin ? former.get().origin() : shared(task.origin()),
+                isSameNode ? former.get().nodeId() : task.nodeId().map(this::shared));
     }
 
-    private <T extends Stored<T>> View deleted(Kind<T> kind, String id) {
-        Id<T> gone = new Id<>(id);
-        Optional<T> former = table(kind).find(gone);
-        Removed more = removed.with(kind, gone);
-        return former.isEmpty()
-                ? replaced(kind, table(kind), tallies, more)
-                : replaced(
-                        kind,
-                        table(kind).after(former, Optional.empty()),
-                        tallies.after(former, Optional.empty()),
-                        more);
+    private Task.Origin shared(Task.Origin origin) {
+        return revisions()
+                .find(origin.revision())
+                .filter(revision -> revision.serviceId().equals(origin.serviceId()))
+                .map(revision ->
+                        new Task.Origin(revision.serviceId(), origin.slot(), revision.id(), origin.jobIteration()))
+                .orElse(origin);
     }
 
-    private View replaced(Kind<?> kind, Table<?> table, Tallies next, Removed gone) {
-        List<Table<?>> changed = new ArrayList<>(tables);
-        changed.set(kind.position(), table);
-        return new View(version + 1, changed, next, gone);
+    private Id<Node> shared(Id<Node> node) {
+        return nodes().find(node).map(Node::id).orElse(node);
     }
 
     /// Completes a view to which [#kept] has added a snapshot's objects.
@@ -335,12 +393,11 @@ public final class View {
                 removed);
     }
 
-    /// Adds an object of a snapshot. It keeps its version and times.
-    <T extends Stored<T>> View kept(Stored<T> object) {
-        @SuppressWarnings("unchecked") // as in put
-        Kind<T> kind = (Kind<T>) Kind.of(object);
-        @SuppressWarnings("unchecked") // each Stored<T> is a T
-        T row = (T) object;
-        return with(kind, table(kind).find(row.id()), row);
+    /// Adds different objects of one kind from a snapshot. They keep their versions and times.
+    <T extends Stored<T>> View kept(Kind<T> kind, List<Stored<?>> objects) {
+        List<Move<T>> moves = objects.stream()
+                .map(object -> move(Optional.empty(), kind.type().cast(object)))
+                .toList();
+        return new View(version, tablesAfter(kind, moves), tallies.after(moves), removed);
     }
 }

@@ -42,8 +42,13 @@ class DerivedTest {
                 change(draft);
             }
             check(draft.view());
+            View single = view;
+            for (Change change : draft.changes()) {
+                single = single.after(new Batch(draft.at(), List.of(change)));
+            }
             view = view.after(draft.batch());
             check(view);
+            assertThat(Snapshot.write(view)).isEqualTo(Snapshot.write(single));
         }
         check(Snapshot.read(Snapshot.write(view)));
         assertThat(view.tasks().all()).isNotEmpty();
@@ -127,7 +132,7 @@ class DerivedTest {
                             .filter(task -> task.status().state() == TaskState.FAILED)
                             .toList());
         }
-        assertThat(view.tasksWaiting())
+        assertThat(view.tasksWaiting(List.of()))
                 .containsExactlyElementsOf(all.stream()
                         .filter(task -> task.isWanted() && !task.isAssigned())
                         .toList());

@@ -3,6 +3,7 @@ package io.panal.core.store;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Comparator;
+import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeSet;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,7 +28,7 @@ class SortedTest {
             boolean puts = chance.nextInt(20_000) > step;
             Sorted<Integer> former = sorted;
             int formerSize = expected.size();
-            sorted = puts ? sorted.with(value) : sorted.without(value);
+            sorted = changed(sorted, value, puts);
             boolean isOther = puts ? expected.add(value) : expected.remove(value);
             assertThat(former.size()).isEqualTo(formerSize);
             assertThat(sorted.size()).isEqualTo(expected.size()).isEqualTo(formerSize + (isOther ? puts ? 1 : -1 : 0));
@@ -40,12 +41,56 @@ class SortedTest {
         }
     }
 
+    private static Sorted<Integer> changed(Sorted<Integer> sorted, int value, boolean puts) {
+        Sorted.Editor<Integer> editor = sorted.edit();
+        edit(editor, value, puts);
+        return editor.done();
+    }
+
+    private static void edit(Sorted.Editor<Integer> editor, int value, boolean puts) {
+        if (puts) {
+            editor.put(value);
+        } else {
+            editor.remove(value);
+        }
+    }
+
+    /// @param most changes at once; they fall into a narrow or a wide range, so that whole branches come and go
+    @ParameterizedTest
+    @ValueSource(ints = {3, 100, 20_000})
+    void manyChangesAtOnceGiveWhatTheyGiveOneByOneAndLeaveTheFormerSetAlone(int most) {
+        var chance = new SplittableRandom(most);
+        TreeSet<Integer> expected = new TreeSet<>();
+        Sorted<Integer> sorted = Sorted.by(ORDER);
+        for (int round = 0; round < 200; round++) {
+            List<Integer> before = List.copyOf(expected);
+            Sorted<Integer> former = sorted;
+            Sorted.Editor<Integer> editor = sorted.edit();
+            int range = 1 + chance.nextInt(most);
+            int from = chance.nextInt(most);
+            int putsOfFour = chance.nextInt(5);
+            for (int i = chance.nextInt(2 * most); i > 0; i--) {
+                int value = from + chance.nextInt(range);
+                boolean puts = chance.nextInt(4) < putsOfFour;
+                edit(editor, value, puts);
+                boolean _ = puts ? expected.add(value) : expected.remove(value);
+            }
+            sorted = editor.done();
+
+            assertThat(List.copyOf(former.all())).isEqualTo(before);
+            assertThat(List.copyOf(sorted.all())).isEqualTo(List.copyOf(expected));
+            assertThat(sorted.find(ORDER.of(from)).isPresent()).isEqualTo(expected.contains(from));
+            assertThat(sorted.in(new Sorted.Place<>(0, 2L * most, own -> own < from ? 0 : 1)))
+                    .hasSameSizeAs(expected.headSet(from));
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(ints = {0, 1, 33, 40_000})
     void whatComesInOrderStaysInOrder(int count) {
         Sorted<Integer> sorted = Sorted.by(ORDER);
         for (int i = 0; i < count; i++) {
-            sorted = sorted.with(i);
+            sorted = changed(sorted, i, true);
         }
         int expected = 0;
         for (int each : sorted.all()) {

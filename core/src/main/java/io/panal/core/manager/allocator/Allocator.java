@@ -13,7 +13,6 @@ import io.panal.core.store.Kind;
 import io.panal.core.store.View;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 
@@ -33,8 +32,9 @@ public final class Allocator {
 
     /// Deletes removed networks whose last task is gone.
     public void departed() {
-        for (Network network : List.copyOf(turn.view().networks().all())) {
-            if (network.departing() && turn.view().tasksIn(network.id()).isEmpty()) {
+        View view = turn.view();
+        for (Network network : view.networks().all()) {
+            if (network.departing() && view.tasksIn(network.id()).isEmpty()) {
                 turn.delete(Kind.NETWORK, network.id());
             }
         }
@@ -86,42 +86,55 @@ public final class Allocator {
 
     /// Allocates addresses to every task that waits for them.
     public void tasks() {
-        Collection<Task> waiting = turn.view().tasksWaiting();
-        for (Task task : waiting) {
+        // Services and networks stay the same meanwhile; only addresses need the latest view.
+        View view = turn.view();
+        for (Task task : turn.waiting()) {
             if (task.status().state() == TaskState.NEW && turn.takes(task)) {
-                task(task);
+                Task next = addressed(task, view);
+                if (isOther(next, task)) {
+                    turn.put(next);
+                }
             }
         }
     }
 
-    private void task(Task task) {
-        Optional<Service> service = turn.view().services().find(task.serviceId());
+    /// Whether a task that has found no address would find one now, or be refused for another reason.
+    public boolean answersOtherwise(Task refused) {
+        return isOther(addressed(refused, turn.view()), refused);
+    }
+
+    private static boolean isOther(Task next, Task former) {
+        return next.status().state() != TaskState.NEW
+                || !next.status().err().equals(former.status().err());
+    }
+
+    /// The task with its addresses, or with the reason why it gets none.
+    private Task addressed(Task task, View view) {
+        Optional<Service> service = view.services().find(task.serviceId());
         if (service.isEmpty()) {
-            return;
+            return task;
         }
-        Optional<String> missing = Attachments.missing(service.get().spec(), turn.view());
+        Optional<String> missing = Attachments.missing(service.get().spec(), view);
         if (missing.isPresent()) {
             // A failed update may have returned to a spec whose network was removed. Without this check, the task
             // could reach networks that it should not reach.
-            wait(task, "network %s not found".formatted(missing.get()));
-            return;
+            return task.waitingBecause("network %s not found".formatted(missing.get()), turn.now());
         }
         List<Task.Attachment> given = new ArrayList<>();
-        for (Id<Network> id : Attachments.wantedBy(service.get(), turn.view())) {
-            Network network = turn.view().networks().require(id);
+        for (Id<Network> id : Attachments.wantedBy(service.get(), view)) {
+            Network network = view.networks().require(id);
             if (network.isOfNode()) {
                 given.add(new Task.Attachment(id, List.of(), List.of()));
                 continue;
             }
             Optional<List<String>> own = addresses.giveAll(id);
             if (own.isEmpty()) {
-                wait(task, full(network));
-                return;
+                return task.waitingBecause(full(network), turn.now());
             }
             List<String> aliases = Attachments.aliases(service.get().spec(), network);
             given.add(new Task.Attachment(id, own.get(), aliases));
         }
-        turn.put(task.allocated(given, turn.now()));
+        return task.allocated(given, turn.now());
     }
 
     /// The message that a network has no free address, with numbers.
@@ -132,12 +145,6 @@ public final class Allocator {
                 : "network %s has no free address: %s".formatted(name, addresses.use(network.id()));
     }
 
-    private void wait(Task task, String why) {
-        if (!task.status().err().equals(why)) {
-            turn.put(task.waitingBecause(why, turn.now()));
-        }
-    }
-
     /// Allocates addresses to a container that belongs to no service.
     ///
     /// @param asked the requested address; empty for any
@@ -146,10 +153,35 @@ public final class Allocator {
         return asked.isEmpty() ? addresses.giveAll(network.id()) : addresses.giveThis(network.id(), asked);
     }
 
-    /// Allocates a node's own address. Nodes only need one in the ingress network, for connections to published
-    /// ports.
-    public void node(Node node) {
-        List<Task.Attachment> given = Attachments.ingress(turn.view()).map(Network::id).stream()
+    /// Allocates the nodes' own addresses. Nodes only need one in the ingress network, for connections to published
+    /// ports. Reads the nodes only if one can get an address, or has one of a former network.
+    public void nodes() {
+        View view = turn.view();
+        Optional<Id<Network>> ingress = Attachments.ingress(view).map(Network::id);
+        boolean isFormerLeft = view.networksOfNodes().anyMatch(id -> !ingress.equals(Optional.of(id)));
+        boolean isAnyMissing = ingress.filter(
+                        id -> view.nodesIn(id).size() < view.nodes().size())
+                .flatMap(addresses::give)
+                .isPresent();
+        if (!isFormerLeft && !isAnyMissing) {
+            return;
+        }
+        for (Node node : view.nodes().all()) {
+            if (!isOnlyIn(ingress, node) && turn.takes(node)) {
+                node(node, ingress);
+            }
+        }
+    }
+
+    private static boolean isOnlyIn(Optional<Id<Network>> network, Node node) {
+        return network.isEmpty()
+                ? node.attachments().isEmpty()
+                : node.attachments().size() == 1
+                        && node.attachments().getFirst().network().equals(network.get());
+    }
+
+    private void node(Node node, Optional<Id<Network>> ingress) {
+        List<Task.Attachment> given = ingress.stream()
                 .flatMap(id -> node.attachments().stream()
                         .filter(own -> own.network().equals(id))
                         .findFirst()

@@ -212,17 +212,22 @@ public final class Dispatcher {
         dead.clear();
     }
 
+    /// Has room for a batch of its own, because reports may fill every turn of a busy leader. What is left over is
+    /// still overdue in the next turn.
     private void callDown(Turn turn) {
-        Duration grace = grace(turn.view());
-        for (Node node : turn.view().nodes().all()) {
-            boolean isSilent = dead.contains(node.id())
-                    || !deadline(node, grace, turn.view()).isAfter(turn.now());
-            if (node.status().state() != Node.State.DOWN && isSilent) {
+        View view = turn.view();
+        Duration grace = grace(view);
+        int most = turn.draft().size() + turn.limits().batchChanges();
+        for (Node node : view.nodes().all()) {
+            if (turn.draft().size() >= most) {
+                return;
+            }
+            if (node.isDown()) {
+                orphan(node, turn, most);
+            } else if (dead.contains(node.id()) || !deadline(node, grace, view).isAfter(turn.now())) {
                 turn.put(node.heard(Node.State.DOWN, SILENT));
                 // If the node is alive after all, it opens a new session.
                 part(node.id(), SILENT);
-            } else if (node.status().state() == Node.State.DOWN) {
-                orphan(node, turn);
             }
         }
     }
@@ -272,12 +277,13 @@ public final class Dispatcher {
         return jumps.dated(node.meta().updatedAt()).plus(limits.orphanedAfter());
     }
 
-    private void orphan(Node node, Turn turn) {
+    /// @param most changes that the draft may have afterwards, not counting guests
+    private void orphan(Node node, Turn turn, int most) {
         if (orphanedAt(node).isAfter(turn.now())) {
             return;
         }
         for (Task task : List.copyOf(turn.view().tasksOn(node.id()))) {
-            if (!task.isEnded() && task.isAssigned()) {
+            if (!task.isEnded() && task.isAssigned() && turn.draft().size() < most) {
                 turn.put(task.seen(TaskStatus.of(
                         turn.now(), TaskState.ORPHANED, "task belonged to a node that was down too long")));
             }

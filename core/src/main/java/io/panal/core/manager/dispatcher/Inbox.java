@@ -8,10 +8,12 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskStatus;
+import io.panal.core.store.View;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -55,11 +57,12 @@ final class Inbox {
             arrivalsTaken.add(arrival);
             register(arrival, turn);
         }
+        var seen = new Seen(turn.view(), new LinkedHashMap<>());
         while (!reports.isEmpty() && !turn.isFull()) {
             Reported heard = reports.remove();
             int taken = 0;
             while (taken < heard.reports().size() && !turn.isFull()) {
-                see(heard.node(), heard.reports().get(taken++), turn);
+                see(heard.node(), heard.reports().get(taken++), seen, turn);
             }
             waiting -= taken;
             reportsTaken.add(part(heard, 0, taken));
@@ -123,14 +126,21 @@ final class Inbox {
         });
     }
 
-    private static void see(Id<Node> node, Report report, Turn turn) {
-        Optional<Task> task = turn.view()
-                .tasks()
-                .find(report.task())
+    /// The tasks after the reports so far. Asking the draft after each report would store each task by itself.
+    private record Seen(View before, Map<Id<Task>, Task> changed) {
+        Optional<Task> find(Id<Task> id) {
+            Task known = changed.get(id);
+            return known != null ? Optional.of(known) : before.tasks().find(id);
+        }
+    }
+
+    private static void see(Id<Node> node, Report report, Seen tasks, Turn turn) {
+        Optional<Task> task = tasks.find(report.task())
                 .filter(own -> own.nodeId().filter(node::equals).isPresent() && own.isAssigned());
         task.ifPresent(known -> {
             Task seen = known.seen(inOurTime(report.status(), known, turn.now()));
             if (!isSame(seen.status(), known.status())) {
+                tasks.changed().put(seen.id(), seen);
                 turn.put(seen);
             }
         });

@@ -21,7 +21,7 @@ public final class Endpoints {
     private static final String MTU_OPTION = "com.docker.network.driver.mtu";
 
     private final NavigableMap<Id<Network>, Known> meshes = new TreeMap<>();
-    private final NavigableMap<Id<Network>, NavigableMap<Id<Node>, List<Peer>>> peers = new TreeMap<>();
+    private final NavigableMap<Id<Network>, PeerLists> peers = new TreeMap<>();
 
     /// @param network from which `mesh` was computed
     private record Known(Network network, Mesh mesh) {}
@@ -115,8 +115,8 @@ public final class Endpoints {
 
     private Overlay overlay(Node node, Network network, View view) {
         Mesh mesh = mesh(network, view);
-        List<Peer> others = peers.computeIfAbsent(network.id(), _ -> new TreeMap<>())
-                .computeIfAbsent(node.id(), id -> others(mesh, id));
+        List<Peer> others = peers.computeIfAbsent(network.id(), _ -> new PeerLists(mesh.places()))
+                .of(node.id());
         Optional<Network.Allocation> allocation = network.allocation();
         return new Overlay(
                 network.id(),
@@ -135,13 +135,6 @@ public final class Endpoints {
                 others,
                 mesh.services(),
                 mesh.named());
-    }
-
-    private static List<Peer> others(Mesh mesh, Id<Node> self) {
-        return mesh.places().stream()
-                .filter(place -> !place.node().equals(self))
-                .map(Mesh.Place::peer)
-                .toList();
     }
 
     private static int mtu(Network network) {

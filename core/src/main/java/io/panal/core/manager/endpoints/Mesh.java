@@ -97,11 +97,27 @@ record Mesh(
             }
         }
         places.sort(Comparator.comparing(place -> place.peer().ip()));
+        former.ifPresent(known -> reuse(known.mesh().places(), places));
         List<Balanced> services = former.filter(known -> known.network().equals(network))
                 .map(known -> services(network, view, members, known))
                 .orElseGet(() -> services(network, view, members));
         return new Mesh(
                 List.copyOf(hosts.keySet()), List.copyOf(places), services, List.copyOf(named), network.sealing());
+    }
+
+    /// Replaces places by the equal former objects, so that each node's orders compare quickly.
+    private static void reuse(List<Place> former, List<Place> places) {
+        int old = 0;
+        for (int i = 0; i < places.size(); i++) {
+            Place place = places.get(i);
+            while (old < former.size()
+                    && former.get(old).peer().ip().compareTo(place.peer().ip()) < 0) {
+                old++;
+            }
+            if (old < former.size() && former.get(old).equals(place)) {
+                places.set(i, former.get(old));
+            }
+        }
     }
 
     /// Whether the task's node is down and other tasks have replaced it. Nodes then cut their connections to the

@@ -40,7 +40,7 @@ public final class Dependencies {
         NavigableSet<Id<Task>> held = new TreeSet<>();
         Preparation preparation = new Preparation(view);
         NavigableMap<Task.Origin, Optional<String>> reasons = new TreeMap<>(BY_RUN);
-        for (Task task : List.copyOf(view.tasksWaiting())) {
+        for (Task task : turn.waiting()) {
             Optional<String> reason = task.status().state() != TaskState.PENDING
                     ? Optional.empty()
                     : reasons.computeIfAbsent(task.origin(), origin -> awaited(origin, view))
@@ -127,13 +127,7 @@ public final class Dependencies {
         if (updated(service).filter(turn.now()::equals).isEmpty()) {
             return List.of();
         }
-        return turn.view().services().all().stream()
-                .filter(other -> Optional.ofNullable(other.spec()
-                                .extensions()
-                                .dependsOn()
-                                .get(service.spec().name()))
-                        .filter(Dependency::restart)
-                        .isPresent())
+        return turn.view().servicesFollowing(service.spec().name()).stream()
                 .map(Service::id)
                 .toList();
     }

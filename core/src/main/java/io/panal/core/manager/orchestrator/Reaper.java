@@ -45,7 +45,9 @@ final class Reaper {
             NavigableSet<Long> over = iterationsOver(service, kept, view);
             for (Slot slot : slots) {
                 if (over.contains(slot.key().iteration())) {
-                    slot.tasks().forEach(task -> plan.delete(Kind.TASK, task.id()));
+                    slot.tasks().stream()
+                            .filter(_ -> plan.hasRoom())
+                            .forEach(task -> plan.delete(Kind.TASK, task.id()));
                 } else {
                     forget(slot, kept, updating, plan, view);
                 }

@@ -82,8 +82,10 @@ final class Updater {
 
     private Plan reconciled(Collection<Slot> slots) {
         for (Slot slot : slots) {
-            handOver(slot);
-            makeRoom(slot);
+            if (slot.wanted().size() > 1) {
+                handOver(slot);
+                makeRoom(slot);
+            }
         }
         switch (stage(service)) {
             case PAUSED, ROLLBACK_PAUSED -> {}
@@ -123,7 +125,7 @@ final class Updater {
         List<Task> wanted = slot.wanted();
         boolean isServed =
                 wanted.stream().anyMatch(task -> task.status().state() == TaskState.RUNNING && !outdated.is(task));
-        if (wanted.size() < 2 || !isServed || !plan.hasRoom()) {
+        if (!isServed || !plan.hasRoom()) {
             return;
         }
         wanted.stream().filter(outdated::is).forEach(task -> plan.put(task.wanted(TaskState.SHUTDOWN)));
@@ -149,12 +151,12 @@ final class Updater {
     /// Whether the slot's task is outdated, or was when the slot finished.
     private boolean isDirty(Slot slot) {
         List<Task> wanted = slot.wanted();
-        return wanted.isEmpty()
-                ? outdated.is(slot.newest())
-                : wanted.stream().anyMatch(outdated::is)
-                        && wanted.stream()
-                                .noneMatch(task ->
-                                        !outdated.is(task) && task.status().state() == TaskState.RUNNING);
+        if (wanted.size() < 2) {
+            return outdated.is(wanted.isEmpty() ? slot.newest() : wanted.getFirst());
+        }
+        return wanted.stream().anyMatch(outdated::is)
+                && wanted.stream()
+                        .noneMatch(task -> !outdated.is(task) && task.status().state() == TaskState.RUNNING);
     }
 
     private Progress progressOf(Slot slot, Instant since) {

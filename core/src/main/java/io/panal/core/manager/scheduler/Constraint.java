@@ -67,7 +67,7 @@ public record Constraint(String key, boolean equal, String value) {
     }
 
     public static boolean allMatch(List<Constraint> constraints, Node node) {
-        return constraints.stream().allMatch(constraint -> constraint.isMetBy(node));
+        return constraints.isEmpty() || constraints.stream().allMatch(constraint -> constraint.isMetBy(node));
     }
 
     public boolean isMetBy(Node node) {

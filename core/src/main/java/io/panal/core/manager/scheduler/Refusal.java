@@ -1,5 +1,6 @@
 package io.panal.core.manager.scheduler;
 
+import io.panal.core.model.TaskStatus;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -33,9 +34,9 @@ enum Refusal {
                         .thenComparing(Map.Entry::getKey))
                 .toList();
         return sorted.isEmpty()
-                ? "no suitable node"
+                ? TaskStatus.NO_SUITABLE_NODE
                 : sorted.stream()
                         .map(entry -> entry.getKey().on(entry.getValue()))
-                        .collect(Collectors.joining("; ", "no suitable node (", ")"));
+                        .collect(Collectors.joining("; ", TaskStatus.NO_SUITABLE_NODE + " (", ")"));
     }
 }

@@ -6,8 +6,10 @@ import io.panal.core.model.Node;
 import io.panal.core.model.Revision;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
+import io.panal.core.store.View;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -28,7 +30,7 @@ public final class Scheduler {
     /// @param held tasks that must not get a node yet
     public static void reconcile(Turn turn, NavigableSet<Id<Task>> held) {
         NavigableMap<Id<Revision>, List<Task>> waiting = new TreeMap<>();
-        for (Task task : turn.view().tasksWaiting()) {
+        for (Task task : turn.waiting()) {
             if (task.status().state() == TaskState.PENDING && !held.contains(task.id()) && turn.takes(task)) {
                 waiting.computeIfAbsent(task.origin().revision(), _ -> new ArrayList<>())
                         .add(task);
@@ -37,6 +39,22 @@ public final class Scheduler {
         if (!waiting.isEmpty()) {
             new Scheduler(turn).schedule(waiting);
         }
+    }
+
+    /// Whether a task that has found no node would find one now, or be refused for other reasons.
+    public static boolean answersOtherwise(Task refused, View view) {
+        NavigableMap<Refusal, Integer> counts =
+                refusals(Need.of(view.revisionOf(refused)), view.nodes().all(), view);
+        return counts.values().stream().mapToInt(Integer::intValue).sum()
+                        < view.nodes().size()
+                || !Refusal.explained(counts).equals(refused.status().err());
+    }
+
+    /// Whether one of the nodes accepts a task of the revision.
+    public static boolean fitsOn(Collection<Node> nodes, Revision revision, View view) {
+        Need need = Need.of(revision);
+        return nodes.stream()
+                .anyMatch(node -> Candidate.of(node, need, view).refusal(need).isEmpty());
     }
 
     private void schedule(NavigableMap<Id<Revision>, List<Task>> waiting) {
@@ -70,7 +88,7 @@ public final class Scheduler {
         Optional<Candidate> own = task.nodeId()
                 .flatMap(at -> turn.view().nodes().find(at))
                 .map(node -> Candidate.of(node, need, turn.view()));
-        if (own.isEmpty()) {
+        if (own.isEmpty() || !turn.takes(task)) {
             return;
         }
         Optional<Refusal> refusal = own.get().refusal(need);
@@ -87,24 +105,27 @@ public final class Scheduler {
         Spread spread = new Spread(need, turn.view(), failures(need.revision().id()));
         Optional<String> why = Optional.empty();
         for (Task task : tasks) {
+            if (!turn.takes(task)) {
+                continue;
+            }
             Optional<Candidate> taken = why.isEmpty() ? spread.take() : Optional.empty();
             if (taken.isPresent()) {
                 turn.put(task.assignedTo(taken.get().id(), turn.now()));
             } else {
-                why = why.or(() -> Optional.of(explanation(need)));
+                why = why.or(() -> Optional.of(
+                        Refusal.explained(refusals(need, turn.view().nodes().all(), turn.view()))));
                 refuse(task, why.get());
             }
         }
     }
 
-    private String explanation(Need need) {
+    /// How many of the nodes refuse a task, for each reason.
+    private static NavigableMap<Refusal, Integer> refusals(Need need, Collection<Node> nodes, View view) {
         NavigableMap<Refusal, Integer> counts = new TreeMap<>();
-        for (Node node : turn.view().nodes().all()) {
-            Candidate.of(node, need, turn.view())
-                    .refusal(need)
-                    .ifPresent(refusal -> counts.merge(refusal, 1, Integer::sum));
+        for (Node node : nodes) {
+            Candidate.of(node, need, view).refusal(need).ifPresent(refusal -> counts.merge(refusal, 1, Integer::sum));
         }
-        return Refusal.explained(counts);
+        return counts;
     }
 
     private void refuse(Task task, String why) {

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -43,7 +44,7 @@ final class Spread {
         this.view = view;
         this.failures = failures;
         this.labels = labels(need.revision().spec());
-        NavigableMap<Id<Node>, Integer> shares = new TreeMap<>();
+        Map<Id<Node>, Integer> shares = new LinkedHashMap<>();
         view.loads().shares(need.service()).forEach(share -> shares.put(share.node(), share.tasks()));
         if (labels.isEmpty()) {
             failures.keySet().forEach(node -> shares.putIfAbsent(node, 0));

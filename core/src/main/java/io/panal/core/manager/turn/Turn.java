@@ -1,12 +1,16 @@
 package io.panal.core.manager.turn;
 
 import io.panal.core.model.Id;
+import io.panal.core.model.Revision;
 import io.panal.core.model.Stored;
+import io.panal.core.model.Task;
 import io.panal.core.store.Change;
 import io.panal.core.store.Draft;
 import io.panal.core.store.Kind;
 import io.panal.core.store.View;
 import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
 
 /// One turn of the leader: all steps share its time and its draft of the next state.
 public final class Turn {
@@ -16,6 +20,7 @@ public final class Turn {
     private final Limits limits;
     private int weight;
     private boolean postponed;
+    private Collection<Id<Revision>> retried = List.of();
 
     public Turn(View base, Moment moment, Names names, Limits limits) {
         this.draft = new Draft(base, moment.now());
@@ -27,6 +32,16 @@ public final class Turn {
     /// The state with all changes so far.
     public View view() {
         return draft.view();
+    }
+
+    /// Includes these revisions' tasks in [#waiting] even if they have found no address or no node before.
+    public void retry(Collection<Id<Revision>> revisions) {
+        retried = revisions;
+    }
+
+    /// The tasks for which this turn seeks addresses and nodes, in the order of their ids.
+    public Collection<Task> waiting() {
+        return view().tasksWaiting(retried);
     }
 
     public Draft draft() {

@@ -1,0 +1,146 @@
+package io.panal.core.store;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+
+/// A node of the tree in a [Sorted]. All its children have the same height. Its arrays never change.
+///
+/// @param elements in a leaf, all its elements; otherwise the first element of each child
+/// @param numbers the sort numbers of `elements`
+/// @param ends for each child, the number of elements up to its end
+@SuppressWarnings("ArrayRecordComponent") // never compared
+record Branch(Object[] elements, long[] numbers, Branch[] children, int[] ends) {
+    private static final int MOST = 32;
+    private static final int FEW = 8;
+    private static final Branch[] NO_CHILDREN = {};
+    private static final int[] NO_ENDS = {};
+    static final Branch EMPTY = leaf(new Object[0], new long[0]);
+
+    static Branch leaf(Object[] elements, long[] numbers) {
+        return new Branch(elements, numbers, NO_CHILDREN, NO_ENDS);
+    }
+
+    private static Branch of(List<Branch> children) {
+        Object[] firsts = new Object[children.size()];
+        long[] numbers = new long[firsts.length];
+        int[] ends = new int[firsts.length];
+        int end = 0;
+        for (int i = 0; i < firsts.length; i++) {
+            Branch child = children.get(i);
+            firsts[i] = child.elements[0];
+            numbers[i] = child.numbers[0];
+            end += child.size();
+            ends[i] = end;
+        }
+        return new Branch(firsts, numbers, children.toArray(NO_CHILDREN), ends);
+    }
+
+    boolean isLeaf() {
+        return children.length == 0;
+    }
+
+    /// The number of its own elements or children.
+    int width() {
+        return numbers.length;
+    }
+
+    /// The number of all elements below it.
+    int size() {
+        return isLeaf() ? width() : ends[ends.length - 1];
+    }
+
+    /// Adds or removes levels above a changed root, until it is neither too wide nor has a single child.
+    Branch asRoot() {
+        Branch root = this;
+        while (root.width() > MOST) {
+            root = of(root.pieces(true));
+        }
+        while (root.children.length == 1) {
+            root = root.children[0];
+        }
+        return root;
+    }
+
+    /// Replaces the children. Usually reads only the changed ones, and shares the arrays that stay the same.
+    ///
+    /// @param next for each child itself or its successor, which may have any width; the result owns the array
+    /// @return a branch that may be too wide, or empty
+    @SuppressWarnings("ReferenceEquality") // an unchanged child or element is the same object
+    Branch replaced(Branch[] next) {
+        Object[] firsts = elements;
+        long[] firstNumbers = numbers;
+        int[] moved = ends;
+        int grown = 0;
+        for (int i = 0; i < next.length; i++) {
+            Branch child = next[i];
+            if (child != children[i]) {
+                if (child.width() > MOST || child.width() < Math.min(FEW, children[i].width())) {
+                    return balanced(next);
+                }
+                if (child.elements[0] != firsts[i]) {
+                    firsts = firsts == elements ? Arrays.copyOf(elements, next.length) : firsts;
+                    firsts[i] = child.elements[0];
+                }
+                if (child.numbers[0] != firstNumbers[i]) {
+                    firstNumbers = firstNumbers == numbers ? Arrays.copyOf(numbers, next.length) : firstNumbers;
+                    firstNumbers[i] = child.numbers[0];
+                }
+                grown += child.size() - children[i].size();
+            }
+            if (grown != 0) {
+                moved = moved == ends ? Arrays.copyOf(ends, next.length) : moved;
+                moved[i] += grown;
+            }
+        }
+        return new Branch(firsts, firstNumbers, next, moved);
+    }
+
+    /// Cuts children that are too wide, drops empty ones, and joins a narrow one with its neighbour if both fit.
+    private static Branch balanced(Branch[] children) {
+        List<Branch> kept = new ArrayList<>(children.length + 1);
+        for (int i = 0; i < children.length; i++) {
+            Branch child = children[i];
+            if (child.width() > MOST) {
+                kept.addAll(child.pieces(i == children.length - 1));
+            } else if (child.width() > 0) {
+                kept.add(
+                        !kept.isEmpty() && kept.getLast().joins(child)
+                                ? kept.removeLast().and(child)
+                                : child);
+            }
+        }
+        return of(kept);
+    }
+
+    private boolean joins(Branch next) {
+        return Math.min(width(), next.width()) < FEW && width() + next.width() <= MOST;
+    }
+
+    private Branch and(Branch next) {
+        if (!isLeaf()) {
+            List<Branch> both = new ArrayList<>(List.of(children));
+            both.addAll(List.of(next.children));
+            return of(both);
+        }
+        Branch both =
+                leaf(Arrays.copyOf(elements, width() + next.width()), Arrays.copyOf(numbers, width() + next.width()));
+        System.arraycopy(next.elements, 0, both.elements, width(), next.width());
+        System.arraycopy(next.numbers, 0, both.numbers, width(), next.width());
+        return both;
+    }
+
+    /// @param isLast whether elements that are added in order will follow; the pieces before them then stay full
+    private List<Branch> pieces(boolean isLast) {
+        int each = isLast ? MOST : Math.ceilDiv(width(), Math.ceilDiv(width(), MOST));
+        List<Branch> pieces = new ArrayList<>();
+        for (int from = 0; from < width(); from += each) {
+            int to = Math.min(width(), from + each);
+            pieces.add(
+                    isLeaf()
+                            ? leaf(Arrays.copyOfRange(elements, from, to), Arrays.copyOfRange(numbers, from, to))
+                            : of(Arrays.asList(children).subList(from, to)));
+        }
+        return pieces;
+    }
+}

@@ -1,0 +1,86 @@
+package io.panal.core.manager;
+
+import static io.panal.core.manager.FakeCluster.replicated;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.manager.control.Command;
+import io.panal.core.manager.turn.Limits;
+import io.panal.core.model.Id;
+import io.panal.core.model.Network;
+import io.panal.core.model.Node;
+import io.panal.core.model.Service;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskState;
+import java.time.Duration;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// No batch grows with the cluster. The log would refuse it in every turn, and the leader would store nothing more.
+class BatchSizeTest {
+    private static final int CHANGES = 10;
+    private static final int WORKERS = 60;
+
+    private final FakeCluster cluster = FakeCluster.of(WORKERS, new Manager(Limits.DEFAULT.batching(CHANGES)));
+
+    /// Nodes that fall silent have room of their own, so that a busy leader still notices them.
+    @AfterEach
+    void checkBatches() {
+        assertThat(cluster.log.stream()
+                        .mapToInt(batch -> batch.changes().size())
+                        .max()
+                        .orElseThrow())
+                .isLessThanOrEqualTo(2 * CHANGES);
+    }
+
+    /// All send their last heartbeat at the same time.
+    private void silenceWorkers() {
+        cluster.advance(Duration.ofSeconds(1));
+        cluster.nodes.values().forEach(node -> node.isUp = node.id.equals(FakeCluster.MANAGER));
+        cluster.advance(Duration.ofSeconds(20));
+    }
+
+    @Test
+    void allWorkersFallSilentAtOnce() {
+        silenceWorkers();
+
+        assertThat(cluster.view.nodes().all()).filteredOn(Node::isDown).hasSize(WORKERS);
+    }
+
+    @Test
+    void theTasksOfAllWorkersAreOrphanedAtOnce() {
+        cluster.create(replicated("web", 3 * WORKERS, "web:1"));
+        cluster.settle();
+        silenceWorkers();
+
+        cluster.now = cluster.now.plus(Limits.DEFAULT.orphanedAfter());
+        cluster.advance(Duration.ofSeconds(1));
+
+        assertThat(cluster.view.tasks().all())
+                .filteredOn(task -> !task.nodeId().orElseThrow().equals(FakeCluster.MANAGER))
+                .isNotEmpty()
+                .allMatch(task -> task.status().state() == TaskState.ORPHANED);
+    }
+
+    @Test
+    void manyWaitingTasksFindANodeAtOnce() {
+        cluster.nodes.keySet().forEach(node -> cluster.updateNode(node, Node.Availability.PAUSE));
+        Id<Service> web = cluster.create(replicated("web", 100, "web:1"));
+        assertThat(cluster.settle().live(web)).hasSize(100).noneMatch(Task::isAssigned);
+
+        cluster.updateNode(FakeCluster.MANAGER, Node.Availability.ACTIVE);
+
+        assertThat(cluster.settle().running(web)).hasSize(100);
+    }
+
+    @Test
+    void theIngressNetworkIsReplaced() {
+        Network former = cluster.view.ingress().orElseThrow();
+        var next = new Id<Network>("next");
+
+        cluster.ask(new Command.RemoveNetwork(former.id()));
+        assertThat(cluster.settle().view.nodesIn(former.id())).isEmpty();
+        cluster.ask(new Command.CreateNetwork(next, former.spec()));
+
+        assertThat(cluster.settle().view.nodesIn(next)).hasSize(WORKERS + 1);
+    }
+}
