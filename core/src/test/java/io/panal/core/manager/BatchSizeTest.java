@@ -12,6 +12,9 @@ import io.panal.core.model.Service;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
 import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -22,7 +25,7 @@ class BatchSizeTest {
 
     private final FakeCluster cluster = FakeCluster.of(WORKERS, new Manager(Limits.DEFAULT.batching(CHANGES)));
 
-    /// Nodes that fall silent have room of their own, so that a busy leader still notices them.
+    /// Silent nodes and services' addresses have room of their own, so that a busy leader still stores them.
     @AfterEach
     void checkBatches() {
         assertThat(cluster.log.stream()
@@ -70,6 +73,25 @@ class BatchSizeTest {
         cluster.updateNode(FakeCluster.MANAGER, Node.Availability.ACTIVE);
 
         assertThat(cluster.settle().running(web)).hasSize(100);
+    }
+
+    @Test
+    void manyServicesGetTheirAddressesAtOnce() {
+        cluster.ask(new Command.CreateNetwork(new Id<>("net"), overlay()));
+
+        cluster.askAtOnce(IntStream.range(0, 100)
+                .mapToObj(i ->
+                        cluster.creating(replicated("web" + i, 0, "web:1", ", \"Networks\": [{\"Target\": \"net\"}]")))
+                .toList());
+
+        assertThat(cluster.settle().view.services().all())
+                .hasSize(100)
+                .allMatch(service -> service.endpoint().virtualIps().size() == 1);
+    }
+
+    private static Network.NetworkSpec overlay() {
+        return new Network.NetworkSpec(
+                "net", Map.of(), "overlay", Map.of(), false, false, false, false, Optional.empty());
     }
 
     @Test

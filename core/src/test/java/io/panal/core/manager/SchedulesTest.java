@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.turn.Limits;
 import io.panal.core.model.Id;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
@@ -15,6 +16,8 @@ import io.panal.core.store.Change;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -66,6 +69,26 @@ class SchedulesTest {
         assertThat(cluster.view.tasksOf(job))
                 .extracting(task -> task.origin().jobIteration())
                 .containsExactlyInAnyOrder(4L, 5L, 6L, 7L, 8L);
+    }
+
+    @Test
+    void anOldRunThatIsDeletedInSeveralBatchesDoesNotRunAgain() {
+        FakeCluster small = FakeCluster.of(0, new Manager(Limits.DEFAULT.batching(3)));
+        Id<Service> job = small.create(job(
+                "done:1",
+                "{\"cron\":\"* * * * *\",\"overlap\":\"allow\"}",
+                "{\"ReplicatedJob\": {\"MaxConcurrent\": 8, \"TotalCompletions\": 8}}",
+                0));
+        Set<Id<Task>> created = new TreeSet<>();
+        small.check = view -> {
+            view.tasksOf(job).forEach(task -> created.add(task.id()));
+            assertThat(created).hasSizeLessThanOrEqualTo(7 * 8);
+        };
+
+        small.advance(Duration.ofSeconds(7 * 60 + 30));
+
+        assertThat(created).hasSize(7 * 8);
+        assertThat(small.view.tasksOf(job)).hasSize(5 * 8);
     }
 
     @Test

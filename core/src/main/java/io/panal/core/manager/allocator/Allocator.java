@@ -24,6 +24,7 @@ public final class Allocator {
 
     private final Turn turn;
     private final Addresses addresses;
+    private int endowed;
 
     public Allocator(Turn turn) {
         this.turn = turn;
@@ -49,13 +50,20 @@ public final class Allocator {
         }
     }
 
-    /// @return when to try again, if a network has no free address for the service
+    /// Has room for a batch of its own, so that a service gets its address even if its tasks fill every turn.
+    ///
+    /// @return when to try again, if that room is used up or a network has no free address for the service
     public Plan service(Id<Service> id) {
         Plan.Draftsman plan = turn.plan();
         turn.view().services().find(id).ifPresent(service -> {
             Service.Endpoint given = endpoint(service, plan);
-            if (!given.equals(service.endpoint())) {
+            if (given.equals(service.endpoint())) {
+                return;
+            }
+            if (endowed++ < turn.limits().batchChanges()) {
                 plan.put(service.endowed(given));
+            } else {
+                plan.askAt(turn.now());
             }
         });
         return plan.plan();

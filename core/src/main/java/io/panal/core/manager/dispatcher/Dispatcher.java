@@ -206,21 +206,24 @@ public final class Dispatcher {
                     .keySet()
                     .removeIf(known -> !sessions.containsKey(known)
                             && turn.view().nodes().find(known).isEmpty());
-            callDown(turn);
+            if (callDown(turn)) {
+                dead.clear();
+            }
             calmUntil = calm(turn.view(), turn.now());
         }
-        dead.clear();
     }
 
     /// Has room for a batch of its own, because reports may fill every turn of a busy leader. What is left over is
     /// still overdue in the next turn.
-    private void callDown(Turn turn) {
+    ///
+    /// @return whether it has reached the last node
+    private boolean callDown(Turn turn) {
         View view = turn.view();
         Duration grace = grace(view);
         int most = turn.draft().size() + turn.limits().batchChanges();
         for (Node node : view.nodes().all()) {
             if (turn.draft().size() >= most) {
-                return;
+                return false;
             }
             if (node.isDown()) {
                 orphan(node, turn, most);
@@ -230,6 +233,7 @@ public final class Dispatcher {
                 part(node.id(), SILENT);
             }
         }
+        return true;
     }
 
     /// The last turn's batch was committed, so its reports are in the state.

@@ -68,15 +68,20 @@ final class Jobs {
         NavigableMap<Long, NavigableMap<Slot.Key, Slot>> iterations = iterations(service, turn.view(), plan);
         if (hasBegun(service)) {
             iterations.forEach((iteration, slots) -> {
-                // A former one of which something was given up stays as it is, and one from before an update.
-                if (iteration == iteration(service)
-                        || slots.values().stream()
-                                .noneMatch(slot -> slot.wanted().isEmpty() || !isPresent(slot, service))) {
+                if (iteration == iteration(service) || continues(slots, service)) {
                     fill(new Iteration(service, job, iteration), slots, turn, plan);
                 }
             });
         }
         return plan.plan();
+    }
+
+    /// A former iteration ends if something of it was given up, if it is from before an update, or if the reaper has
+    /// begun to delete it, which it does from the first slot on.
+    private static boolean continues(NavigableMap<Slot.Key, Slot> slots, Service service) {
+        return !slots.isEmpty()
+                && slots.firstKey().number() == 0
+                && slots.values().stream().noneMatch(slot -> slot.wanted().isEmpty() || !isPresent(slot, service));
     }
 
     private static boolean isPresent(Slot slot, Service service) {
