@@ -9,6 +9,7 @@ After all tasks run, these steps follow:
     snapshot   all managers write a snapshot while a client writes
     leader     kill -9 of the leader, until a write succeeds and until all nodes are back; no task may be replaced
     join       a new manager replaces the killed one and receives the state
+    silence    all nodes end at once, until all are marked as down; not by default, because it doubles the tasks
 
 Needs root, a built tree, nft, a JDK 25 and, for the defaults, 22 GB of memory. Everything runs in network namespaces of its own.
 Ends with 1 if a step fails or takes longer than --patience.
@@ -197,8 +198,18 @@ def join(swarm, nodes):
     say(f"a new manager has the state after {time.monotonic() - begin:.0f} s")
 
 
+def silence(swarm, nodes):
+    def ready():
+        return sum(node["Status"]["State"] == "ready" for node in call(living.socket, "GET", '/nodes?filters={"role":["worker"]}'))
+
+    living = next(manager for manager in swarm.managers if manager.process.poll() is None)
+    nodes.process.kill()
+    took = until("all nodes are down", lambda: time.sleep(1) or ready() == 0, chosen.patience)
+    say(f"all nodes are down after {took:.0f} s; a write then takes {timed(lambda: write(living)):.2f} s")
+
+
 def main():
-    steps = {step.__name__: step for step in (lists, snapshot, leader, join)}
+    steps = {step.__name__: step for step in (lists, snapshot, leader, join, silence)}
     wanted = [steps.get(name) or options.error(f"no step is called {name}") for name in chosen.steps.split(",") if name]
     os.environ["PANAL_DAEMON_HEAP"] = chosen.heap
     swarm = Swarm("panal-million", panal, chosen.keep_log)
