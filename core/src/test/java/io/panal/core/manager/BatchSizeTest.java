@@ -18,7 +18,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/// No batch grows with the cluster. The log would refuse it in every turn, and the leader would store nothing more.
+/// No batch grows with the cluster. The log would refuse it again and again, and its changes would never be stored.
 class BatchSizeTest {
     private static final int CHANGES = 10;
     private static final int WORKERS = 60;
