@@ -99,7 +99,7 @@ final class Changed {
             }
         }
 
-        /// Most changes are a node's own reports that a task gets on. They change its order only if its hooks depend
+        /// Most changes are a node's own reports of a task's progress. They change its order only if its hooks depend
         /// on which task ran first.
         private static boolean hasSameOrder(Task former, Task next, View view) {
             return former.isAssigned()

@@ -22,8 +22,8 @@ import java.util.stream.Stream;
 
 /// Decides which tasks that have found no address or no node are tried again in a turn.
 ///
-/// Trying all of them in each turn would make every request pay for them. The tasks of a revision need the same, so
-/// one of them shows whether trying is of use: the last one, which a turn without room for all changes last.
+/// Trying all of them in each turn would make every request pay for them. All tasks of a revision have the same needs,
+/// so only the one with the highest id is checked. If a turn had no room to update all of them, that one is left over.
 final class Retries {
     private final View view;
     private final Allocator allocator;
@@ -34,8 +34,8 @@ final class Retries {
         this.allocator = allocator;
     }
 
-    /// @param examined the services that this turn has examined; each service is from time to time
-    /// @return the revisions whose tasks may get further now, or get another reason
+    /// @param examined the services that this turn has examined; the sweep includes each one once a minute
+    /// @return the revisions whose tasks may now get an address or a node, or another reason for waiting
     @SuppressWarnings("ReferenceEquality") // unchanged leases are the same object
     static Set<Id<Revision>> due(Turn turn, List<Id<Service>> examined, Allocator allocator) {
         View view = turn.view();
