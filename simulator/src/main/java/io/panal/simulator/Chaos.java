@@ -37,6 +37,7 @@ public final class Chaos {
     private static final int MOST_SERVICES = 5;
     private static final int ATTEMPTS = 10;
     private static final long LONGEST_PAUSE_MILLIS = 6_000;
+    private static final long LONGEST_FAULT_MILLIS = 30_000;
     private static final long SMALL_SKEW_MILLIS = 30_000;
     private static final long LARGE_SKEW_MILLIS = 3_600_000;
 
@@ -77,6 +78,9 @@ public final class Chaos {
         try {
             chaos.rage(steps);
             chaos.calmDown();
+            if (chaos.isVoting) {
+                chaos.disturbMinority();
+            }
             return List.copyOf(chaos.story);
         } catch (RuntimeException broken) {
             List<String> last = chaos.story.subList(Math.max(0, chaos.story.size() - 12), chaos.story.size());
@@ -149,6 +153,20 @@ public final class Chaos {
             throw new BrokenLaw("without faults the cluster reaches the state in its specs: %s; the log is %s"
                     .formatted(open, swarm.log()));
         }
+    }
+
+    private void disturbMinority() {
+        MajorityLaw law = new MajorityLaw(swarm);
+        for (SimulatedMachine follower : law.minority(chance.nextInt(4))) {
+            disturb(follower);
+        }
+        law.checkThrough(Duration.ofMillis(chance.nextLong(LONGEST_FAULT_MILLIS)));
+    }
+
+    private void disturb(SimulatedMachine machine) {
+        HostFault fault = HostFault.values()[chance.nextInt(HostFault.values().length)];
+        tell(machine + " " + fault);
+        fault.apply(swarm, machine);
     }
 
     private void tell(String what) {
@@ -357,7 +375,7 @@ public final class Chaos {
     private void befallManagers() {
         List<ManagerSeat> managers = swarm.managers();
         ManagerSeat one = managers.get(chance.nextInt(managers.size()));
-        switch (chance.nextInt(8)) {
+        switch (chance.nextInt(9)) {
             case 0 -> {
                 tell("kill the daemon of " + one.machine());
                 swarm.stopDaemon(one.machine());
@@ -385,6 +403,7 @@ public final class Chaos {
                         .map(cluster -> LockSettings.locked(cluster, key))
                         .ifPresent(this::ask);
             }
+            case 4 -> disturb(one.machine());
             default -> {
                 if (one.machine().isUp()) {
                     swarm.read(one, Duration.ofSeconds(10), _ -> {});

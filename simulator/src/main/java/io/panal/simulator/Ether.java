@@ -2,21 +2,31 @@ package io.panal.simulator;
 
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /// The network between the machines: who reaches whom, and how long it takes.
 final class Ether {
+    /// The loss of a direction that is cut, per mille.
+    static final int ALL = 1000;
+
     private static final long SHORTEST_MILLIS = 1;
     private static final long USUAL_MILLIS = 4;
     private static final Duration CALL_LIMIT = Duration.ofSeconds(3);
 
     private final World world;
     private final List<List<SimulatedMachine>> islands = new ArrayList<>();
+    /// Directions that lose messages, with the share that they lose, per mille.
+    private final Map<Direction, Integer> losses = new HashMap<>();
+
     private long longestMillis = USUAL_MILLIS;
     private int lossPerMille;
     private int doublePerMille;
+
+    private record Direction(SimulatedMachine from, SimulatedMachine to) {}
 
     Ether(World world) {
         this.world = world;
@@ -28,8 +38,14 @@ final class Ether {
         parts.forEach(part -> islands.add(List.copyOf(part)));
     }
 
+    /// Loses messages in one direction only, until [#heal].
+    void drop(SimulatedMachine from, SimulatedMachine to, int perMille) {
+        losses.put(new Direction(from, to), perMille);
+    }
+
     void heal() {
         islands.clear();
+        losses.clear();
         disturb(USUAL_MILLIS, 0);
     }
 
@@ -57,7 +73,7 @@ final class Ether {
             }
         };
         world.after(CALL_LIMIT, () -> once.accept(() -> failed.accept(false)));
-        if (!carries(from, to) || loses()) {
+        if (!delivers(from, to)) {
             return;
         }
         int times = world.happens(doublePerMille) ? 2 : 1;
@@ -81,19 +97,37 @@ final class Ether {
             return;
         }
         asked.accept(answer -> {
-            if (carries(to, from) && !loses()) {
+            if (delivers(to, from)) {
                 world.after(delay().multipliedBy(from.slowness()), () -> once.accept(() -> answered.accept(answer)));
             }
         });
     }
 
     boolean reaches(SimulatedMachine one, SimulatedMachine other) {
-        return one.isUp() && other.isUp() && (one.equals(other) || island(one) == island(other));
+        return one.isUp() && other.isUp() && (one.equals(other) || isConnected(one, other));
     }
 
     /// Whether the other host's kernel can be reached in both directions, whatever runs there.
     boolean carries(SimulatedMachine one, SimulatedMachine other) {
-        return one.hasPower() && other.hasPower() && island(one) == island(other);
+        return one.hasPower() && other.hasPower() && isConnected(one, other);
+    }
+
+    /// Whether a message that is sent now arrives.
+    boolean delivers(SimulatedMachine from, SimulatedMachine to) {
+        int loss = loss(from, to);
+        return from.hasPower()
+                && to.hasPower()
+                && island(from) == island(to)
+                && !loses()
+                && (loss == 0 || !world.happens(loss));
+    }
+
+    private boolean isConnected(SimulatedMachine one, SimulatedMachine other) {
+        return island(one) == island(other) && loss(one, other) < ALL && loss(other, one) < ALL;
+    }
+
+    private int loss(SimulatedMachine from, SimulatedMachine to) {
+        return losses.getOrDefault(new Direction(from, to), 0);
     }
 
     private int island(SimulatedMachine machine) {

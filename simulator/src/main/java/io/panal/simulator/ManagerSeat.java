@@ -78,6 +78,11 @@ final class ManagerSeat {
         return log.leaderSeenBy(this);
     }
 
+    /// The term in which this manager leads; 0 if it does not.
+    long term() {
+        return leadingTerm;
+    }
+
     boolean leads(long term) {
         return isLeading() && leadingTerm == term;
     }

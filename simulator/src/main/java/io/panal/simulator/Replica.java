@@ -189,6 +189,10 @@ final class Replica {
         heard = world.now();
     }
 
+    void forget(Id<Node> gone) {
+        leader = leader.filter(node -> role == Role.LEADER || !node.equals(gone));
+    }
+
     /// Stands for election: first asks whether it would be elected, unless it has already begun another term.
     void stand(boolean certain) {
         role = Role.CANDIDATE;
@@ -206,7 +210,6 @@ final class Replica {
     }
 
     SimulatedCandidate.Vote voted(SimulatedCandidate.Ballot ballot) {
-        standing.voteAsked(ballot.candidate().node());
         boolean isGiven = votes(ballot);
         return new SimulatedCandidate.Vote(term, isGiven);
     }

@@ -7,10 +7,12 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Consumer;
 
 /// Decides when a simulated manager stands for election: when [Candidacy] says so, or after the log's own timeout.
 final class SimulatedCandidate {
@@ -21,6 +23,7 @@ final class SimulatedCandidate {
     private final Replicas all;
     private final World world;
     private final Replica replica;
+    private final List<Runnable> preVotes = new ArrayList<>();
     private Candidacy candidacy;
     private Instant looked = World.BEGINNING;
     private Duration patience = Replica.LONGEST_SILENCE;
@@ -42,6 +45,7 @@ final class SimulatedCandidate {
 
     void begin() {
         candidacy = new Candidacy(replica.id().node());
+        preVotes.clear();
         rounds++;
         hear(seen());
         replica.later(
@@ -86,8 +90,15 @@ final class SimulatedCandidate {
         hear(new Candidacy.Greeted(by));
     }
 
-    void voteAsked(Id<Node> by) {
-        hear(new Candidacy.VoteAsked(by));
+    private void asked(Ballot ballot, Consumer<Vote> reply) {
+        Runnable answer = () -> reply.accept(replica.voted(ballot));
+        if (ballot.isQuestion()) {
+            preVotes.add(answer);
+            hear(new Candidacy.PreVoteAsked(ballot.candidate().node()));
+        } else {
+            hear(new Candidacy.VoteAsked(ballot.candidate().node()));
+            answer.run();
+        }
     }
 
     void streamBegan(Id<Node> from) {
@@ -119,10 +130,15 @@ final class SimulatedCandidate {
         switch (effect) {
             case Candidacy.Look _ -> replica.later(Duration.ZERO, () -> hear(seen()));
             case Candidacy.Knock(Id<Node> node) -> knock(node);
-            case Candidacy.Stand(boolean isCertain) ->
+            case Candidacy.Forget(Id<Node> leader) -> replica.forget(leader);
+            case Candidacy.AnswerPreVotes _ -> {
+                preVotes.forEach(answer -> replica.later(Duration.ZERO, answer));
+                preVotes.clear();
+            }
+            case Candidacy.Stand _ ->
                 replica.later(Duration.ZERO, () -> {
-                    if (isCertain == replica.leader().isPresent()) {
-                        stand(isCertain);
+                    if (replica.leader().isEmpty()) {
+                        stand(false);
                     }
                 });
         }
@@ -131,9 +147,9 @@ final class SimulatedCandidate {
     private void knock(Id<Node> node) {
         Optional<SimulatedMachine> host = all.of(node).map(other -> other.seat().machine());
         SimulatedMachine own = replica.seat().machine();
-        boolean isCarried =
-                host.filter(other -> all.ether().carries(own, other)).isPresent()
-                        && !all.ether().loses();
+        boolean isCarried = host.filter(
+                        other -> all.ether().delivers(own, other) && all.ether().delivers(other, own))
+                .isPresent();
         Candidacy.Answer answer = !isCarried
                 ? Candidacy.Answer.SILENT
                 : host.get().isUp() ? Candidacy.Answer.LISTENS : Candidacy.Answer.REFUSES;
@@ -172,7 +188,9 @@ final class SimulatedCandidate {
                             replica.seat().machine(),
                             asked.seat().machine(),
                             reply -> asked.entrance()
-                                    .called(replica.id().node(), () -> reply.accept(asked.voted(ballot))),
+                                    .called(
+                                            replica.id().node(),
+                                            () -> asked.standing().asked(ballot, reply)),
                             vote -> {
                                 answered.add(member);
                                 if (vote.isGiven()) {

@@ -200,6 +200,16 @@ public final class SimulatedSwarm {
     /// @param islands groups of machines that can reach only each other; the remaining machines are one more group
     public void partition(List<List<SimulatedMachine>> islands) {
         ether.partition(islands);
+        cutLinks();
+    }
+
+    /// Loses a share of the messages from one machine to others, or from those to it, until [#heal].
+    void drop(List<SimulatedMachine> senders, List<SimulatedMachine> receivers, int perMille) {
+        senders.forEach(from -> receivers.forEach(to -> ether.drop(from, to, perMille)));
+        cutLinks();
+    }
+
+    private void cutLinks() {
         for (AgentSeat agent : agents) {
             agent.link()
                     .filter(link ->

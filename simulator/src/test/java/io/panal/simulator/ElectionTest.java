@@ -9,6 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// Measures how soon managers elect a leader, with many seeds and slow messages.
 class ElectionTest {
@@ -36,6 +37,31 @@ class ElectionTest {
             took.add(untilLed(swarm));
         }
         assertThat(took).allMatch(each -> each.compareTo(Duration.ofSeconds(limitSeconds)) <= 0);
+    }
+
+    @ParameterizedTest
+    @EnumSource(HostFault.class)
+    void aMinorityOfFollowersNeverDeposesTheLeader(HostFault fault) {
+        for (int seed = 1; seed <= 8; seed++) {
+            SimulatedSwarm swarm = SimulatedSwarm.voting(new World(seed), seed % 4 == 0 ? 5 : 3, 1);
+            MajorityLaw law = new MajorityLaw(swarm);
+            for (int time = 0; time < 2; time++) {
+                law.minority(seed + time).forEach(follower -> fault.apply(swarm, follower));
+                law.checkThrough(Duration.ofSeconds(3L * seed));
+            }
+        }
+    }
+
+    @Test
+    void aLeaderWithoutPowerIsSucceededBeforeTheLogsOwnTimeout() {
+        List<Duration> took = new ArrayList<>();
+        for (long seed = 1; seed <= SEEDS; seed++) {
+            SimulatedSwarm swarm = SimulatedSwarm.voting(new World(seed), 3, 1);
+            swarm.world().advance(Duration.ofMillis(100 * seed));
+            swarm.crash(swarm.log().leader().orElseThrow().machine());
+            took.add(untilLed(swarm));
+        }
+        assertThat(took).allMatch(each -> each.compareTo(Duration.ofSeconds(6)) <= 0);
     }
 
     @Test

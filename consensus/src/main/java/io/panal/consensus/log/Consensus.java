@@ -198,7 +198,7 @@ public final class Consensus implements AutoCloseable {
         proofs = new LeadershipProofs(submissions);
         rotation = new KeyProposals(keys, submissions);
         changes = new MemberChanges(server, self, group, client, rotation);
-        elections = new Elections(settings.nodeId(), server, this::division, addressBook::address, watch::broken);
+        elections = new Elections(settings.nodeId(), this::division, addressBook::address, watch::broken);
         snapshots = new Snapshots(server, self, group, machine);
     }
 
@@ -494,6 +494,11 @@ public final class Consensus implements AutoCloseable {
         @Override
         public void voteAsked(String nodeId) {
             elections.voteAsked(nodeId);
+        }
+
+        @Override
+        public void preVoteAsked(String nodeId) {
+            elections.preVoteAsked(nodeId);
         }
 
         @Override

@@ -3,76 +3,55 @@ package io.panal.consensus.log;
 import static java.lang.System.Logger.Level.INFO;
 import static java.lang.System.Logger.Level.WARNING;
 
-import java.io.IOException;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
-import org.apache.ratis.proto.RaftProtos.RaftGroupIdProto;
-import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
-import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
-import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.protocol.TermIndex;
 
-/// Makes Ratis start an election before its own timeout, which counts missing heartbeats.
+/// Does to Ratis what its own election timeout does, but earlier. Ratis 3.3.0 has no public methods for that, and
+/// guards both steps with the division's monitor.
 final class ElectionTrigger {
     private static final System.Logger LOG = System.getLogger(ElectionTrigger.class.getName());
-    private static final String CANDIDATE = "changeToCandidate";
 
-    private final RaftServer server;
+    private ElectionTrigger() {}
 
-    ElectionTrigger(RaftServer server) {
-        this.server = server;
-    }
-
-    /// @param certain whether the leader that Ratis still follows is known to be gone
-    void startElection(RaftServer.Division division, boolean certain) {
-        RaftPeerId leader = division.getInfo().getLeaderId();
-        if (certain && leader != null) {
-            takeOverFrom(division, leader);
-        } else if (!certain && leader == null) {
-            askFirst(division);
+    /// Stops following the leader on this node, so that Ratis grants pre-votes. The leader's next message undoes it.
+    static void forgetLeader(RaftServer.Division division, String nodeId) {
+        synchronized (division) {
+            RaftPeerId leader = division.getInfo().getLeaderId();
+            if (leader == null || !Member.nodeOf(leader.toString()).equals(nodeId)) {
+                return;
+            }
+            try {
+                Object state = method(division, "getState").invoke(division);
+                method(state, "setLeader", RaftPeerId.class, Object.class).invoke(state, null, "lost");
+            } catch (ReflectiveOperationException changed) {
+                LOG.log(WARNING, () -> "elections start only after Ratis's own time-out reason=" + changed);
+            }
         }
     }
 
-    /// Starts an election as if the leader had transferred its leadership to this member.
-    private void takeOverFrom(RaftServer.Division division, RaftPeerId leader) {
-        TermIndex last = division.getRaftLog().getLastEntryTermIndex();
-        if (last == null) {
-            return;
-        }
-        try {
-            var reply = server.startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
-                    .setServerRequest(RaftRpcRequestProto.newBuilder()
-                            .setRequestorId(leader.toByteString())
-                            .setReplyId(division.getId().toByteString())
-                            .setRaftGroupId(RaftGroupIdProto.newBuilder()
-                                    .setId(division.getGroup().getGroupId().toByteString())))
-                    .setLeaderLastEntry(
-                            TermIndexProto.newBuilder().setTerm(last.getTerm()).setIndex(last.getIndex()))
-                    .build());
-            LOG.log(
-                    INFO,
-                    () -> "standing for election after the loss of leader=%s taken=%s"
-                            .formatted(leader, reply.getServerReply().getSuccess()));
-        } catch (IOException e) {
-            LOG.log(INFO, () -> "cannot stand for election reason=" + e.getMessage());
+    /// Asks the others whether they would vote for this member, and starts an election if a majority would.
+    static void startElection(RaftServer.Division division) {
+        synchronized (division) {
+            if (division.getInfo().getLeaderId() != null) {
+                return;
+            }
+            try {
+                method(division, "changeToCandidate", boolean.class).invoke(division, false);
+                LOG.log(INFO, "asking for pre-votes, because this manager has no leader");
+            } catch (InvocationTargetException refused) {
+                // This member is already a candidate.
+                LOG.log(INFO, () -> "cannot stand for election reason=" + refused.getCause());
+            } catch (ReflectiveOperationException changed) {
+                LOG.log(WARNING, () -> "elections start only after Ratis's own time-out reason=" + changed);
+            }
         }
     }
 
-    /// Starts an election as Ratis does after its own timeout: first asks the others whether they would vote. Ratis
-    /// 3.3.0 has no public method for that.
-    private static void askFirst(RaftServer.Division division) {
-        try {
-            Method stand = division.getClass().getDeclaredMethod(CANDIDATE, boolean.class);
-            stand.setAccessible(true);
-            stand.invoke(division, false);
-            LOG.log(INFO, "standing for election, because there is no leader");
-        } catch (InvocationTargetException refused) {
-            // This member is already a candidate, or has just begun to follow a leader.
-            LOG.log(INFO, () -> "cannot stand for election reason=" + refused.getCause());
-        } catch (ReflectiveOperationException changed) {
-            LOG.log(WARNING, () -> "elections start only after Ratis's own time-out reason=" + changed);
-        }
+    private static Method method(Object owner, String name, Class<?>... parameters) throws NoSuchMethodException {
+        Method method = owner.getClass().getDeclaredMethod(name, parameters);
+        method.setAccessible(true);
+        return method;
     }
 }

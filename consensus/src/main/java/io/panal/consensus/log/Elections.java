@@ -12,6 +12,9 @@ import java.net.Socket;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -23,23 +26,25 @@ import org.apache.ratis.server.RaftServer;
 final class Elections implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Elections.class.getName());
     private static final int PROBE_MILLIS = 300;
+    /// Enough for two probes on a busy host; the candidate waits for 3 s.
+    private static final int PRE_VOTE_MILLIS = 1500;
 
     private final Supplier<Optional<RaftServer.Division>> division;
     private final Function<String, Optional<String>> address;
-    private final ElectionTrigger trigger;
+    /// Opens when the pre-votes that wait now may be answered.
+    private final AtomicReference<CountDownLatch> preVotes = new AtomicReference<>(new CountDownLatch(1));
+
     private final ActorLoop<Candidacy.Event, Candidacy.Effect> loop;
 
     /// @param address returns a node's `host:port`
     /// @param broken receives the reason why elections are no longer started
     Elections(
             String nodeId,
-            RaftServer server,
             Supplier<Optional<RaftServer.Division>> division,
             Function<String, Optional<String>> address,
             Consumer<String> broken) {
         this.division = division;
         this.address = address;
-        trigger = new ElectionTrigger(server);
         loop = new ActorLoop<>(
                 "elections", new Candidacy(new Id<>(nodeId)), Candidacy.Woken::new, this::perform, broken);
     }
@@ -54,6 +59,11 @@ final class Elections implements AutoCloseable {
         loop.tell(seen());
     }
 
+    /// Called on Ratis's threads, in the middle of its change.
+    void leaderChanged() {
+        Thread _ = Thread.ofVirtual().name("look").start(this::look);
+    }
+
     void streamBegan(String nodeId) {
         loop.tell(new Candidacy.StreamBegan(new Id<>(nodeId)));
     }
@@ -66,6 +76,17 @@ final class Elections implements AutoCloseable {
         loop.tell(new Candidacy.VoteAsked(new Id<>(nodeId)));
     }
 
+    /// Returns when this member has probed its leader, so that Ratis answers the pre-vote with that knowledge.
+    void preVoteAsked(String nodeId) {
+        CountDownLatch decided = preVotes.get();
+        loop.tell(new Candidacy.PreVoteAsked(new Id<>(nodeId)));
+        try {
+            boolean _ = decided.await(PRE_VOTE_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
     void greeted(String nodeId) {
         loop.tell(new Candidacy.Greeted(new Id<>(nodeId)));
     }
@@ -75,11 +96,11 @@ final class Elections implements AutoCloseable {
             case Candidacy.Look _ -> look();
             case Candidacy.Knock(Id<Node> node) ->
                 Thread.ofVirtual().name("knock").start(() -> loop.tell(new Candidacy.Knocked(node, probe(node))));
-            // Runs on another thread, because Ratis first writes its vote to the disk.
-            case Candidacy.Stand(boolean isCertain) ->
-                Thread.ofVirtual()
-                        .name("stand")
-                        .start(() -> division.get().ifPresent(own -> trigger.startElection(own, isCertain)));
+            case Candidacy.Forget(Id<Node> leader) ->
+                division.get().ifPresent(own -> ElectionTrigger.forgetLeader(own, leader.value()));
+            case Candidacy.AnswerPreVotes _ ->
+                preVotes.getAndSet(new CountDownLatch(1)).countDown();
+            case Candidacy.Stand _ -> division.get().ifPresent(ElectionTrigger::startElection);
         }
     }
 
@@ -128,7 +149,7 @@ final class Elections implements AutoCloseable {
             knock.connect(MemberNames.socketAddress(place.get()), PROBE_MILLIS);
             return Candidacy.Answer.LISTENS;
         } catch (ConnectException refused) {
-            LOG.log(INFO, () -> "leader gone node=%s reason=%s".formatted(node, refused.getMessage()));
+            LOG.log(INFO, () -> "leader refuses connections node=%s reason=%s".formatted(node, refused.getMessage()));
             return Candidacy.Answer.REFUSES;
         } catch (IOException silent) {
             LOG.log(INFO, () -> "leader silent node=%s reason=%s".formatted(node, silent.getMessage()));

@@ -89,6 +89,7 @@ final class MemberWatch implements MemberEvents {
             leadsNoMore();
         }
         leaderIs(nodeId);
+        consensus.elections().leaderChanged();
     }
 
     private void leaderIs(Optional<String> nodeId) {

@@ -10,6 +10,7 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Grpc;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
@@ -27,16 +28,19 @@ record SharedPort(Identity identity, PortServices services, Callers callers)
         implements GrpcServices.Customizer, ServerInterceptor {
     private static final String MEMBERS_ONLY = "ratis.grpc.RaftServerProtocolService";
     private static final String ENTRIES = "appendEntries";
-    private static final String VOTE = "requestVote";
     private static final Duration HANDSHAKE = Duration.ofSeconds(10);
 
-    /// Receives other managers' calls to the log. Called on Ratis's threads; must not block.
+    /// Receives other managers' calls to the log. Called on Ratis's threads; only [#preVoteAsked] may block.
     interface Callers {
         /// Whether the node may use the log now; called for each message of a stream too.
         boolean admits(String nodeId);
 
-        /// The node has asked this member for its vote, or whether it would vote.
+        /// The node has asked this member for its vote.
         void voteAsked(String nodeId);
+
+        /// The node has asked whether this member would vote for it. Ratis gets the question when this returns,
+        /// which may take a second.
+        void preVoteAsked(String nodeId);
 
         /// The node's stream of entries to this member has begun.
         void streamBegan(String nodeId);
@@ -72,8 +76,6 @@ record SharedPort(Identity identity, PortServices services, Callers callers)
         boolean isEntries = method.equals(ENTRIES);
         if (isEntries) {
             callers.streamBegan(manager.get());
-        } else if (method.equals(VOTE)) {
-            callers.voteAsked(manager.get());
         }
         return new Messages<>(next.startCall(call, headers), call, new Caller(manager.get(), isEntries, callers));
     }
@@ -116,6 +118,14 @@ record SharedPort(Identity identity, PortServices services, Callers callers)
             return callers.admits(nodeId);
         }
 
+        void asked(RequestVoteRequestProto request) {
+            if (request.getPreVote()) {
+                callers.preVoteAsked(nodeId);
+            } else {
+                callers.voteAsked(nodeId);
+            }
+        }
+
         void ended() {
             if (isLeading) {
                 callers.streamEnded(nodeId);
@@ -141,6 +151,9 @@ record SharedPort(Identity identity, PortServices services, Callers callers)
                 return;
             }
             if (caller.isAdmitted()) {
+                if (message instanceof RequestVoteRequestProto request) {
+                    caller.asked(request);
+                }
                 super.onMessage(message);
                 return;
             }

@@ -18,6 +18,11 @@ import java.util.stream.Stream;
 /// resort. This class detects a dead leader earlier: the connections of a process close when it ends, and a host
 /// without power does not answer.
 ///
+/// **A member can never be sure that the leader is dead**, because the fault may be in its own network. So it only
+/// stops following the leader, and asks the others whether they would vote for it (the pre-vote of Ongaro's thesis,
+/// section 9.6). A member that is asked probes the leader itself before it answers. A new term therefore begins only
+/// when a majority has lost the leader.
+///
 /// Members take turns in the order of their ids, so that they do not compete. Each round lasts twice as long as
 /// the previous one, until votes arrive within a turn. Rounds become short again if votes arrive in time but are
 /// refused, or if other members can be heard again.
@@ -41,6 +46,8 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
     private Instant standsBackUntil = Instant.MIN;
     /// When another member last asked for a vote or announced its start.
     private Instant othersHeard = Instant.MIN;
+    /// Whether a pre-vote waits for this member's opinion of the leader.
+    private boolean isAsked;
 
     /// This member's role in the Raft engine.
     public enum Role {
@@ -85,6 +92,10 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
     /// Another member asks for this member's vote.
     public record VoteAsked(Id<Node> by) implements Event {}
 
+    /// Another member asks whether this member would vote for it. The Raft engine gets the question after
+    /// [AnswerPreVotes].
+    public record PreVoteAsked(Id<Node> by) implements Event {}
+
     /// Another member announces its start, as every member does.
     public record Greeted(Id<Node> by) implements Event {}
 
@@ -99,12 +110,14 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
     /// Try to connect to the member's address; [Knocked] is the answer.
     public record Knock(Id<Node> node) implements Effect {}
 
-    /// Stand for election.
-    ///
-    /// @param certain whether the leader is known to be dead. If so, this member asks the others for their votes
-    ///     immediately. Otherwise it first asks whether they would vote for it, which does not disturb a living
-    ///     leader.
-    public record Stand(boolean certain) implements Effect {}
+    /// Stop following this leader until its next message. The Raft engine grants no pre-vote while it follows one.
+    public record Forget(Id<Node> leader) implements Effect {}
+
+    /// Pass all waiting pre-votes to the Raft engine, after the effects before this one.
+    public record AnswerPreVotes() implements Effect {}
+
+    /// Ask for pre-votes, and stand for election if a majority grants them. Does nothing if there is a leader.
+    public record Stand() implements Effect {}
 
     /// A leader that may be dead.
     ///
@@ -112,6 +125,10 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
     /// @param pause before the next attempt, if the last one was answered
     /// @param again time of the next attempt; empty while one is in progress
     private record Suspicion(Id<Node> node, Instant since, int silent, Duration pause, Optional<Instant> again) {
+        boolean isUndecided() {
+            return silent > 0 || again.isEmpty();
+        }
+
         Suspicion awaiting() {
             return new Suspicion(node, since, silent, pause, Optional.empty());
         }
@@ -129,7 +146,7 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
 
     /// A time without a leader.
     ///
-    /// @param gone the leader that is known to be dead; the Raft engine may not know it yet
+    /// @param gone the leader that seems dead, and so has no turn
     /// @param round from 0
     /// @param turn when this member stands if there is still no leader
     /// @param latest the latest time to which others can postpone this turn, because a member that can never win
@@ -151,12 +168,25 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
 
     @Override
     public List<Effect> on(Event event, Instant now) {
+        List<Effect> effects = new ArrayList<>(handle(event, now));
+        if (isAsked && suspicion.filter(Suspicion::isUndecided).isEmpty()) {
+            isAsked = false;
+            effects.add(new AnswerPreVotes());
+        }
+        return effects;
+    }
+
+    private List<Effect> handle(Event event, Instant now) {
         return switch (event) {
             case Seen news -> see(news, now);
             case StreamBegan(Id<Node> node) -> trust(node);
             case StreamEnded(Id<Node> node) -> isFollowed(node) ? suspect(node, now) : List.of();
             case Knocked(Id<Node> node, Answer answer) -> heard(node, answer, now);
-            case VoteAsked(Id<Node> by) -> standBack(by, now);
+            case VoteAsked(Id<Node> by) -> {
+                standBack(by, now);
+                yield List.of();
+            }
+            case PreVoteAsked(Id<Node> by) -> checkLeader(by, now);
             case Greeted _ -> beginRounds(now);
             case Woken _ -> wake(now);
         };
@@ -177,11 +207,13 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
     private List<Effect> see(Seen news, Instant now) {
         seen = news;
         Optional<Id<Node>> gone = vacancy.flatMap(Vacancy::gone);
-        if (news.role() == Role.LEADER
-                || (news.leader().isPresent() && !news.leader().equals(gone))) {
+        if (news.role() == Role.LEADER || news.leader().isPresent()) {
             vacancy = Optional.empty();
-            return listen(now.minus(news.silence()), now);
+            // The leader is back, or one of its last messages was late.
+            boolean isBack = gone.isPresent() && gone.equals(news.leader());
+            return isBack ? suspect(gone.get(), now) : listen(now.minus(news.silence()), now);
         }
+        suspicion = Optional.empty();
         if (!news.members().contains(self)) {
             vacancy = Optional.empty();
             return List.of();
@@ -209,6 +241,17 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         return List.of(new Knock(node));
     }
 
+    private List<Effect> checkLeader(Id<Node> asking, Instant now) {
+        isAsked = true;
+        standBack(asking, now);
+        Optional<Id<Node>> leader = seen.leader().filter(node -> !node.equals(self) && vacancy.isEmpty());
+        if (leader.isEmpty() || suspicion.filter(Suspicion::isUndecided).isPresent()) {
+            return List.of();
+        }
+        suspicion = Optional.empty();
+        return suspect(leader.get(), now);
+    }
+
     private List<Effect> trust(Id<Node> node) {
         suspicion = suspicion.filter(doubt -> !doubt.node().equals(node));
         return List.of(new Look());
@@ -222,7 +265,7 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         if (answer == Answer.REFUSES || (answer == Answer.SILENT && doubt.silent() + 1 >= KNOCKS)) {
             suspicion = Optional.empty();
             vacancy = Optional.of(vacant(Optional.of(node), now));
-            return List.of(new Look());
+            return List.of(new Forget(node), new Look());
         }
         // If a process listens, the leader is alive, or is just closing its connections one after the other.
         suspicion = Optional.of(answer == Answer.SILENT ? doubt.unanswered(now) : doubt.answered(now));
@@ -251,7 +294,7 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
     }
 
     /// Another member may ask for a vote before this one knows that there is no leader.
-    private List<Effect> standBack(Id<Node> by, Instant now) {
+    private void standBack(Id<Node> by, Instant now) {
         int round = vacancy.map(Vacancy::round).orElse(0);
         // On a slow connection, requests arrive in every round. After a partition, the first one arrives after a
         // long silence.
@@ -263,7 +306,6 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         // All members receive this request at about the same time, so their turns keep their order.
         standsBackUntil = now.plus(turn(isNews ? 1 : round + 1)).plus(turns(0, Optional.of(by)));
         vacancy = vacancy.map(open -> open.putOff(standsBackUntil));
-        return List.of();
     }
 
     private static Instant later(Instant one, Instant other) {
@@ -306,7 +348,7 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         boolean isStanding = seen.role() == Role.FOLLOWER;
         vacancy = Optional.of(turnAt(
                 now.plus(pause(next, open.gone())), open.gone(), next, isStanding ? Optional.of(now) : open.stood()));
-        return isStanding ? List.of(new Stand(seen.leader().isPresent())) : List.of();
+        return isStanding ? List.of(new Stand()) : List.of();
     }
 
     /// The time from this member's turn to its next one, with a turn for each member.

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.panal.core.member.Candidacy.Answer;
 import io.panal.core.member.Candidacy.Effect;
 import io.panal.core.member.Candidacy.Event;
+import io.panal.core.member.Candidacy.Forget;
 import io.panal.core.member.Candidacy.Knock;
 import io.panal.core.member.Candidacy.Look;
 import io.panal.core.member.Candidacy.Role;
@@ -41,6 +42,9 @@ class CandidacyTest {
     private List<Effect> hear(Event event) {
         List<Effect> wanted = new ArrayList<>();
         for (Effect effect : member.on(event, now)) {
+            if (effect instanceof Forget) {
+                engine = leaderless();
+            }
             wanted.addAll(effect instanceof Look ? hear(engine) : List.of(effect));
         }
         return wanted;
@@ -70,7 +74,7 @@ class CandidacyTest {
         hear(engine);
 
         assertThat(hear(new Candidacy.StreamEnded(A))).containsExactly(new Knock(A));
-        assertThat(hear(new Candidacy.Knocked(A, Answer.REFUSES))).containsExactly(new Stand(true));
+        assertThat(hear(new Candidacy.Knocked(A, Answer.REFUSES))).containsExactly(new Forget(A), new Stand());
     }
 
     @Test
@@ -91,7 +95,48 @@ class CandidacyTest {
 
         hear(new Candidacy.Knocked(A, Answer.SILENT));
         assertThat(pass(Duration.ZERO)).containsExactly(new Knock(A));
-        assertThat(hear(new Candidacy.Knocked(A, Answer.SILENT))).containsExactly(new Stand(true));
+        assertThat(hear(new Candidacy.Knocked(A, Answer.SILENT))).containsExactly(new Forget(A), new Stand());
+    }
+
+    @Test
+    void whoHearsTheLostLeaderAgainDoesNotStandAgain() {
+        hear(engine);
+        hear(new Candidacy.StreamEnded(A));
+        hear(new Candidacy.Knocked(A, Answer.REFUSES));
+
+        engine = following(A, Duration.ZERO);
+        assertThat(hear(engine)).containsExactly(new Knock(A));
+        hear(new Candidacy.Knocked(A, Answer.LISTENS));
+        assertThat(pass(Duration.ofMinutes(1))).containsOnly(new Knock(A));
+    }
+
+    @Test
+    void whoIsAskedForAPreVoteKeepsALeaderThatListens() {
+        hear(engine);
+
+        assertThat(hear(new Candidacy.PreVoteAsked(C))).containsExactly(new Knock(A));
+        assertThat(hear(new Candidacy.Knocked(A, Answer.LISTENS))).containsExactly(new Candidacy.AnswerPreVotes());
+    }
+
+    @Test
+    void whoIsAskedForAPreVoteForgetsADeadLeaderBeforeItAnswers() {
+        hear(engine);
+        hear(new Candidacy.PreVoteAsked(C));
+
+        assertThat(hear(new Candidacy.Knocked(A, Answer.SILENT))).isEmpty();
+        assertThat(pass(Duration.ZERO)).containsExactly(new Knock(A));
+        assertThat(hear(new Candidacy.Knocked(A, Answer.SILENT)))
+                .containsExactly(new Forget(A), new Candidacy.AnswerPreVotes());
+    }
+
+    @Test
+    void whoLeadsOrHasNoLeaderAnswersAPreVoteAtOnce() {
+        for (Seen state : List.of(leaderless(), new Seen(Role.LEADER, Optional.of(B), Duration.ZERO, ALL))) {
+            engine = state;
+            hear(engine);
+
+            assertThat(hear(new Candidacy.PreVoteAsked(C))).containsExactly(new Candidacy.AnswerPreVotes());
+        }
     }
 
     @Test
@@ -113,7 +158,7 @@ class CandidacyTest {
         hear(new Candidacy.Knocked(A, Answer.REFUSES));
 
         assertThat(pass(Candidacy.FIRST_TURN.minusMillis(1))).isEmpty();
-        assertThat(pass(Duration.ofMillis(1))).containsExactly(new Stand(true));
+        assertThat(pass(Duration.ofMillis(1))).containsExactly(new Stand());
     }
 
     @Test
@@ -150,7 +195,7 @@ class CandidacyTest {
         List<Duration> pauses = new ArrayList<>();
         Instant last = now;
         for (int round = 0; round < 6; round++) {
-            while (!pass(Duration.ofMillis(10)).contains(new Stand(false))) {
+            while (!pass(Duration.ofMillis(10)).contains(new Stand())) {
                 assertThat(now).isBefore(last.plusSeconds(60));
                 boolean isCounting = round > 0 && now.isBefore(last.plus(Candidacy.FIRST_TURN.multipliedBy(2)));
                 engine = isCounting ? new Seen(Role.CANDIDATE, Optional.empty(), Duration.ZERO, ALL) : leaderless();
@@ -167,7 +212,7 @@ class CandidacyTest {
     void aMemberAloneStandsAtOnceAndOneThatIsNoneNever() {
         member = new Candidacy(A);
         engine = new Seen(Role.FOLLOWER, Optional.empty(), Duration.ZERO, List.of(A));
-        assertThat(hear(engine)).containsExactly(new Stand(false));
+        assertThat(hear(engine)).containsExactly(new Stand());
 
         member = new Candidacy(C);
         hear(engine);
@@ -178,11 +223,11 @@ class CandidacyTest {
     void whoHasVainlyStoodStandsAgainWhenAnotherMemberIsThere() {
         member = new Candidacy(A);
         engine = leaderless();
-        assertThat(hear(engine)).containsExactly(new Stand(false));
+        assertThat(hear(engine)).containsExactly(new Stand());
         assertThat(pass(Duration.ofMillis(500))).isEmpty();
 
         hear(new Candidacy.Greeted(B));
-        assertThat(pass(Duration.ZERO)).containsExactly(new Stand(false));
+        assertThat(pass(Duration.ZERO)).containsExactly(new Stand());
     }
 
     @Test
@@ -190,7 +235,7 @@ class CandidacyTest {
         engine = leaderless();
         hear(engine);
 
-        assertThat(pass(Duration.ofSeconds(30)).stream().filter(new Stand(false)::equals))
+        assertThat(pass(Duration.ofSeconds(30)).stream().filter(new Stand()::equals))
                 .hasSizeGreaterThan(7);
     }
 
@@ -204,7 +249,7 @@ class CandidacyTest {
             hear(new Candidacy.VoteAsked(A));
         }
 
-        assertThat(wanted).contains(new Stand(false));
+        assertThat(wanted).contains(new Stand());
     }
 
     @Test
@@ -217,6 +262,6 @@ class CandidacyTest {
         engine = leaderless();
 
         hear(new Candidacy.VoteAsked(A));
-        assertThat(pass(Candidacy.FIRST_TURN.multipliedBy(2))).containsExactly(new Stand(false));
+        assertThat(pass(Candidacy.FIRST_TURN.multipliedBy(2))).containsExactly(new Stand());
     }
 }

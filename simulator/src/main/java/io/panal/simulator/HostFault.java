@@ -1,0 +1,47 @@
+package io.panal.simulator;
+
+import java.util.List;
+
+/// A fault that affects one machine only. It lasts until the swarm is healed and the machine runs again.
+enum HostFault {
+    ISOLATED,
+    /// Receives nothing; what it sends arrives.
+    DEAF,
+    /// What it sends is lost.
+    MUTE,
+    /// Reaches all machines but the leader's.
+    CUT_FROM_LEADER,
+    LOSES_PACKETS,
+    DAEMON_KILLED,
+    POWER_LOST;
+
+    private static final int SOME_PER_MILLE = 400;
+
+    void apply(SimulatedSwarm swarm, SimulatedMachine machine) {
+        List<SimulatedMachine> one = List.of(machine);
+        List<SimulatedMachine> others = swarm.machines().stream()
+                .filter(other -> !other.equals(machine))
+                .toList();
+        switch (this) {
+            case ISOLATED -> dropBothWays(swarm, one, others, Ether.ALL);
+            case DEAF -> swarm.drop(others, one, Ether.ALL);
+            case MUTE -> swarm.drop(one, others, Ether.ALL);
+            case CUT_FROM_LEADER ->
+                dropBothWays(
+                        swarm,
+                        one,
+                        swarm.machine("leader").filter(others::contains).stream()
+                                .toList(),
+                        Ether.ALL);
+            case LOSES_PACKETS -> dropBothWays(swarm, one, others, SOME_PER_MILLE);
+            case DAEMON_KILLED -> swarm.stopDaemon(machine);
+            case POWER_LOST -> swarm.crash(machine);
+        }
+    }
+
+    private static void dropBothWays(
+            SimulatedSwarm swarm, List<SimulatedMachine> these, List<SimulatedMachine> those, int perMille) {
+        swarm.drop(these, those, perMille);
+        swarm.drop(those, these, perMille);
+    }
+}

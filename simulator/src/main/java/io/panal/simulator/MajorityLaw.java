@@ -1,0 +1,63 @@
+package io.panal.simulator;
+
+import io.panal.core.manager.control.Answer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Faults of a minority of followers never disturb the majority: its leader stays, in the same term, and answers.
+final class MajorityLaw {
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    /// Longer than every timeout that a fault may have started.
+    private static final Duration AFTERMATH = Duration.ofSeconds(15);
+
+    private final SimulatedSwarm swarm;
+    private final ManagerSeat leader;
+    private final long term;
+
+    /// @param swarm has a leader and no fault
+    MajorityLaw(SimulatedSwarm swarm) {
+        this.swarm = swarm;
+        leader = swarm.log().leader().orElseThrow();
+        term = leader.term();
+    }
+
+    /// As many followers as may fail together, beginning with the one at `first`.
+    List<SimulatedMachine> minority(int first) {
+        List<SimulatedMachine> followers = swarm.managers().stream()
+                .filter(seat -> !seat.equals(leader)
+                        && swarm.log().members().contains(seat.machine().id()))
+                .map(ManagerSeat::machine)
+                .toList();
+        List<SimulatedMachine> chosen = new ArrayList<>();
+        for (int i = 0; i < followers.size() / 2; i++) {
+            chosen.add(followers.get((first + i) % followers.size()));
+        }
+        return chosen;
+    }
+
+    /// Lets the present faults last, ends them, and waits for their consequences.
+    ///
+    /// @throws BrokenLaw if the leader changes or does not answer
+    void checkThrough(Duration faults) {
+        swarm.world().advance(faults);
+        check();
+        swarm.heal();
+        swarm.machines().stream().filter(machine -> !machine.isUp()).forEach(swarm::restart);
+        swarm.world().advance(AFTERMATH);
+        check();
+    }
+
+    private void check() {
+        List<Answer> answers = new ArrayList<>();
+        swarm.read(leader, PATIENCE, answers::add);
+        boolean _ = swarm.world().until(() -> !answers.isEmpty(), PATIENCE);
+        if (!swarm.log().leader().equals(Optional.of(leader))
+                || leader.term() != term
+                || answers.stream().noneMatch(Answer.Done.class::isInstance)) {
+            throw new BrokenLaw("a minority never disturbs the majority: %s led in term %d, answers %s; the log is %s"
+                    .formatted(leader.machine(), term, answers, swarm.log()));
+        }
+    }
+}
