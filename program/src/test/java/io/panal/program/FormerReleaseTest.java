@@ -22,7 +22,7 @@ class FormerReleaseTest {
     @ParameterizedTest(name = "of {0}")
     @ValueSource(strings = "0.1.0")
     void aSwarmIsFoundAsItWasLeft(String release) throws Exception {
-        unpack(release);
+        unpack(release, place);
         try (var daemon = new DaemonProcess(place, Map.of(), List.of(), List.of())) {
             boolean isThere = DaemonProcess.holds(
                     () -> daemon.ask(daemon.socket(), "service", "ls").contains("web"));
@@ -52,7 +52,8 @@ class FormerReleaseTest {
         }
     }
 
-    private void unpack(String release) throws IOException, InterruptedException {
+    /// Creates the data root of a manager in `place/data`.
+    static void unpack(String release, Path place) throws IOException, InterruptedException {
         Path archive = Path.of("src", "test", "resources", "swarm-of-%s.tar.xz".formatted(release));
         Process tar = new ProcessBuilder(
                         "tar",

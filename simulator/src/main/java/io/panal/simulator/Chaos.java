@@ -164,7 +164,8 @@ public final class Chaos {
     }
 
     private void disturb(SimulatedMachine machine) {
-        HostFault fault = HostFault.values()[chance.nextInt(HostFault.values().length)];
+        HostFault[] all = HostFault.values();
+        HostFault fault = all[chance.nextInt(all.length)];
         tell(machine + " " + fault);
         fault.apply(swarm, machine);
     }

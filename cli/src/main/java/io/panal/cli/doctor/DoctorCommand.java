@@ -102,14 +102,13 @@ public final class DoctorCommand implements Subcommand.Action {
             throws CommandFailure, IOException {
         String error = info.text("Swarm.Error");
         if (!error.isEmpty()) {
-            checks.put(
-                    "swarm",
-                    List.of(
-                            new Finding(
-                                    error,
-                                    info.text("Swarm.LocalNodeState").equals("locked")
-                                            ? "docker swarm unlock"
-                                            : "start the other managers; if most of them are lost for good: docker swarm init --force-new-cluster")));
+            String cure = switch (info.text("Swarm.LocalNodeState")) {
+                case "locked" -> "docker swarm unlock";
+                case "error" -> "do as described above; docs/operations.md has each step under \"Damaged files\"";
+                default ->
+                    "start the other managers; if most of them are lost for good: docker swarm init --force-new-cluster";
+            };
+            checks.put("swarm", List.of(new Finding(error, cure)));
             return;
         }
         if (!info.isTrue("Swarm.ControlAvailable")) {

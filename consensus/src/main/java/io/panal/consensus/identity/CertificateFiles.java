@@ -5,6 +5,7 @@ import io.panal.kernel.disk.DurableFile;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -77,7 +78,7 @@ public final class CertificateFiles {
         Optional<String> text = read(key());
         return unlockKey.isEmpty()
                 && text.isPresent()
-                && !Pem.blocks(text.get(), SEALED).isEmpty();
+                && !parsed(key(), () -> Pem.blocks(text.get(), SEALED)).isEmpty();
     }
 
     /// Sets the unlock key.
@@ -105,17 +106,34 @@ public final class CertificateFiles {
         if (rootsText.isEmpty() || text.isEmpty()) {
             return Optional.empty();
         }
-        String keys = opened(text.get());
-        List<byte[]> disk = Pem.blocks(keys, DISK_KEY);
-        if (!disk.isEmpty()) {
-            diskKey = EncryptionKey.decode(disk.getFirst());
+        List<X509Certificate> roots = parsed(roots(), () -> Pem.certificates(rootsText.get()));
+        Credentials credentials = parsed(key(), () -> {
+            String keys = opened(text.get());
+            List<byte[]> disk = Pem.blocks(keys, DISK_KEY);
+            if (!disk.isEmpty()) {
+                diskKey = EncryptionKey.decode(disk.getFirst());
+            }
+            return new Credentials(Pem.key(keys), Pem.certificates(text.get()), roots);
+        });
+        if (roots.isEmpty()) {
+            throw new IOException(roots().path() + " is damaged: it contains no certificate");
         }
-        var credentials =
-                new Credentials(Pem.key(keys), Pem.certificates(text.get()), Pem.certificates(rootsText.get()));
         if (credentials.chain().isEmpty() || !credentials.keyFits()) {
-            throw new IOException(directory + ": the node's key and certificate do not belong together");
+            throw new IOException(key().path() + " is damaged: its key and certificate do not belong together");
         }
         return Optional.of(credentials);
+    }
+
+    private interface Parser<T> {
+        T parse() throws IOException;
+    }
+
+    private static <T> T parsed(DurableFile file, Parser<T> parser) throws IOException {
+        try {
+            return parser.parse();
+        } catch (IOException | IllegalArgumentException unreadable) {
+            throw new IOException("%s is damaged: %s".formatted(file.path(), unreadable.getMessage()), unreadable);
+        }
     }
 
     private String opened(String text) throws IOException {

@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import org.apache.ratis.grpc.server.GrpcLogAppender;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
@@ -41,7 +40,7 @@ final class CommitNotes {
     }
 
     /// Only the sender's own thread uses its fields.
-    private final class Sender extends GrpcLogAppender {
+    private final class Sender extends CheckedSender {
         private long toldCommit = RaftLog.INVALID_LOG_INDEX;
         private long heldNote = RaftLog.INVALID_LOG_INDEX;
         private Deadline heldUntil = Deadline.after(Duration.ZERO);

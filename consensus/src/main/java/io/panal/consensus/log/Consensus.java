@@ -5,6 +5,7 @@ import io.panal.core.member.LogAdmission;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import java.io.IOException;
+import java.net.BindException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -41,6 +42,8 @@ public final class Consensus implements AutoCloseable {
     private final Generation generation;
     private final ClientId client = ClientId.randomId();
     private final CommitNotes notes = new CommitNotes();
+    private final EngineThreads threads = new EngineThreads();
+    private final HostedState machine;
     private final RaftServer server;
     private final MemberWatch watch;
     private final DiskRoom room;
@@ -70,13 +73,14 @@ public final class Consensus implements AutoCloseable {
     /// Opens the log in the directory.
     ///
     /// @throws DiskFullException if the disk has no space for the log; changes nothing
-    /// @throws IOException also if the log is damaged: the node must then leave and join again
+    /// @throws DamagedLogException if a file is damaged: move the directory away, and [#join] as a new member
+    /// @throws IOException also if the port is in use
     public static Consensus restart(ConsensusSettings settings, StateAndListener hosted, SecurePort port)
             throws IOException {
         new DiskRoom(settings.directory()).refuseShortage();
+        LogCheck.verify(settings);
         var consensus = new Consensus(settings, KeyRing.load(settings), hosted, port, Entry.AGAIN);
         consensus.start();
-        consensus.enterGroup();
         return consensus;
     }
 
@@ -91,7 +95,6 @@ public final class Consensus implements AutoCloseable {
         var consensus = new Consensus(settings, keys, hosted, port, new Entry(false, introduction.members()));
         introduction.addresses().forEach(consensus::learnAddress);
         consensus.start();
-        consensus.enterGroup();
         return consensus;
     }
 
@@ -117,8 +120,15 @@ public final class Consensus implements AutoCloseable {
     /// @param by the new generation
     public static void putAside(Path directory, Path aside, long by) throws IOException {
         Generation.overtaken(directory, by);
-        MemberFiles.erase(aside);
-        Files.move(directory, aside);
+        moveAway(directory, aside);
+    }
+
+    /// Moves a closed log away, if there is one; replaces a log that was moved there before.
+    public static void moveAway(Path directory, Path aside) throws IOException {
+        if (Files.exists(directory)) {
+            MemberFiles.erase(aside);
+            Files.move(directory, aside);
+        }
     }
 
     /// Moves a log back after [#putAside]. [#restart] then opens it, and [#removeOthers] recreates the swarm from
@@ -176,9 +186,10 @@ public final class Consensus implements AutoCloseable {
                 node -> addressBook.address(node).isPresent(),
                 hosted.listener()::unknownManagerCalled);
         MemberNames.use(addressBook);
-        var machine = new HostedState(hosted.state(), keys, watch, this::retention);
+        machine = new HostedState(hosted.state(), keys, watch, this::retention);
         var builder = RaftServer.newBuilder()
                 .setServerId(self)
+                .setThreadGroup(threads)
                 .setStateMachine(machine)
                 .setProperties(RatisSettings.properties(settings))
                 .setParameters(SecureRpc.parameters(
@@ -203,18 +214,31 @@ public final class Consensus implements AutoCloseable {
     }
 
     private void start() throws IOException {
-        EngineDefaults.begin(self);
         try {
             server.start();
+            enterGroup();
         } catch (IOException | RuntimeException e) {
-            // Clears Ratis's record, which covers the whole process, that it wanted to end it.
-            EngineDefaults.begin(self);
             close();
-            throw new IOException("the port " + settings.listen() + " cannot be opened: " + e.getMessage(), e);
+            throw startFailure(e);
         }
         PauseMonitor.stop(server);
         watch.begin();
         elections.begin();
+    }
+
+    private IOException startFailure(Exception thrown) {
+        Throwable first = thrown;
+        for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
+            if (cause instanceof DamagedLogException damaged) {
+                return damaged;
+            }
+            if (cause instanceof BindException) {
+                return new IOException(
+                        "the port %s cannot be opened: %s".formatted(settings.listen(), cause.getMessage()), thrown);
+            }
+            first = cause;
+        }
+        return new IOException("the log in %s cannot be opened: %s".formatted(settings.directory(), first), thrown);
     }
 
     private void enterGroup() throws IOException {
@@ -452,8 +476,12 @@ public final class Consensus implements AutoCloseable {
         }
     }
 
-    void snapshotOnly() {
-        snapshots.takeOnly();
+    Snapshots snapshots() {
+        return snapshots;
+    }
+
+    EngineThreads threads() {
+        return threads;
     }
 
     void snapshotDue() {
@@ -504,6 +532,11 @@ public final class Consensus implements AutoCloseable {
         @Override
         public void streamBegan(String nodeId) {
             elections.streamBegan(nodeId);
+        }
+
+        @Override
+        public void snapshotBegan() {
+            machine.deletePartialSnapshots();
         }
 
         @Override

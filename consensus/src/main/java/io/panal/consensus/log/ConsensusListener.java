@@ -28,7 +28,7 @@ public interface ConsensusListener {
     /// [Consensus#restart] when there is space.
     void halted(String why);
 
-    /// This member cannot continue (damaged log, failed disk, diverged state): end the process, so that the
+    /// This member cannot continue (failed disk, diverged state): end the process, so that the
     /// supervisor restarts it.
     void failed(String why);
 }

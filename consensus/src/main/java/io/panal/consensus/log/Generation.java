@@ -94,7 +94,7 @@ record Generation(long number) {
         }
     }
 
-    private Path directory(ConsensusSettings settings) {
+    Path directory(ConsensusSettings settings) {
         return settings.log().resolve(group(settings.clusterId()).getUuid().toString());
     }
 }

@@ -1,13 +1,16 @@
 package io.panal.consensus.log;
 
+import static java.lang.System.Logger.Level.INFO;
+
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
-import java.io.File;
 import java.io.FileInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Optional;
@@ -41,6 +44,8 @@ import org.jspecify.annotations.Nullable;
 final class HostedState extends BaseStateMachine {
     static final byte[] ENTRY = {'e'};
 
+    private static final System.Logger LOG = System.getLogger(HostedState.class.getName());
+
     private final ReplicatedState state;
     private final KeyRing keys;
     private final MemberEvents events;
@@ -48,6 +53,11 @@ final class HostedState extends BaseStateMachine {
     private final KeptSnapshots storage = new KeptSnapshots();
     /// Keys that may be needed for the next snapshot, which can replace the entries that contain them.
     private volatile Optional<DataKeys> ahead = Optional.empty();
+
+    /// Held while the state and the index of its last entry do not agree.
+    private final Object applying = new Object();
+    /// Where Ratis receives snapshots.
+    private volatile Optional<Path> received = Optional.empty();
 
     /// Index of the newest snapshot; 0 if there is none.
     private long snapshotIndex;
@@ -59,11 +69,16 @@ final class HostedState extends BaseStateMachine {
     private final class KeptSnapshots extends SimpleStateMachineStorage {
         /// Whether there is certainly no snapshot: none was found at the start, and none has been written since.
         private volatile boolean isEmpty;
+        /// A snapshot that has replaced a damaged one at the same index; Ratis would keep the former digest.
+        private volatile Optional<SingleFileSnapshotInfo> rewritten = Optional.empty();
 
         // While there is none, Ratis would search the directory for each message.
         @Override
         public @Nullable SingleFileSnapshotInfo getLatestSnapshot() {
-            return isEmpty ? null : super.getLatestSnapshot();
+            SingleFileSnapshotInfo latest = isEmpty ? null : super.getLatestSnapshot();
+            return rewritten
+                    .filter(again -> latest != null && again.getIndex() == latest.getIndex())
+                    .orElse(latest);
         }
 
         @Override
@@ -90,7 +105,24 @@ final class HostedState extends BaseStateMachine {
         super.initialize(server, group, place);
         storage.init(place);
         SnapshotDraft.deleteAll(place.getStorageDir().getStateMachineDir().toPath());
+        received = Optional.of(place.getStorageDir().getTmpDir().toPath());
+        deletePartialSnapshots();
         getLifeCycle().startAndTransition(this::load);
+    }
+
+    MemberEvents events() {
+        return events;
+    }
+
+    /// Deletes what has arrived of snapshots that failed. Ratis 3.3.0 keeps each attempt.
+    void deletePartialSnapshots() {
+        try {
+            if (received.isPresent()) {
+                MemberFiles.erase(received.get());
+            }
+        } catch (IOException failed) {
+            LOG.log(INFO, () -> "could not delete an incomplete snapshot; the next attempt does it reason=" + failed);
+        }
     }
 
     // Ratis requires the state PAUSED before it loads an installed snapshot; the base class does nothing here.
@@ -111,7 +143,14 @@ final class HostedState extends BaseStateMachine {
 
     @Override
     public void reinitialize() throws IOException {
-        getLifeCycle().startAndTransition(this::load);
+        try {
+            synchronized (applying) {
+                getLifeCycle().startAndTransition(this::load);
+            }
+        } catch (IOException | RuntimeException e) {
+            events.broken("cannot load the leader's snapshot: " + e.getMessage());
+            throw e;
+        }
     }
 
     @Override
@@ -126,17 +165,34 @@ final class HostedState extends BaseStateMachine {
         if (snapshot == null) {
             return;
         }
-        File file = snapshot.getFile().getPath().toFile();
-        try (var in = new BufferedInputStream(new SealedInput(
-                ahead.orElseGet(keys::keys), new BufferedInputStream(new FileInputStream(file)), events::loading))) {
+        Path file = snapshot.getFile().getPath();
+        try (var in = decrypted(file)) {
             learnKeys(in, snapshot.getIndex());
             state.restore(in, snapshot.getIndex());
         } catch (IOException | RuntimeException e) {
-            events.broken("cannot load a snapshot: " + file + ": " + e.getMessage());
+            // An intact snapshot can fail too, as when a later release has written it.
+            verify(file);
             throw e;
         }
         ahead = Optional.empty();
         setLastAppliedTermIndex(snapshot.getTermIndex());
+    }
+
+    private InputStream decrypted(Path file) throws IOException {
+        return new BufferedInputStream(new SealedInput(
+                ahead.orElseGet(keys::keys),
+                new BufferedInputStream(new FileInputStream(file.toFile())),
+                events::loading));
+    }
+
+    private void verify(Path snapshot) throws DamagedLogException {
+        try (var in = decrypted(snapshot)) {
+            in.transferTo(OutputStream.nullOutputStream());
+        } catch (IOException | RuntimeException unreadable) {
+            var damaged = new DamagedLogException(snapshot, "it is incomplete, or its checksum is wrong");
+            damaged.initCause(unreadable);
+            throw damaged;
+        }
     }
 
     // A member that receives a snapshot misses the entries with keys. Snapshots of former versions contain none.
@@ -175,11 +231,23 @@ final class HostedState extends BaseStateMachine {
         }
     }
 
-    /// Begins the snapshot that [#takeSnapshot] publishes next. Only for the thread that applies entries.
+    /// Begins the snapshot that [#takeSnapshot] publishes next.
     SnapshotDraft beginSnapshot() throws IOException {
-        SnapshotDraft next = drafted(getLastAppliedTermIndex());
-        draft.set(Optional.of(next));
-        return next;
+        synchronized (applying) {
+            SnapshotDraft next = drafted(getLastAppliedTermIndex());
+            draft.set(Optional.of(next));
+            return next;
+        }
+    }
+
+    /// Puts a written draft in the place of the newest snapshot, if both have the same index. Ratis takes no snapshot
+    /// then.
+    void rewriteIfUnchanged(SnapshotDraft written) throws IOException {
+        SingleFileSnapshotInfo latest = storage.getLatestSnapshot();
+        if (latest != null && latest.getIndex() == written.index()) {
+            draft.set(Optional.empty());
+            storage.rewritten = Optional.of(written.publish());
+        }
     }
 
     private SnapshotDraft drafted(TermIndex last) throws IOException {
@@ -222,8 +290,11 @@ final class HostedState extends BaseStateMachine {
                     ? known
                     : keys.keys()
                             .open(entry.getStateMachineLogEntry().getLogData().toByteArray(), ENTRY);
-            Message answer = apply(entry.getTerm(), entry.getIndex(), ByteBuffer.wrap(content));
-            updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
+            Message answer;
+            synchronized (applying) {
+                answer = apply(entry.getTerm(), entry.getIndex(), ByteBuffer.wrap(content));
+                updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
+            }
             askForSnapshot(entry.getIndex());
             return CompletableFuture.completedFuture(answer);
         } catch (IOException | RuntimeException | Error e) {

@@ -41,8 +41,8 @@ final class KeyRing {
         }
         KeyRing ring = begin(
                 settings,
-                DataKeys.decode(opened.orElseThrow(() -> new IOException(
-                        "the data keys in %s cannot be opened with this node's key".formatted(settings.directory())))));
+                DataKeys.decode(opened.orElseThrow(
+                        () -> new DamagedLogException(settings.keys(), "this node's key does not open it"))));
         next.remove();
         return ring;
     }

@@ -23,5 +23,8 @@ interface MemberEvents {
     /// Everything encrypted with former data keys must be deleted from this disk.
     void keysSettled();
 
+    /// A file that a follower needs is damaged; the state in memory is still right.
+    void damaged(String what);
+
     void broken(String why);
 }

@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
-import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.util.LifeCycle;
@@ -136,13 +135,18 @@ final class MemberWatch implements MemberEvents {
     }
 
     @Override
+    public void damaged(String what) {
+        consensus.snapshots().replaceDamaged(what);
+    }
+
+    @Override
     public void keyKnown(long index) {
         consensus.keyKnown(index);
     }
 
     @Override
     public void keysSettled() {
-        consensus.snapshotOnly();
+        consensus.snapshots().takeOnly();
     }
 
     /// Handles the other members' report that this one was removed.
@@ -187,9 +191,7 @@ final class MemberWatch implements MemberEvents {
     }
 
     private void checkOnce() {
-        if (EngineDefaults.hasGivenUp(RaftPeerId.valueOf(consensus.self().id()))) {
-            broken("Ratis has stopped");
-        }
+        consensus.threads().failure().ifPresent(this::broken);
         Optional<String> full = ++checks % CHECKS_PER_DISK_CHECK == 0 ? room.shortage() : Optional.empty();
         if (full.isPresent()) {
             halt(full.get());

@@ -17,6 +17,8 @@ final class RatisSettings {
     static final int ELECTION_MILLIS_MIN = 5000;
     static final int ELECTION_MILLIS_MAX = 7000;
     static final int STAGING_SECONDS = 30;
+    /// The most that the leader sends a follower in one message.
+    static final int BATCH_BYTES = 2 << 20;
 
     private RatisSettings() {}
 
@@ -65,7 +67,7 @@ final class RatisSettings {
         Log.setSegmentCacheNumMax(properties, 2);
         Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("16MB"));
         Log.setCorruptionPolicy(properties, Log.CorruptionPolicy.EXCEPTION);
-        Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf("2MB"));
+        Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(BATCH_BYTES));
         Log.setWriteBufferSize(properties, SizeInBytes.valueOf("2304KB"));
         Log.setQueueByteLimit(properties, SizeInBytes.valueOf("16MB"));
         // Ratis's default waits 5 s between attempts after a while, which would delay a returning member.

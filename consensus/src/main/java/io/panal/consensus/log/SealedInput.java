@@ -44,6 +44,11 @@ final class SealedInput extends InputStream {
         return part;
     }
 
+    @Override
+    public void close() throws IOException {
+        in.close();
+    }
+
     private void nextChunk() throws IOException {
         last = in.readBoolean();
         int length = in.readInt();

@@ -28,6 +28,7 @@ record SharedPort(Identity identity, PortServices services, Callers callers)
         implements GrpcServices.Customizer, ServerInterceptor {
     private static final String MEMBERS_ONLY = "ratis.grpc.RaftServerProtocolService";
     private static final String ENTRIES = "appendEntries";
+    private static final String SNAPSHOT = "installSnapshot";
     private static final Duration HANDSHAKE = Duration.ofSeconds(10);
 
     /// Receives other managers' calls to the log. Called on Ratis's threads; only [#preVoteAsked] may block.
@@ -44,6 +45,9 @@ record SharedPort(Identity identity, PortServices services, Callers callers)
 
         /// The node's stream of entries to this member has begun.
         void streamBegan(String nodeId);
+
+        /// A leader begins to send a snapshot, so it has given up any earlier one.
+        void snapshotBegan();
 
         /// The node's stream of entries to this member has ended.
         void streamEnded(String nodeId);
@@ -76,6 +80,8 @@ record SharedPort(Identity identity, PortServices services, Callers callers)
         boolean isEntries = method.equals(ENTRIES);
         if (isEntries) {
             callers.streamBegan(manager.get());
+        } else if (method.equals(SNAPSHOT)) {
+            callers.snapshotBegan();
         }
         return new Messages<>(next.startCall(call, headers), call, new Caller(manager.get(), isEntries, callers));
     }

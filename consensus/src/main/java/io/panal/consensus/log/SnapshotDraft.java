@@ -67,6 +67,11 @@ final class SnapshotDraft implements AutoCloseable {
         digest = Optional.of(MD5FileUtil.computeMd5ForFile(path.toFile()));
     }
 
+    /// Index of the last entry that the state contains.
+    long index() {
+        return last.getIndex();
+    }
+
     /// Whether the draft is complete, newer than the entry at `index`, and encrypted with the present keys.
     boolean isUsable(long index, DataKeys present) {
         return digest.isPresent() && file.isOpen() && last.getIndex() > index && keys.equals(present);

@@ -59,7 +59,7 @@ final class Snapshots {
         });
     }
 
-    /// Takes a snapshot on another thread, unless one is being taken. Only for the thread that applies entries.
+    /// Takes a snapshot on another thread, unless one is being taken.
     void take(Retention retention) {
         if (!turn.tryAcquire()) {
             return;
@@ -72,6 +72,30 @@ final class Snapshots {
             turn.release();
             LOG.log(WARNING, () -> "could not begin a snapshot reason=" + failed);
         }
+    }
+
+    /// Writes the state from memory to a new snapshot, and deletes the files that it replaces. Returns at once.
+    ///
+    /// @param damage names the file, for the daemon's log
+    void replaceDamaged(String damage) {
+        if (!turn.tryAcquire()) {
+            return;
+        }
+        LOG.log(
+                WARNING,
+                () -> "a file of the swarm's log is damaged; replacing it by a new snapshot from memory."
+                        + " Check this disk reason=" + damage);
+        Thread _ = Thread.ofPlatform().name("snapshot").daemon().start(() -> {
+            try (SnapshotDraft draft = state.beginSnapshot()) {
+                draft.write();
+                state.rewriteIfUnchanged(draft);
+                takeNow(0);
+            } catch (IOException | RuntimeException failed) {
+                LOG.log(WARNING, () -> "could not take a snapshot reason=" + failed);
+            } finally {
+                turn.release();
+            }
+        });
     }
 
     private void finish(SnapshotDraft draft, Retention retention) {

@@ -44,7 +44,7 @@ final class Cluster implements AutoCloseable {
         prefix = "t" + Integer.toString(Math.abs(directory.toString().hashCode()), 36);
     }
 
-    /// A state that is the list of its entries.
+    /// A state that is the list of its entries, without the blanks that pad them.
     static final class Entries implements ReplicatedState {
         /// A test takes the permit to keep snapshots from being written.
         final Semaphore writing = new Semaphore(1);
@@ -64,7 +64,7 @@ final class Cluster implements AutoCloseable {
             if (fails) {
                 throw new IllegalStateException("cannot apply");
             }
-            entries.add(new String(entry, StandardCharsets.UTF_8));
+            entries.add(new String(entry, StandardCharsets.UTF_8).stripTrailing());
         }
 
         @Override

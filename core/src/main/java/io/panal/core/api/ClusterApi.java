@@ -37,7 +37,7 @@ public final class ClusterApi {
     public ApiResult handle(ApiRequest request, View view, Standing standing) {
         return switch (standing) {
             case Standing.Manager manager -> answered(new Ask(request, view, manager, freshName, keys));
-            case Standing.Outside _, Standing.Worker _, Standing.Locked _ ->
+            case Standing.Outside _, Standing.Worker _, Standing.Locked _, Standing.Unusable _ ->
                 isClusters(request)
                         ? ApiResult.Answered.refused(503, standing.refusal().orElseThrow())
                         : new ApiResult.NotMine();

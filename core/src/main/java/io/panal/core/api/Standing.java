@@ -16,6 +16,11 @@ public sealed interface Standing {
     /// A manager that waits for its unlock key.
     record Locked() implements Standing {}
 
+    /// A node that cannot read the files of its membership.
+    ///
+    /// @param why names the file and the repair, for the user
+    record Unusable(String why) implements Standing {}
+
     /// A manager.
     ///
     /// @param leader empty if this node knows of none
@@ -39,6 +44,7 @@ public sealed interface Standing {
             case Locked _ ->
                 Optional.of("Swarm is encrypted and needs to be unlocked before it can be used. "
                         + "Please use \"docker swarm unlock\" to unlock it.");
+            case Unusable(String why) -> Optional.of(why);
             case Manager _ -> Optional.empty();
         };
     }

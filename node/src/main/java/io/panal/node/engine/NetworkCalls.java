@@ -243,6 +243,7 @@ final class NetworkCalls {
                 throw new HttpRefusal(500, outside.refusal().orElseThrow());
             case Standing.Locked locked ->
                 throw new HttpRefusal(503, locked.refusal().orElseThrow());
+            case Standing.Unusable(String why) -> throw new HttpRefusal(503, why);
         }
     }
 

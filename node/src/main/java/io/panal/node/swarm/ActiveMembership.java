@@ -45,7 +45,6 @@ final class ActiveMembership implements AutoCloseable {
     private static final Duration ROLE_AGAIN = Duration.ofSeconds(10);
     private static final Duration LEADERLESS = Duration.ofSeconds(5);
     private static final Duration VOTES_FIRST = Duration.ofMillis(1500);
-    private static final Duration ROOM_AGAIN = Duration.ofSeconds(2);
     private static final Duration INTRODUCTION_PATIENCE = Duration.ofSeconds(20);
 
     private final SwarmNode.Host host;
@@ -54,6 +53,7 @@ final class ActiveMembership implements AutoCloseable {
     private final Identity identity;
     private final ManagerLinks links;
     private final CertificateRenewal renewals;
+    private final ManagerRecovery recovery;
     private final Trust trust;
     private final WorkerRole agent;
     private volatile Node.Description description;
@@ -89,6 +89,7 @@ final class ActiveMembership implements AutoCloseable {
         links = new ManagerLinks(identity);
         renewals = new CertificateRenewal(
                 identity, certificates, this::dialAddresses, this::selfIssued, this::certificateRoleChanged);
+        recovery = new ManagerRecovery(new Recovering(), new DiskRoom(raftOf(host)), links);
         description = describe();
         trust = new Trust(identity, certificates);
         TaskDirectories here = new TaskDirectories(nodeId(), description, host.run());
@@ -160,7 +161,12 @@ final class ActiveMembership implements AutoCloseable {
         return host.data().resolve("swarm").resolve("raft-former");
     }
 
-    /// Starts the manager role.
+    /// Path of a damaged log that this manager has replaced with the others' state.
+    static Path damagedRaftOf(SwarmNode.Host host) {
+        return host.data().resolve("swarm").resolve("raft-damaged");
+    }
+
+    /// Starts the manager role; with a log that cannot be opened, it starts halted.
     ManagerRole startManager(ManagerRole.Beginning beginning) throws IOException {
         ManagerRole role = new ManagerRole(
                 settings(),
@@ -168,7 +174,7 @@ final class ActiveMembership implements AutoCloseable {
                 beginning,
                 links,
                 new ManagerRole.Endings(
-                        this::resumeWithRoom,
+                        this::recoverIfHalted,
                         () -> LOG.log(INFO, "the other managers removed this one from the log"),
                         this::leftOut,
                         host.broken()));
@@ -179,10 +185,12 @@ final class ActiveMembership implements AutoCloseable {
         role.onLeaderChange(agent::connectAgain);
         manager = Optional.of(role);
         keyLock = Optional.of(new KeyLock(role, certificates, identity, renewals::atOnce));
-        if (role.halted().isPresent()) {
-            resumeWithRoom();
-        }
+        recoverIfHalted();
         return role;
+    }
+
+    private void recoverIfHalted() {
+        manager.filter(role -> role.halt().isPresent()).ifPresent(recovery::begin);
     }
 
     private ConsensusSettings settings() throws IOException {
@@ -197,37 +205,67 @@ final class ActiveMembership implements AutoCloseable {
                 Retention.DEFAULT);
     }
 
-    /// Restarts the manager role once the disk has space for its log.
-    private void resumeWithRoom() {
-        Thread _ = Thread.ofVirtual().name("room-awaited").start(() -> {
-            DiskRoom room = new DiskRoom(raftOf(host));
-            try {
-                while (!closed && room.shortageAfterOne().isPresent()) {
-                    Thread.sleep(ROOM_AGAIN);
+    private final class Recovering implements ManagerRecovery.Owner {
+        @Override
+        public boolean has(ManagerRole role) {
+            return !closed && manager.equals(Optional.of(role));
+        }
+
+        @Override
+        public List<String> otherManagers() {
+            return ActiveMembership.this.otherManagers();
+        }
+
+        @Override
+        public void reopen(ManagerRole halted) {
+            afterClosing(halted, () -> {
+                if (startManager(new ManagerRole.Beginning.Restart()).halt().isEmpty()) {
+                    announce();
+                    LOG.log(INFO, "the manager continues");
                 }
-                resume();
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
+            });
+        }
+
+        // Continues as a promotion, which the next start completes if the daemon is killed. The new member has a new
+        // name, and the leader removes the former one first, so none of the former's votes counts for it.
+        @Override
+        public void replaceLog(ManagerRole damaged) {
+            afterClosing(damaged, () -> {
+                manager = Optional.empty();
+                update(known -> known.roleChanged(false));
+                Consensus.moveAway(raftOf(host), damagedRaftOf(host));
+                LOG.log(
+                        WARNING,
+                        () -> "fetching the swarm's state from the other managers; the damaged copy is kept in "
+                                + damagedRaftOf(host));
+                certificateRoleChanged(identity.name().role());
+            });
+        }
+
+        private void afterClosing(ManagerRole role, Continuation next) {
+            roles.lock();
+            try {
+                if (has(role)) {
+                    keyLock.ifPresent(KeyLock::close);
+                    role.close();
+                    next.run();
+                }
+            } catch (IOException failed) {
+                host.broken().accept("the halted manager could not continue: " + failed.getMessage());
+            } finally {
+                roles.unlock();
             }
-        });
+        }
     }
 
-    private void resume() {
-        roles.lock();
-        try {
-            Optional<ManagerRole> halted = manager.filter(role -> role.halted().isPresent());
-            if (!closed && halted.isPresent()) {
-                keyLock.ifPresent(KeyLock::close);
-                halted.get().close();
-                ManagerRole _ = startManager(new ManagerRole.Beginning.Restart());
-                announce();
-                LOG.log(INFO, "the disk has space again, the manager continues");
-            }
-        } catch (IOException failed) {
-            host.broken().accept("the manager could not continue after its disk was full: " + failed.getMessage());
-        } finally {
-            roles.unlock();
-        }
+    private interface Continuation {
+        void run() throws IOException;
+    }
+
+    private List<String> otherManagers() {
+        return managers.get().stream()
+                .filter(address -> !address.equals(details.advertiseAddress()))
+                .toList();
     }
 
     /// Asks the other managers to add this one to the log's members; this manager already runs by then.
@@ -323,17 +361,18 @@ final class ActiveMembership implements AutoCloseable {
             return;
         }
         IOException last = new IOException("no manager is known");
-        for (String other : managers.get()) {
+        for (String other : otherManagers()) {
             if (closed) {
                 throw new IOException("this node has left");
             }
             try {
                 if (manager.isEmpty() && Consensus.exists(raftOf(host))) {
                     // A promotion was interrupted: the other managers may already count on this log.
-                    ManagerRole again = startManager(new ManagerRole.Beginning.Restart());
-                    if (again.halted().isPresent()) {
-                        throw new IOException(again.halted().get());
-                    }
+                    ManagerRole _ = startManager(new ManagerRole.Beginning.Restart());
+                }
+                Optional<String> halted = manager.flatMap(ManagerRole::halted);
+                if (halted.isPresent()) {
+                    throw new IOException(halted.get());
                 }
                 if (manager.isPresent()) {
                     links.join(other, manager.get().consensus(), MEMBER_PATIENCE);

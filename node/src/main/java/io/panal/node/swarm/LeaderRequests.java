@@ -80,7 +80,7 @@ final class LeaderRequests {
     }
 
     private LeaderRequest.Event asked(Optional<Command> command, Deadline deadline) throws InterruptedException {
-        Optional<ManagerRole.Halt> halt = manager.halt();
+        Optional<Halt> halt = manager.halt();
         if (halt.isPresent()) {
             return new LeaderRequest.Halted(halt.get().why(), halt.get().alone());
         }

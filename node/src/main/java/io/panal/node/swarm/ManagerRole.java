@@ -13,7 +13,6 @@ import io.panal.consensus.log.ChangeResult;
 import io.panal.consensus.log.Consensus;
 import io.panal.consensus.log.ConsensusListener;
 import io.panal.consensus.log.ConsensusSettings;
-import io.panal.consensus.log.DiskFullException;
 import io.panal.consensus.log.JoiningInformation;
 import io.panal.consensus.log.Member;
 import io.panal.consensus.log.Retention;
@@ -71,12 +70,6 @@ public final class ManagerRole implements AutoCloseable {
         record Join(JoiningInformation introduction) implements Beginning {}
     }
 
-    /// The manager has stopped because its disk is full.
-    ///
-    /// @param why a sentence for a user
-    /// @param alone whether there is no other manager, so that no state newer than this one's can exist
-    record Halt(String why, boolean alone) {}
-
     /// Callbacks for the ways in which this role can end by itself.
     ///
     /// @param halted the disk is full: the manager answers, but changes nothing; must not block
@@ -113,10 +106,8 @@ public final class ManagerRole implements AutoCloseable {
     private void restart(ConsensusSettings settings, StateAndListener hosted, SecurePort port) throws IOException {
         try {
             begin(Consensus.restart(settings, hosted, port));
-        } catch (DiskFullException full) {
-            String why = String.valueOf(full.getMessage());
-            LOG.log(ERROR, () -> "manager halted reason=" + why);
-            halt = Optional.of(new Halt(why, false));
+        } catch (IOException failed) {
+            halt = Optional.of(Halt.atStart(failed));
         }
     }
 
@@ -390,9 +381,9 @@ public final class ManagerRole implements AutoCloseable {
 
         @Override
         public void halted(String why) {
-            LOG.log(ERROR, () -> "manager halted reason=" + why);
             whenStarted(() -> {
-                halt = Optional.of(new Halt(why, consensus().members().size() <= 1));
+                halt = Optional.of(new Halt(
+                        Halt.Cause.FULL_DISK, why, consensus().members().size() <= 1));
                 leadership.signal();
                 endings.halted().run();
             });

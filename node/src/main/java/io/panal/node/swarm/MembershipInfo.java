@@ -15,6 +15,8 @@ final class MembershipInfo {
                 .map(MembershipInfo::inside)
                 .or(() -> membership.pending().map(MembershipInfo::pending))
                 .or(() -> membership.locked().map(MembershipInfo::locked))
+                .or(() ->
+                        membership.unusable().map(why -> new Swarm.Membership("", "", "error", false, why, List.of())))
                 .orElseGet(Swarm.Membership::none);
     }
 
@@ -47,10 +49,14 @@ final class MembershipInfo {
                 .filter(manager -> manager.leader().isEmpty())
                 .map(manager -> manager.halted().orElse(Answers.NO_LEADER.why()))
                 .orElse("");
+        boolean isBroken = now.manager()
+                .flatMap(ManagerRole::halt)
+                .filter(halt -> halt.cause() != Halt.Cause.FULL_DISK)
+                .isPresent();
         return new Swarm.Membership(
                 now.nodeId().value(),
                 NodeAddresses.hostOf(now.details().advertiseAddress()),
-                "active",
+                isBroken ? "error" : "active",
                 now.manager().isPresent(),
                 trouble,
                 peers(now));

@@ -39,7 +39,7 @@ final class SwarmInitialization {
         return membership.exclusively(() -> {
             Optional<ActiveMembership> inside = membership.inside();
             if (order.forceNewCluster() && inside.isPresent()) {
-                return recreate(order, inside.get());
+                return recreate(order, listening(order, inside.get()));
             }
             if (order.forceNewCluster() && membership.locked().isPresent()) {
                 throw new HttpRefusal(503, new Standing.Locked().refusal().orElseThrow());
@@ -50,6 +50,19 @@ final class SwarmInitialization {
             LOG.log(INFO, () -> "swarm created cluster=%s node=%s".formatted(details.clusterId(), details.nodeId()));
             return details.nodeId();
         });
+    }
+
+    /// A backup from another host may name a listen address that this one lacks; the request can name another.
+    private ActiveMembership listening(Swarm.Init order, ActiveMembership former) throws IOException {
+        if (former.manager()
+                .flatMap(ManagerRole::halt)
+                .filter(halt -> halt.cause() == Halt.Cause.OTHER)
+                .isEmpty()) {
+            return former;
+        }
+        MembershipFile.Details details = formerAddresses(order, former.details());
+        membership.close();
+        return membership.startSaved(details, former.identity());
     }
 
     /// Recreates the swarm with this node as the only manager; keeps all acknowledged changes that its log holds.
@@ -79,8 +92,9 @@ final class SwarmInitialization {
         ActiveMembership begun = membership.startSaved(details, identity);
         ManagerRole alone =
                 begun.manager().orElseThrow(() -> new IllegalStateException("the manager's files were saved"));
-        if (!alone.awaitLeadership(PATIENCE)) {
-            throw new HttpRefusal(500, "this manager did not become the only leader; see the daemon's log");
+        if (alone.halt().isPresent() || !alone.awaitLeadership(PATIENCE)) {
+            throw new HttpRefusal(
+                    500, alone.halted().orElse("this manager did not become the only leader; see the daemon's log"));
         }
         if (!wasManager) {
             begun.certify();

@@ -1,5 +1,6 @@
 package io.panal.node.swarm;
 
+import static java.lang.System.Logger.Level.ERROR;
 import static java.lang.System.Logger.Level.INFO;
 import static java.lang.System.Logger.Level.WARNING;
 
@@ -8,9 +9,11 @@ import io.panal.consensus.identity.Credentials;
 import io.panal.consensus.identity.EncryptionKey;
 import io.panal.consensus.identity.Identity;
 import io.panal.consensus.log.Consensus;
+import io.panal.core.codec.Codec;
 import io.panal.http.HttpRefusal;
 import io.panal.kernel.disk.DurableFile;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
@@ -21,8 +24,16 @@ final class SwarmMembership implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(SwarmMembership.class.getName());
     private static final String ALREADY =
             "This node is already part of a swarm. Use \"docker swarm leave\" to leave this swarm and join another one.";
+    private static final String UNREADABLE = """
+            This node cannot read its membership in the swarm: %s. Containers keep running. Restore the directory from \
+            a backup and restart the daemon, or run "docker swarm leave --force" here, which removes this node's tasks, \
+            and then "docker swarm join".""";
+    private static final String DOCKERS = """
+            %s belongs to Docker, whose swarm Panal cannot continue. Start Panal with another --data-root, or run \
+            "docker swarm leave --force", which moves that directory to %s.""";
 
     private final SwarmNode.Host host;
+    private final Path directory;
     private final MembershipFile file;
     private final CertificateFiles certificates;
     /// Exists while this node leaves a swarm.
@@ -32,13 +43,14 @@ final class SwarmMembership implements AutoCloseable {
     private volatile @Nullable ActiveMembership inside;
     private volatile Optional<MembershipFile.Details> pending = Optional.empty();
     private volatile Optional<MembershipFile.Details> locked = Optional.empty();
+    private volatile Optional<String> unusable = Optional.empty();
 
     SwarmMembership(SwarmNode.Host host) {
         this.host = host;
-        Path swarm = host.data().resolve("swarm");
-        file = new MembershipFile(swarm.resolve("seat"));
-        leaving = new DurableFile(swarm.resolve("leaving"));
-        certificates = new CertificateFiles(swarm.resolve("certificates"));
+        directory = host.data().resolve("swarm");
+        file = new MembershipFile(directory.resolve("seat"));
+        leaving = new DurableFile(directory.resolve("leaving"));
+        certificates = new CertificateFiles(directory.resolve("certificates"));
     }
 
     SwarmNode.Host host() {
@@ -74,6 +86,11 @@ final class SwarmMembership implements AutoCloseable {
         return locked;
     }
 
+    /// Why the saved membership cannot be used, in sentences for a user; empty if it can, or if there is none.
+    Optional<String> unusable() {
+        return unusable;
+    }
+
     /// Restores the membership of before the restart.
     ///
     /// @return false if the key is wrong
@@ -94,6 +111,10 @@ final class SwarmMembership implements AutoCloseable {
     }
 
     void refuseIfJoined() throws HttpRefusal {
+        Optional<String> why = unusable;
+        if (why.isPresent()) {
+            throw new HttpRefusal(503, why.get());
+        }
         if (inside != null || pending.isPresent() || locked.isPresent()) {
             throw new HttpRefusal(503, ALREADY);
         }
@@ -118,29 +139,61 @@ final class SwarmMembership implements AutoCloseable {
     Optional<MembershipFile.Details> saved() {
         try {
             return file.load();
-        } catch (IOException unreadable) {
+        } catch (IOException | Codec.Malformed unreadable) {
             LOG.log(WARNING, "could not read the swarm membership reason=" + unreadable.getMessage());
             return Optional.empty();
         }
     }
 
-    /// Restores the membership of before a restart, if there was one.
+    /// Restores the membership of before a restart, if there was one. If its files are unusable, changes none of
+    /// them, and the node stays outside the swarm until it leaves.
     void restore() throws IOException {
-        if (leaving.load().isPresent()) {
+        if (leaving.read().isPresent()) {
             delete();
             removeTraces();
         }
-        Optional<MembershipFile.Details> details = file.load();
-        boolean isLocked = details.isPresent() && certificates.isLocked();
-        locked = isLocked ? details : Optional.empty();
-        if (isLocked) {
-            LOG.log(INFO, "the swarm is locked; unlock it with docker swarm unlock");
-        }
-        Optional<Credentials> credentials = locked.isPresent() ? Optional.empty() : certificates.load();
-        if (details.isEmpty() || credentials.isEmpty()) {
+        if (isDockers()) {
+            giveUp(DOCKERS.formatted(directory, dockersAside()));
             return;
         }
-        ActiveMembership _ = startSaved(details.get(), new Identity(credentials.get()));
+        try {
+            restoreSaved();
+        } catch (IOException | Codec.Malformed unreadable) {
+            close();
+            giveUp(UNREADABLE.formatted(unreadable.getMessage()));
+        }
+    }
+
+    private void giveUp(String why) {
+        locked = Optional.empty();
+        unusable = Optional.of(why);
+        LOG.log(ERROR, () -> "not in the swarm reason=" + why);
+    }
+
+    /// Docker 28.5 writes this file on managers and workers.
+    private boolean isDockers() {
+        return Files.exists(directory.resolve("docker-state.json")) && !Files.exists(file.path());
+    }
+
+    private Path dockersAside() {
+        return directory.resolveSibling("swarm-of-docker");
+    }
+
+    private void restoreSaved() throws IOException {
+        Optional<MembershipFile.Details> details = file.load();
+        if (details.isEmpty()) {
+            return;
+        }
+        locked = certificates.isLocked() ? details : Optional.empty();
+        if (locked.isPresent()) {
+            LOG.log(INFO, "the swarm is locked; unlock it with docker swarm unlock");
+            return;
+        }
+        Credentials credentials = certificates
+                .load()
+                .orElseThrow(
+                        () -> new IOException("a file in %s is missing".formatted(directory.resolve("certificates"))));
+        ActiveMembership _ = startSaved(details.get(), new Identity(credentials));
     }
 
     /// Starts the saved membership.
@@ -157,6 +210,12 @@ final class SwarmMembership implements AutoCloseable {
     /// Ends the membership and removes everything of the swarm from this host. If a crash or failure interrupts
     /// this, the next start completes it.
     void leave() throws IOException {
+        if (isDockers()) {
+            if (Files.exists(dockersAside())) {
+                throw new HttpRefusal(409, "%s exists already: move it away first".formatted(dockersAside()));
+            }
+            Files.move(directory, dockersAside());
+        }
         try {
             leaving.save(new byte[0]);
         } catch (IOException full) {
@@ -187,8 +246,10 @@ final class SwarmMembership implements AutoCloseable {
         locked = Optional.empty();
         Consensus.erase(ActiveMembership.raftOf(host));
         Consensus.erase(ActiveMembership.formerRaftOf(host));
-        certificates.remove();
+        Consensus.erase(ActiveMembership.damagedRaftOf(host));
         file.remove();
+        certificates.remove();
+        unusable = Optional.empty();
     }
 
     /// The files stay for the next start.

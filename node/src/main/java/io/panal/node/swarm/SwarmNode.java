@@ -139,6 +139,7 @@ public final class SwarmNode implements Swarm, AutoCloseable {
                 .inside()
                 .map(SwarmNode::standing)
                 .or(() -> membership.locked().map(_ -> new Standing.Locked()))
+                .or(() -> membership.unusable().map(Standing.Unusable::new))
                 .orElseGet(Standing.Outside::new);
     }
 
@@ -308,8 +309,9 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     public void leave(boolean force) throws IOException {
         awaitRestored();
         Optional<ActiveMembership> now = membership.inside();
-        if (membership.locked().isPresent()) {
-            leaveLocked(force);
+        Optional<String> unread = membership.locked().map(_ -> LOCKED).or(membership::unusable);
+        if (unread.isPresent()) {
+            leaveUnread(force, unread.get());
             return;
         }
         if (now.isEmpty()) {
@@ -320,18 +322,19 @@ public final class SwarmNode implements Swarm, AutoCloseable {
             return;
         }
         if (now.get().manager().isPresent() && !force) {
-            throw new HttpRefusal(503, leaveWarning(now.get().manager().get()));
+            ManagerRole manager = now.get().manager().get();
+            throw new HttpRefusal(503, manager.halted().orElseGet(() -> leaveWarning(manager)));
         }
         exclusively(() -> leaveSwarm(now.get()));
     }
 
-    private void leaveLocked(boolean force) throws IOException {
+    private void leaveUnread(boolean force, String why) throws IOException {
         if (!force) {
-            throw new HttpRefusal(503, LOCKED);
+            throw new HttpRefusal(503, why);
         }
         exclusively(() -> {
             membership.leave();
-            LOG.log(INFO, "locked swarm left");
+            LOG.log(INFO, "swarm left without notice to its managers");
             return true;
         });
     }

@@ -151,6 +151,54 @@ class FaultIT {
     }
 
     @Test
+    void aFollowerThatHearsNothingDoesNotDeposeTheLeader() {
+        String leader = cluster.leader();
+        String deaf = Cluster.otherManager(leader);
+        String term = "grep -h ^term= /var/lib/panal/swarm/raft/log/*/current/raft-meta";
+        String before = place.inside(leader, term).must();
+        String rules = "add table inet cut; add chain inet cut in { type filter hook input priority 0; };"
+                + " add rule inet cut in iifname eth0 drop";
+        place.inside(deaf, "nft '%s'".formatted(rules)).must();
+        try {
+            Eventually.holds(
+                    "the follower's opinion",
+                    () -> place.docker(deaf, "info", "--format", "{{.Swarm.Error}}")
+                            .out(),
+                    said -> said.contains("does not have a leader"));
+        } finally {
+            place.inside(deaf, "nft delete table inet cut").must();
+        }
+
+        Eventually.asserted(() -> place.docker(deaf, "node", "ls").must());
+        assertThat(place.inside(deaf, term).must()).isEqualTo(before);
+        assertThat(cluster.leader()).isEqualTo(leader);
+    }
+
+    @Test
+    void aManagerWithADamagedLogFetchesTheStateAgainAsANewMember() {
+        String damaged = Cluster.otherManager(cluster.leader());
+        create("--constraint", "node.hostname==" + damaged, "--replicas", "1");
+        List<String> running = containers(damaged);
+        String member = "tail -c +13 /var/lib/panal/swarm/raft/member";
+        String before = place.inside(damaged, member).must();
+
+        place.inside(
+                        damaged,
+                        "for f in /var/lib/panal/swarm/raft/log/*/current/log_*; do"
+                                + " printf XXXX | dd of=$f bs=1 seek=20 conv=notrunc; done; " + toDaemon("KILL"))
+                .must();
+
+        Eventually.asserted(() -> {
+            assertThat(place.inside(damaged, member).must()).isNotEqualTo(before);
+            assertThat(place.docker(damaged, "service", "ls").must()).contains(NAME);
+        });
+        place.docker(damaged, "service", "update", "-d", "--label-add", "after=damage", NAME)
+                .must();
+        place.inside(damaged, "grep -rq XXXX /var/lib/panal/swarm/raft-damaged").must();
+        assertThat(containers(damaged)).isEqualTo(running);
+    }
+
+    @Test
     void aMachineWithoutPowerLosesItsTasksToOthers() {
         create("--constraint", "node.role==worker", "--replicas", "2");
         place.machine("kill", "worker-1").must();

@@ -1,0 +1,121 @@
+package io.panal.consensus.log;
+
+import io.panal.kernel.time.Deadline;
+import java.io.IOException;
+import java.time.Duration;
+import org.apache.ratis.grpc.server.GrpcLogAppender;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
+import org.apache.ratis.server.leader.LeaderState;
+import org.apache.ratis.server.raftlog.RaftLogIOException;
+import org.apache.ratis.server.storage.FileInfo;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.util.MD5FileUtil;
+import org.jspecify.annotations.Nullable;
+
+/// The leader's sender for one follower. It sends nothing from a damaged file, and only heartbeats for a while after
+/// a failure. Ratis 3.3.0 would send the same file again at once, for ever.
+///
+/// Only the sender's own thread uses its fields.
+class CheckedSender extends GrpcLogAppender {
+    private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
+    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(8);
+    private static final long LOOK_MILLIS = 100;
+
+    private final MemberEvents events;
+    private Duration pause = FIRST_PAUSE;
+    private Deadline pausedUntil = Deadline.after(Duration.ZERO);
+    private boolean hasSentSnapshot;
+    /// Whether the follower needs a snapshot that it does not get now.
+    private boolean isWithholding;
+
+    CheckedSender(RaftServer.Division leader, LeaderState state, FollowerInfo follower) {
+        super(leader, state, follower);
+        events = ((HostedState) leader.getStateMachine()).events();
+    }
+
+    @Override
+    public @Nullable SnapshotInfo shouldInstallSnapshot() {
+        SnapshotInfo needed = super.shouldInstallSnapshot();
+        if (hasSentSnapshot && needed != null) {
+            pause();
+        }
+        // Reading a large snapshot takes seconds, which are wasted on a follower that is down.
+        hasSentSnapshot = needed != null && pausedUntil.isOver() && isAnswering() && verify(needed);
+        isWithholding = needed != null && !hasSentSnapshot;
+        return hasSentSnapshot ? needed : null;
+    }
+
+    private boolean isAnswering() {
+        return getFollower().getLastRpcResponseTime().elapsedTimeMs() < RatisSettings.ELECTION_MILLIS_MIN;
+    }
+
+    private boolean verify(SnapshotInfo snapshot) {
+        FileInfo file = snapshot.getFiles().getFirst();
+        try {
+            if (MD5FileUtil.computeMd5ForFile(file.getPath().toFile()).equals(file.getFileDigest())) {
+                return true;
+            }
+            events.damaged(file.getPath() + " has a wrong checksum");
+        } catch (IOException unreadable) {
+            events.damaged(file.getPath() + " cannot be read: " + unreadable);
+        }
+        pause();
+        return false;
+    }
+
+    private void pause() {
+        pausedUntil = Deadline.after(pause);
+        pause = pause.compareTo(LONGEST_PAUSE) < 0 ? pause.multipliedBy(2) : pause;
+    }
+
+    private boolean isPaused() {
+        return isWithholding || !pausedUntil.isOver();
+    }
+
+    @Override
+    public @Nullable AppendEntriesRequestProto newAppendEntriesRequest(long call, boolean isHeartbeat)
+            throws RaftLogIOException {
+        if (isHeartbeat || isPaused()) {
+            return isHeartbeat || getHeartbeatWaitTimeMs() <= 0 ? super.newAppendEntriesRequest(call, true) : null;
+        }
+        if (!canReadBatch()) {
+            pause();
+            return null;
+        }
+        AppendEntriesRequestProto request = super.newAppendEntriesRequest(call, false);
+        if (request != null && request.getEntriesCount() > 0) {
+            pause = FIRST_PAUSE;
+        }
+        return request;
+    }
+
+    /// Ratis's sender must not meet the failure itself: it would end, and a joining member would count as complete.
+    private boolean canReadBatch() throws RaftLogIOException {
+        long index = getFollower().getNextIndex();
+        try {
+            for (long bytes = 0; bytes <= RatisSettings.BATCH_BYTES; index++) {
+                LogEntryProto entry = getRaftLog().get(index);
+                if (entry == null) {
+                    break;
+                }
+                bytes += entry.getSerializedSize();
+            }
+            return true;
+        } catch (RaftLogIOException unreadable) {
+            // An interrupt fails the read too.
+            if (!isRunning()) {
+                throw unreadable;
+            }
+            events.damaged("the file with entry %d cannot be read: %s".formatted(index, unreadable.getCause()));
+            return false;
+        }
+    }
+
+    @Override
+    public long getWaitTimeMs() {
+        return isPaused() ? LOOK_MILLIS : super.getWaitTimeMs();
+    }
+}

@@ -1,0 +1,162 @@
+package io.panal.consensus.log;
+
+import io.panal.kernel.disk.DurableFile;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
+import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.statemachine.impl.SimpleStateMachineStorage;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
+import org.apache.ratis.util.MD5FileUtil;
+
+/// Checks a member's files before Ratis opens them, because Ratis passes over some kinds of damage and does not name
+/// the file for others. A snapshot's content is checked while it is loaded.
+final class LogCheck {
+    private LogCheck() {}
+
+    /// @throws DamagedLogException for the first file that is damaged or missing
+    static void verify(ConsensusSettings settings) throws IOException {
+        for (Path own : List.of(settings.keys(), settings.memberName(), settings.addresses(), settings.generation())) {
+            if (load(own).isEmpty() && (own.equals(settings.keys()) || own.equals(settings.memberName()))) {
+                throw new DamagedLogException(own, "it is missing");
+            }
+        }
+        Path group = Generation.of(settings).directory(settings);
+        Path current = group.resolve("current");
+        long snapshot = newestSnapshot(group.resolve("sm"));
+        long term = verifySegments(current, snapshot);
+        verifyVote(current.resolve("raft-meta"), term);
+        Path members = current.resolve("raft-meta.conf");
+        verifyMembers(members, snapshot >= 0);
+        // Ratis writes that file when it applies an entry.
+        if (Files.exists(members) && snapshot < 0 && term < 0) {
+            throw new DamagedLogException(current, "the files with the entries are missing");
+        }
+    }
+
+    private static Optional<byte[]> load(Path file) throws DamagedLogException {
+        try {
+            return new DurableFile(file).load();
+        } catch (IOException unreadable) {
+            throw new DamagedLogException(unreadable);
+        }
+    }
+
+    private static List<Path> list(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return List.of();
+        }
+        try (Stream<Path> files = Files.list(directory)) {
+            return files.toList();
+        }
+    }
+
+    /// @return its index; -1 if there is none
+    private static long newestSnapshot(Path directory) throws IOException {
+        long newest = -1;
+        for (Path file : list(directory)) {
+            if (SimpleStateMachineStorage.SNAPSHOT_REGEX
+                    .matcher(file.getFileName().toString())
+                    .matches()) {
+                restoreDigest(file);
+                newest = Math.max(
+                        newest,
+                        SimpleStateMachineStorage.getTermIndexFromSnapshotFile(file.toFile())
+                                .getIndex());
+            }
+        }
+        return newest;
+    }
+
+    /// Ratis finds no snapshot at all if it cannot read one digest. The snapshot's encryption proves its content.
+    private static void restoreDigest(Path snapshot) throws IOException {
+        boolean isReadable;
+        try {
+            isReadable = MD5FileUtil.readStoredMd5ForFile(snapshot.toFile()) != null;
+        } catch (IOException | IllegalArgumentException _) {
+            isReadable = false;
+        }
+        if (!isReadable) {
+            MD5FileUtil.saveMD5File(snapshot.toFile(), MD5FileUtil.computeMd5ForFile(snapshot.toFile()));
+        }
+    }
+
+    /// @return the term of the last entry; -1 if there is none
+    private static long verifySegments(Path directory, long snapshot) throws IOException {
+        List<SegmentFile> segments = list(directory).stream()
+                .flatMap(file -> SegmentFile.of(file).stream())
+                .sorted(Comparator.comparingLong(SegmentFile::first))
+                .toList();
+        long term = -1;
+        long next = snapshot + 1;
+        for (SegmentFile segment : segments) {
+            if (segment.first() > next) {
+                throw new DamagedLogException(
+                        directory,
+                        "the file with the entries %d to %d is missing".formatted(next, segment.first() - 1));
+            }
+            Optional<TermIndex> last = segment.verify();
+            if (last.isPresent()) {
+                term = last.get().getTerm();
+                next = Math.max(next, last.get().getIndex() + 1);
+            }
+        }
+        return term;
+    }
+
+    /// The file has no checksum, but its term is never lower than an entry's.
+    ///
+    /// @param logged the term of the last entry; -1 if there is none
+    private static void verifyVote(Path file, long logged) throws IOException {
+        if (!Files.exists(file)) {
+            throw new DamagedLogException(file, "it is missing");
+        }
+        var vote = new Properties();
+        try {
+            vote.load(new StringReader(Files.readString(file, StandardCharsets.ISO_8859_1)));
+            if (Long.parseLong(vote.getProperty("term", "")) < logged || vote.getProperty("votedFor") == null) {
+                throw new DamagedLogException(file, "its term or vote does not fit the log");
+            }
+        } catch (IllegalArgumentException _) {
+            throw new DamagedLogException(file, "it contains no term");
+        }
+    }
+
+    /// The file has no checksum, but contains each member's name twice.
+    ///
+    /// @param isNeeded whether the log may lack the entry that lists the members
+    private static void verifyMembers(Path file, boolean isNeeded) throws IOException {
+        if (!Files.exists(file)) {
+            if (isNeeded) {
+                throw new DamagedLogException(file, "it is missing");
+            }
+            return;
+        }
+        try {
+            RaftConfigurationProto members =
+                    LogEntryProto.parseFrom(Files.readAllBytes(file)).getConfigurationEntry();
+            if (members.getPeersCount() == 0
+                    || !members.getUnknownFields().asMap().isEmpty()
+                    || !Stream.concat(members.getPeersList().stream(), members.getOldPeersList().stream())
+                            .allMatch(LogCheck::isWhole)) {
+                throw new DamagedLogException(file, "its list of members is wrong");
+            }
+        } catch (InvalidProtocolBufferException _) {
+            throw new DamagedLogException(file, "its list of members cannot be read");
+        }
+    }
+
+    private static boolean isWhole(RaftPeerProto member) {
+        return member.getAddress().equals(MemberNames.target(member.getId().toStringUtf8()));
+    }
+}

@@ -1,0 +1,145 @@
+package io.panal.consensus.log;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.Arrays;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.zip.CRC32C;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.thirdparty.com.google.protobuf.CodedInputStream;
+
+/// One file of Ratis's log: a header, then entries, then zeros. Each entry has its length as a varint, its content,
+/// and a CRC-32C of both (Ratis 3.3.0).
+///
+/// Ratis's own reader errs in both directions. It takes a damaged length for the end of the log, and deletes all
+/// entries after it. And it refuses a write that a power failure has cut short, which was never acknowledged.
+///
+/// @param first index of its first entry
+/// @param last index of its last entry; empty for the file that is still written
+record SegmentFile(Path path, long first, Optional<Long> last) {
+    private static final Pattern NAME = Pattern.compile("log_(?:inprogress_(\\d+)|(\\d+)-(\\d+))");
+    private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
+    /// A disk writes a sector completely or not at all.
+    private static final int SECTOR_BYTES = 512;
+    /// Each entry's content begins with the tag of its term.
+    private static final byte TERM_TAG = 0x08;
+
+    /// @return empty if the file has another kind of name
+    static Optional<SegmentFile> of(Path path) {
+        Matcher name = NAME.matcher(path.getFileName().toString());
+        if (!name.matches()) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                name.group(1) != null
+                        ? new SegmentFile(path, Long.parseLong(name.group(1)), Optional.empty())
+                        : new SegmentFile(
+                                path, Long.parseLong(name.group(2)), Optional.of(Long.parseLong(name.group(3)))));
+    }
+
+    /// An entry's place in the file, which may reach beyond its end.
+    private record Frame(int start, int content, long end) {
+        static Optional<Frame> at(byte[] bytes, int start) {
+            try {
+                var in = CodedInputStream.newInstance(bytes, start, bytes.length - start);
+                int length = in.readRawVarint32();
+                int content = start + in.getTotalBytesRead();
+                return length > 0
+                        ? Optional.of(new Frame(start, content, (long) content + length + Integer.BYTES))
+                        : Optional.empty();
+            } catch (IOException _) {
+                return Optional.empty();
+            }
+        }
+
+        int checksum() {
+            return (int) end - Integer.BYTES;
+        }
+
+        boolean isIntact(byte[] bytes) {
+            if (end > bytes.length) {
+                return false;
+            }
+            var sum = new CRC32C();
+            sum.update(bytes, start, checksum() - start);
+            return (int) sum.getValue() == ByteBuffer.wrap(bytes).getInt(checksum());
+        }
+    }
+
+    /// Checks each entry, and cuts off an interrupted write.
+    ///
+    /// @return the last entry; empty if there is none
+    Optional<TermIndex> verify() throws IOException {
+        byte[] bytes = Files.readAllBytes(path);
+        int used = bytes.length;
+        while (used > 0 && bytes[used - 1] == 0) {
+            used--;
+        }
+        int header = Math.min(used, HEADER.length);
+        if (!Arrays.equals(bytes, 0, header, HEADER, 0, header)) {
+            throw new DamagedLogException(path, "its header is wrong");
+        }
+        Optional<TermIndex> newest = Optional.empty();
+        long next = first;
+        for (int at = HEADER.length; at < used && next <= last.orElse(Long.MAX_VALUE); next++) {
+            Optional<Frame> frame = Frame.at(bytes, at).filter(found -> found.isIntact(bytes));
+            if (frame.isEmpty()) {
+                if (last.isPresent() || !isInterruptedWrite(bytes, at, used)) {
+                    throw new DamagedLogException(path, "entry %d has a wrong checksum".formatted(next));
+                }
+                truncate(at);
+                break;
+            }
+            newest = Optional.of(entry(bytes, frame.get(), next));
+            at = (int) frame.get().end();
+        }
+        if (next <= last.orElse(-1L)) {
+            throw new DamagedLogException(path, "it ends before entry " + next);
+        }
+        return newest;
+    }
+
+    private TermIndex entry(byte[] bytes, Frame frame, long expected) throws IOException {
+        var entry =
+                LogEntryProto.parseFrom(ByteBuffer.wrap(bytes, frame.content(), frame.checksum() - frame.content()));
+        if (entry.getIndex() != expected) {
+            throw new DamagedLogException(path, "it has entry %d in place of %d".formatted(entry.getIndex(), expected));
+        }
+        return TermIndex.valueOf(entry);
+    }
+
+    /// Whether the entry at `start` lacks whole sectors at its end, and no entry follows.
+    ///
+    /// @param used only zeros follow from here
+    private static boolean isInterruptedWrite(byte[] bytes, int start, int used) {
+        long unwritten = Math.min(bytes.length, Math.ceilDiv(used, SECTOR_BYTES) * (long) SECTOR_BYTES);
+        long end = Frame.at(bytes, start).map(Frame::end).orElse(used - start < 4 ? Long.MAX_VALUE : 0L);
+        if (end <= unwritten) {
+            return false;
+        }
+        for (int at = start + 1; at < used; at++) {
+            if (Frame.at(bytes, at)
+                    .filter(later -> later.content() < used && bytes[later.content()] == TERM_TAG)
+                    .filter(later -> later.isIntact(bytes))
+                    .isPresent()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void truncate(int size) throws IOException {
+        try (var file = FileChannel.open(path, StandardOpenOption.WRITE)) {
+            file.truncate(size);
+            file.force(true);
+        }
+    }
+}

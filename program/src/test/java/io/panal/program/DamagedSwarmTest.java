@@ -1,0 +1,80 @@
+package io.panal.program;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The daemon starts whatever its directory `swarm` contains, and says how to repair it.
+class DamagedSwarmTest {
+    @TempDir
+    private Path place;
+
+    private DaemonProcess started() throws IOException {
+        return new DaemonProcess(place, Map.of(), List.of(), List.of());
+    }
+
+    private static String ask(DaemonProcess daemon, String... words) {
+        return daemon.ask(daemon.socket(), words);
+    }
+
+    private static void assertExplainedAndRepaired(DaemonProcess daemon, Path named) throws Exception {
+        boolean isUp = DaemonProcess.holds(() -> ask(daemon, "info").contains("Swarm: error"));
+        assertThat(isUp).as(daemon.logged()).isTrue();
+        for (String command :
+                List.of("info", "doctor", "service ls", "swarm leave", "swarm init --force-new-cluster")) {
+            assertThat(ask(daemon, command.split(" "))).as(command).contains(named + " ", "docker swarm leave --force");
+        }
+        assertThat(ask(daemon, "ps")).startsWith("CONTAINER ID");
+
+        assertThat(ask(daemon, "swarm", "leave", "--force")).contains("Node left the swarm.");
+        assertThat(ask(daemon, "info")).contains("Swarm: inactive");
+        assertThat(ask(daemon, "swarm", "init", "--advertise-addr", "127.0.0.1"))
+                .contains("Swarm initialized");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"log_inprogress_0", "seat", "swarm-node.key"})
+    void theOnlyManagerNamesItsDamagedFile(String name) throws Exception {
+        FormerReleaseTest.unpack("0.1.0", place);
+        Path file;
+        try (Stream<Path> all = Files.walk(place)) {
+            file = all.filter(path -> path.endsWith(name)).findFirst().orElseThrow();
+        }
+        byte[] bytes = Files.readAllBytes(file);
+        for (int i = 100; i < 104; i++) {
+            bytes[i] ^= (byte) 0xff;
+        }
+        Files.write(file, bytes);
+
+        try (var daemon = started()) {
+            assertExplainedAndRepaired(daemon, file);
+        }
+    }
+
+    @Test
+    void nothingOfDockersSwarmIsLost() throws Exception {
+        Path swarm = place.resolve("data/swarm");
+        List<String> files = List.of("docker-state.json", "certificates/swarm-node.key", "raft/wal-v3-encrypted/0.wal");
+        for (String name : files) {
+            Files.createDirectories(swarm.resolve(name).getParent());
+            Files.writeString(swarm.resolve(name), name);
+        }
+
+        try (var daemon = started()) {
+            assertExplainedAndRepaired(daemon, swarm);
+        }
+
+        for (String name : files) {
+            assertThat(place.resolve("data/swarm-of-docker").resolve(name)).hasContent(name);
+        }
+    }
+}
