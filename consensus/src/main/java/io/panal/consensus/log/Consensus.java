@@ -520,6 +520,11 @@ public final class Consensus implements AutoCloseable {
         }
 
         @Override
+        public String member() {
+            return self.toString();
+        }
+
+        @Override
         public void voteAsked(String nodeId) {
             elections.voteAsked(nodeId);
         }

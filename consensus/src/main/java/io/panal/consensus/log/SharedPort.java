@@ -10,7 +10,11 @@ import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import org.apache.ratis.grpc.server.GrpcServices;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.thirdparty.io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import org.apache.ratis.thirdparty.io.grpc.Grpc;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
@@ -28,13 +32,15 @@ record SharedPort(Identity identity, PortServices services, Callers callers)
         implements GrpcServices.Customizer, ServerInterceptor {
     private static final String MEMBERS_ONLY = "ratis.grpc.RaftServerProtocolService";
     private static final String ENTRIES = "appendEntries";
-    private static final String SNAPSHOT = "installSnapshot";
     private static final Duration HANDSHAKE = Duration.ofSeconds(10);
 
     /// Receives other managers' calls to the log. Called on Ratis's threads; only [#preVoteAsked] may block.
     interface Callers {
         /// Whether the node may use the log now; called for each message of a stream too.
         boolean admits(String nodeId);
+
+        /// This member's name in the log.
+        String member();
 
         /// The node has asked this member for its vote.
         void voteAsked(String nodeId);
@@ -80,8 +86,6 @@ record SharedPort(Identity identity, PortServices services, Callers callers)
         boolean isEntries = method.equals(ENTRIES);
         if (isEntries) {
             callers.streamBegan(manager.get());
-        } else if (method.equals(SNAPSHOT)) {
-            callers.snapshotBegan();
         }
         return new Messages<>(next.startCall(call, headers), call, new Caller(manager.get(), isEntries, callers));
     }
@@ -120,15 +124,36 @@ record SharedPort(Identity identity, PortServices services, Callers callers)
     /// @param isLeading whether the call is the stream of entries and heartbeats, which ends at once when the
     ///   leader's process dies
     private record Caller(String nodeId, boolean isLeading, Callers callers) {
-        boolean isAdmitted() {
-            return callers.admits(nodeId);
+        /// Why the message must not reach Ratis; empty if it may.
+        Optional<String> refusal(Object message) {
+            if (!callers.admits(nodeId)) {
+                return Optional.of(notMember(nodeId));
+            }
+            // Ratis 3.3.0 does not compare the names, so a node that joined again would answer for its former
+            // membership, whose votes it has forgotten.
+            return receiver(message)
+                    .map(to -> to.getReplyId().toStringUtf8())
+                    .filter(to -> !to.equals(callers.member()))
+                    .map("the member %s is no longer at this address"::formatted);
         }
 
-        void asked(RequestVoteRequestProto request) {
-            if (request.getPreVote()) {
-                callers.preVoteAsked(nodeId);
-            } else {
-                callers.voteAsked(nodeId);
+        private static Optional<RaftRpcRequestProto> receiver(Object message) {
+            return switch (message) {
+                case AppendEntriesRequestProto entries -> Optional.of(entries.getServerRequest());
+                case InstallSnapshotRequestProto snapshot -> Optional.of(snapshot.getServerRequest());
+                case RequestVoteRequestProto vote -> Optional.of(vote.getServerRequest());
+                case StartLeaderElectionRequestProto transfer -> Optional.of(transfer.getServerRequest());
+                default -> Optional.empty();
+            };
+        }
+
+        void announce(Object message) {
+            switch (message) {
+                case RequestVoteRequestProto vote when vote.getPreVote() -> callers.preVoteAsked(nodeId);
+                case RequestVoteRequestProto _ -> callers.voteAsked(nodeId);
+                case InstallSnapshotRequestProto snapshot
+                when snapshot.getSnapshotChunk().getRequestIndex() == 0 -> callers.snapshotBegan();
+                default -> {}
             }
         }
 
@@ -139,7 +164,7 @@ record SharedPort(Identity identity, PortServices services, Callers callers)
         }
     }
 
-    /// Ends a call at the first message after its sender was removed from the members.
+    /// Ends a call at the first message that comes from a removed member, or is meant for one.
     private static final class Messages<Q> extends SimpleForwardingServerCallListener<Q> {
         private final ServerCall<Q, ?> call;
         private final Caller caller;
@@ -156,17 +181,16 @@ record SharedPort(Identity identity, PortServices services, Callers callers)
             if (refused) {
                 return;
             }
-            if (caller.isAdmitted()) {
-                if (message instanceof RequestVoteRequestProto request) {
-                    caller.asked(request);
-                }
+            Optional<String> refusal = caller.refusal(message);
+            if (refusal.isEmpty()) {
+                caller.announce(message);
                 super.onMessage(message);
                 return;
             }
             refused = true;
             // Ratis sees a caller that has disconnected.
             super.onCancel();
-            call.close(Status.PERMISSION_DENIED.withDescription(notMember(caller.nodeId())), new Metadata());
+            call.close(Status.PERMISSION_DENIED.withDescription(refusal.get()), new Metadata());
             caller.ended();
         }
 

@@ -228,6 +228,18 @@ class DamageTest {
     }
 
     @Test
+    void aNodeThatLostItsLogDoesNotAcknowledgeForItsFormerMembership() throws Exception {
+        MemberUnderTest second = cluster.join("b");
+        cluster.write("before");
+        cluster.stop(second);
+        second.consensus =
+                Consensus.join(second.settings(), first.consensus.introduction(), second.hosted(), second.securePort());
+
+        assertThat(first.consensus.submit(first.term, new byte[1])).isNotInstanceOf(Submission.Committed.class);
+        assertThat(second.state.all()).isEmpty();
+    }
+
+    @Test
     void aFollowerKeepsNothingOfSnapshotsThatFailed() throws Exception {
         keepOnlyInSnapshot();
         MemberUnderTest joining = cluster.node("b", NodeRole.MANAGER);

@@ -49,7 +49,7 @@ public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderReq
     /// There was no answer. The leader may have carried out the request.
     public record Lost() implements Event {}
 
-    /// This manager has stopped because its disk is full.
+    /// This manager has halted, as when its disk is full.
     ///
     /// @param why for the user
     /// @param alone whether it is the only manager; its state is then the newest
@@ -139,7 +139,16 @@ public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderReq
             return over();
         }
         Answer answer = kept.orElseGet(() -> done(view.version()));
-        return new End(isRepeated && command.isPresent() ? Repetition.settled(command.get(), answer, view) : answer);
+        if (!isRepeated || command.isEmpty()) {
+            return new End(answer);
+        }
+        Answer settled = Repetition.settled(command.get(), answer, view);
+        return new End(view.version() < wanted ? doneOrUnknown(settled) : settled);
+    }
+
+    /// Without the newest state, the refusal of a repeated command says nothing about its first attempt.
+    private static Answer doneOrUnknown(Answer answer) {
+        return answer instanceof Answer.Done ? answer : Repetition.UNKNOWN;
     }
 
     private Effect lost(Instant now) {
@@ -161,7 +170,7 @@ public final class LeaderRequest implements Actor<LeaderRequest.Event, LeaderReq
     }
 
     private Effect over() {
-        return new End(kept.orElse(Answers.NO_LEADER));
+        return new End(kept.map(LeaderRequest::doneOrUnknown).orElse(Answers.NO_LEADER));
     }
 
     private static Answer done(long version) {

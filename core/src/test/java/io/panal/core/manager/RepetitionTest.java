@@ -74,7 +74,8 @@ class RepetitionTest {
         assertThat(again(change)).isEqualTo(new Answer.Done("cfgid", changed, List.of()));
 
         cluster.ask(new Command.UpdateConfig(ID, changed, Map.of("colour", "red")));
-        assertThat(again(change)).isInstanceOf(Answer.OutOfSequence.class);
+        // "Out of sequence" would say that the colour was never blue.
+        assertThat(again(change)).isEqualTo(Repetition.UNKNOWN);
     }
 
     private long version() {

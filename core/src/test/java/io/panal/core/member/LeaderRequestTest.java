@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Answers;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.Repetition;
 import io.panal.core.member.LeaderRequest.Ask;
 import io.panal.core.member.LeaderRequest.AwaitLeader;
 import io.panal.core.member.LeaderRequest.AwaitView;
@@ -63,6 +64,17 @@ class LeaderRequestTest {
         assertThat(hear(new LeaderRequest.Viewed(View.EMPTY)))
                 .isInstanceOfSatisfying(
                         End.class, end -> assertThat(end.answer()).isInstanceOf(Answer.Done.class));
+    }
+
+    @Test
+    void theRefusalOfASecondAttemptIsNoAnswerWithoutTheNewestState() {
+        hear(new LeaderRequest.Begun());
+        hear(new LeaderRequest.Lost());
+        hear(new LeaderRequest.Waited());
+        hear(new LeaderRequest.Answered(MISSING));
+        now = DEADLINE;
+
+        assertThat(hear(new LeaderRequest.NotLed(false))).isEqualTo(new End(Repetition.UNKNOWN));
     }
 
     @Test

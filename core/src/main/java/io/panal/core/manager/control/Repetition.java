@@ -14,6 +14,11 @@ import java.util.function.Predicate;
 /// The sender chooses the ids, and updates name the version on which they are based. Therefore the second
 /// execution of a command is refused, and the state shows whether the first one succeeded.
 public final class Repetition {
+    /// The result of a repeated command if nothing shows whether the first attempt succeeded. The refusal of the
+    /// second attempt would tell the client that nothing has happened.
+    public static final Answer UNKNOWN = new Answer.Unavailable(
+            "the swarm's leader changed during this request, so it may or may not have been carried out: inspect the object before you repeat it");
+
     private Repetition() {}
 
     /// Whether a second attempt does no harm if the first one succeeded.
@@ -130,8 +135,10 @@ public final class Repetition {
     private static <T extends Stored<T>> Answer changed(
             Answer last, Table<T> objects, Id<T> id, Predicate<T> isAsAsked) {
         Optional<T> found = objects.find(id).filter(isAsAsked);
-        return last instanceof Answer.OutOfSequence && found.isPresent()
-                ? Answers.done(id, found.get().meta().version().index())
-                : last;
+        if (!(last instanceof Answer.OutOfSequence)) {
+            return last;
+        }
+        // The first attempt may have succeeded, and another update followed it.
+        return found.isPresent() ? Answers.done(id, found.get().meta().version().index()) : UNKNOWN;
     }
 }
