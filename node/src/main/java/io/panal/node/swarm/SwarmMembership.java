@@ -24,13 +24,6 @@ final class SwarmMembership implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(SwarmMembership.class.getName());
     private static final String ALREADY =
             "This node is already part of a swarm. Use \"docker swarm leave\" to leave this swarm and join another one.";
-    private static final String UNREADABLE = """
-            This node cannot read its membership in the swarm: %s. Containers keep running. Restore the directory from \
-            a backup and restart the daemon, or run "docker swarm leave --force" here, which removes this node's tasks, \
-            and then "docker swarm join".""";
-    private static final String DOCKERS = """
-            %s belongs to Docker, whose swarm Panal cannot continue. Start Panal with another --data-root, or run \
-            "docker swarm leave --force", which moves that directory to %s.""";
 
     private final SwarmNode.Host host;
     private final Path directory;
@@ -153,14 +146,19 @@ final class SwarmMembership implements AutoCloseable {
             removeTraces();
         }
         if (isDockers()) {
-            giveUp(DOCKERS.formatted(directory, dockersAside()));
+            giveUp("""
+            %s belongs to Docker, whose swarm Panal cannot continue. Start Panal with another --data-root, or run \
+            "docker swarm leave --force", which moves that directory to %s.""".formatted(directory, dockersAside()));
             return;
         }
         try {
             restoreSaved();
         } catch (IOException | Codec.Malformed unreadable) {
             close();
-            giveUp(UNREADABLE.formatted(unreadable.getMessage()));
+            giveUp("""
+            This node cannot read its membership in the swarm: %s. Containers keep running. Restore the directory from \
+            a backup and restart the daemon, or run "docker swarm leave --force" here, which removes this node's tasks, \
+            and then "docker swarm join".""".formatted(unreadable.getMessage()));
         }
     }
 
