@@ -72,7 +72,7 @@ final class Creation {
             var specification = new RuntimeSpecification(plan, process, host, directory, settings.cgroup(plan)).json();
             var createdAt = records.create(new ContainerRecords.Kept(plan, image.digest()), specification);
             var mounts = lifecycle.prepare(plan.id(), top);
-            VolumeCopy.fill(plan, () -> layers.layers(top), volumes);
+            VolumeCopy.fill(plan, () -> top.isEmpty() ? List.of() : layers.layers(top), volumes, directory);
             var container = track(plan, image.digest(), createdAt);
             container.mountedBy(mounts);
             return container;

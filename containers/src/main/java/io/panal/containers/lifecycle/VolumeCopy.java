@@ -3,6 +3,8 @@ package io.panal.containers.lifecycle;
 import io.panal.containers.plan.ContainerPlan;
 import io.panal.containers.plan.MountPlan;
 import io.panal.containers.specification.VolumeMounts;
+import io.panal.kernel.system.HostMounts;
+import io.panal.kernel.system.PrivateRoot;
 import java.io.IOException;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
@@ -11,14 +13,19 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import java.util.Optional;
 
 /// Copies the image's files at a volume's target into the volume if it is empty, as Docker does.
+///
+/// A stranger may have written the target and the image's links, and another container may put links into the volume
+/// meanwhile. So the target is resolved with the image as root, and the copy sees nothing but image and volume.
 final class VolumeCopy {
+    private static final Path ROOT = Path.of("/");
+    private static final String IMAGE = "image";
+    private static final String VOLUME = "volume";
+
     /// Finds the directories of the image's layers, topmost first. Called only if a volume needs them.
     interface Layers {
         List<Path> directories() throws IOException;
@@ -26,42 +33,53 @@ final class VolumeCopy {
 
     private VolumeCopy() {}
 
-    static void fill(ContainerPlan plan, Layers layers, VolumeMounts mounts) throws IOException {
+    /// @param scratch a directory of the host; only the copying thread sees what is mounted on it
+    static void fill(ContainerPlan plan, Layers layers, VolumeMounts mounts, Path scratch) throws IOException {
         for (var mount : plan.mounts()) {
             if (mount instanceof MountPlan.Volume volume
                     && volume.copy()
                     && volume.part().isEmpty()
                     && isEmpty(Path.of(volume.source()))) {
-                fill(volume, layers, mounts);
+                fill(volume, layers.directories(), mounts, scratch);
             }
         }
     }
 
-    private static void fill(MountPlan.Volume volume, Layers layers, VolumeMounts mounts) throws IOException {
-        var data = Path.of(volume.source());
-        var inside = volume.target().substring(1);
-        List<Path> found = new ArrayList<>();
-        for (var layer : layers.directories()) {
-            // A link could lead out of the layer.
-            if (Files.isDirectory(layer.resolve(inside), LinkOption.NOFOLLOW_LINKS)) {
-                found.add(layer.resolve(inside));
-            }
-        }
-        if (found.isEmpty()) {
+    private static void fill(MountPlan.Volume volume, List<Path> layers, VolumeMounts mounts, Path scratch)
+            throws IOException {
+        Optional<Path> inside = PrivateRoot.after(
+                () -> HostMounts.mountLayers(layers, scratch), scratch, () -> directory(volume.target()));
+        if (inside.isEmpty()) {
             return;
         }
+        var data = Path.of(volume.source());
+        var from = ROOT.resolve(IMAGE).resolve(inside.get());
+        // A class cannot be loaded from the host's directories after the root has changed.
+        var copying = new Copying(from, ROOT.resolve(VOLUME));
         var use = new Object();
         mounts.take(data, use);
         try {
-            var above = new Above(new HashSet<>(), new HashSet<>());
             // A volume with another file system may already contain files, which are visible only after it is
             // mounted.
-            for (var from : isEmpty(data) ? found : List.<Path>of()) {
-                Files.walkFileTree(from, new Copying(from, data, above));
+            if (isEmpty(data)) {
+                Path _ = PrivateRoot.after(
+                        () -> mountBoth(layers, data, scratch), scratch, () -> Files.walkFileTree(from, copying));
             }
         } finally {
             mounts.release(data, use);
         }
+    }
+
+    /// The directory that a target leads to, relative to the root and without links; empty if there is none.
+    private static Optional<Path> directory(String target) throws IOException {
+        var path = ROOT.resolve(target);
+        return Files.isDirectory(path) ? Optional.of(ROOT.relativize(path.toRealPath())) : Optional.empty();
+    }
+
+    private static void mountBoth(List<Path> layers, Path data, Path root) throws IOException {
+        HostMounts.mount("tmpfs", "tmpfs", root, List.of("size=4k"));
+        HostMounts.mountLayers(layers, Files.createDirectory(root.resolve(IMAGE)));
+        HostMounts.mount("none", data.toString(), Files.createDirectory(root.resolve(VOLUME)), List.of("bind"));
     }
 
     private static boolean isEmpty(Path directory) throws IOException {
@@ -70,52 +88,32 @@ final class VolumeCopy {
         }
     }
 
-    /// What the higher layers contain, by paths relative to the volume's target.
-    ///
-    /// @param deleted paths that hide those of lower layers
-    /// @param owned directories whose owner and mode are already set
-    private record Above(Set<Path> deleted, Set<Path> owned) {}
-
-    /// Copies one layer. Layers are copied from the topmost down, so existing files are newer.
+    /// Copies directories, regular files and links. What another container has created meanwhile stays.
     private static final class Copying extends SimpleFileVisitor<Path> {
         private final Path from;
         private final Path to;
-        private final Above above;
 
-        Copying(Path from, Path to, Above above) {
+        Copying(Path from, Path to) {
             this.from = from;
             this.to = to;
-            this.above = above;
         }
 
         @Override
         public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) throws IOException {
-            var name = from.relativize(directory);
-            if (above.deleted().contains(name)) {
-                return FileVisitResult.SKIP_SUBTREE;
-            }
-            var target = to.resolve(name);
+            var target = to.resolve(from.relativize(directory));
             if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)
                     && !Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS)) {
                 return FileVisitResult.SKIP_SUBTREE;
             }
             Files.createDirectories(target);
-            if (above.owned().add(name)) {
-                own(directory, target);
-            }
+            own(directory, target);
             return FileVisitResult.CONTINUE;
         }
 
         @Override
         public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-            var name = from.relativize(file);
-            var target = to.resolve(name);
-            // Any other kind of file is a device, or overlayfs's mark for a deleted file.
-            boolean copied = attributes.isRegularFile() || attributes.isSymbolicLink();
-            if (!copied) {
-                above.deleted().add(name);
-            }
-            if (copied && !above.deleted().contains(name) && !Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
+            var target = to.resolve(from.relativize(file));
+            if (!attributes.isOther() && !Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
                 Files.copy(file, target, StandardCopyOption.COPY_ATTRIBUTES, LinkOption.NOFOLLOW_LINKS);
                 own(file, target);
             }

@@ -21,25 +21,41 @@ public final class PrivateRoot {
     /// @param data   options of the file system
     public record Mount(String type, String source, Path target, boolean readOnly, String data) {}
 
+    /// Mounts file systems, for example with [HostMounts].
+    @FunctionalInterface
+    public interface Mounting {
+        void run() throws IOException;
+    }
+
     private PrivateRoot() {}
 
     /// @param root   becomes the root
     /// @param mounts created before, in this order
     public static <T> T in(Path root, List<Mount> mounts, NetworkNamespace.Work<T> work) throws IOException {
+        return after(() -> mount(mounts), root, work);
+    }
+
+    /// @param mounting runs first, with the host's root; only the work sees what it mounts
+    /// @param root     becomes the root
+    public static <T> T after(Mounting mounting, Path root, NetworkNamespace.Work<T> work) throws IOException {
         return SingleUseThread.run(() -> {
             SystemCalls.newMountNamespace();
             SystemCalls.mount("none", Path.of("/"), "none", PRIVATE_ALL, "");
-            for (Mount mount : mounts) {
-                long flags = (mount.readOnly() ? READ_ONLY : 0) | (mount.type().equals("bind") ? BIND_ALL : 0);
-                SystemCalls.mount(mount.source(), mount.target(), mount.type(), flags, mount.data());
-                if (mount.readOnly() && mount.type().equals("bind")) {
-                    // A bind mount ignores the read-only flag until it is remounted.
-                    SystemCalls.mount("none", mount.target(), "none", BIND_AGAIN | READ_ONLY, "");
-                }
-            }
+            mounting.run();
             SystemCalls.changeRoot(root);
             return work.run();
         });
+    }
+
+    private static void mount(List<Mount> mounts) throws IOException {
+        for (Mount mount : mounts) {
+            long flags = (mount.readOnly() ? READ_ONLY : 0) | (mount.type().equals("bind") ? BIND_ALL : 0);
+            SystemCalls.mount(mount.source(), mount.target(), mount.type(), flags, mount.data());
+            if (mount.readOnly() && mount.type().equals("bind")) {
+                // A bind mount ignores the read-only flag until it is remounted.
+                SystemCalls.mount("none", mount.target(), "none", BIND_AGAIN | READ_ONLY, "");
+            }
+        }
     }
 
     /// Runs work that sees the file system of another process, even if that process ends meanwhile.
