@@ -15,6 +15,7 @@ import io.panal.containers.plan.NetworkPlan;
 import io.panal.containers.plan.ProcessPlan;
 import io.panal.core.host.HostConfig;
 import io.panal.kernel.system.SingleUseThread;
+import io.panal.node.work.OwnContainers;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -34,9 +35,6 @@ final class BuildRuns implements Build.Runs {
     private static final HealthPlan NO_HEALTH_CHECK =
             new HealthPlan(List.of("NONE"), Duration.ZERO, Duration.ZERO, Duration.ZERO, Duration.ZERO, 0);
     private static final SecureRandom RANDOM = new SecureRandom();
-
-    /// Label that only the containers of builds have.
-    private static final String LABEL = "io.panal.build";
 
     private final ContainerServices host;
     private final Containers containers;
@@ -97,7 +95,7 @@ final class BuildRuns implements Build.Runs {
     /// Removes containers and secrets that a killed daemon left. Call it before the first build.
     static void clearLeftovers(ContainerServices host) {
         for (Container container : host.containers().list()) {
-            if (container.plan().labels().containsKey(LABEL)) {
+            if (OwnContainers.isOfBuild(container)) {
                 remove(host, container.id());
             }
         }
@@ -145,7 +143,7 @@ final class BuildRuns implements Build.Runs {
                                 RANDOM, name -> containers.named(name).isPresent()),
                         command.image())
                 .running(process)
-                .labelled(Map.of(LABEL, ""))
+                .labelled(Map.of(OwnContainers.BUILD_LABEL, ""))
                 .on(BuildOptions.applied(options, HostPlan.standard(id))
                         .connected(network)
                         .logging(new LogPlan(false, 0, 1))

@@ -10,6 +10,7 @@ import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
 import io.panal.kernel.system.SingleUseThread;
+import io.panal.node.work.OwnContainers;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -150,7 +151,7 @@ final class ContainerCalls {
         Container container = lookup.require(call.name("name"));
         attempts.cancel(container.id());
         Duration grace = grace(call, container);
-        boolean isOfTask = container.plan().labels().containsKey(ContainerFilters.TASK_LABEL);
+        boolean isOfTask = OwnContainers.isOfTask(container);
         boolean _ = SingleUseThread.run(() -> {
             try (ContainerWatch.Restart _ = watch.keep(container.id())) {
                 boolean ran = containers.stop(container.id(), signal(call), grace);
@@ -287,7 +288,7 @@ final class ContainerCalls {
         ArrayNode deleted = node.putArray("ContainersDeleted");
         long reclaimed = 0;
         for (Container container : containers.list()) {
-            boolean ofTask = container.plan().labels().containsKey(ContainerFilters.TASK_LABEL);
+            boolean ofTask = OwnContainers.isOfTask(container);
             // A task's container that has not started yet is about to.
             boolean ended = ofTask
                     ? container.state() instanceof ContainerState.Exited

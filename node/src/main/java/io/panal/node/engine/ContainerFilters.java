@@ -7,6 +7,7 @@ import io.panal.containers.specification.Volumes;
 import io.panal.core.api.Filters;
 import io.panal.core.api.Query;
 import io.panal.http.HttpRefusal;
+import io.panal.node.work.OwnContainers;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -15,9 +16,6 @@ import java.util.stream.Stream;
 
 /// The filters of `docker ps`.
 final class ContainerFilters {
-    /// Label that marks the container of a task.
-    static final String TASK_LABEL = "com.docker.swarm.task.id";
-
     private static final List<String> ACCEPTED = List.of(
             "ancestor",
             "before",
@@ -89,7 +87,7 @@ final class ContainerFilters {
                         container.health().map(own -> own.status().word()).orElse("none"))
                 && exited(container.state(), filters)
                 && ancestor(container, filters)
-                && isTask(labels.containsKey(TASK_LABEL), filters)
+                && isTask(OwnContainers.isOfTask(container), filters)
                 && mounted(container, filters)
                 && networked(container, filters)
                 && published(container, filters)

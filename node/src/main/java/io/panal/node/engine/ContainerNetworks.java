@@ -5,6 +5,7 @@ import io.panal.containers.plan.NamesPlan;
 import io.panal.containers.plan.NetworkPlan;
 import io.panal.core.api.Filters;
 import io.panal.core.host.EndpointConfig;
+import io.panal.core.model.Id;
 import io.panal.http.HttpRefusal;
 import io.panal.network.dataplane.Dataplane;
 import io.panal.network.dataplane.Sandbox;
@@ -14,6 +15,7 @@ import io.panal.network.local.LocalNetworks;
 import io.panal.network.local.SwarmAttachments;
 import io.panal.network.plan.Cidr;
 import io.panal.network.plan.TaskNetwork;
+import io.panal.node.work.OwnContainers;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -314,9 +316,9 @@ public final class ContainerNetworks {
 
     /// A container's present addresses; none if it has stopped.
     List<Sandbox.Endpoint> endpoints(Container container) {
-        String task = container.plan().labels().get(ContainerFilters.TASK_LABEL);
+        String owner = OwnContainers.task(container).map(Id::value).orElseGet(() -> name(container.id()));
         return dataplane
-                .flatMap(network -> network.attached(task == null ? name(container.id()) : task))
+                .flatMap(network -> network.attached(owner))
                 .map(Sandbox::endpoints)
                 .orElse(List.of());
     }

@@ -9,6 +9,7 @@ import io.panal.http.HttpRefusal;
 import io.panal.network.dataplane.PortTakenException;
 import io.panal.network.local.InvalidNetworkException;
 import io.panal.network.plan.TaskNetwork;
+import io.panal.node.work.OwnContainers;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -78,7 +79,7 @@ final class ContainerStarts {
     }
 
     private static void refuseOfTask(Container container) throws HttpRefusal {
-        if (container.plan().labels().containsKey(ContainerFilters.TASK_LABEL)) {
+        if (OwnContainers.isOfTask(container)) {
             throw new HttpRefusal(
                     409,
                     "container %s belongs to a swarm task and cannot be started again: scale or update its service instead"

@@ -8,6 +8,7 @@ import io.panal.core.store.View;
 import io.panal.http.Duplex;
 import io.panal.http.Exchange;
 import io.panal.http.HttpRefusal;
+import io.panal.node.work.OwnContainers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -62,7 +63,7 @@ final class RemoteTasks {
         return container.matches()
                 ? containers
                         .find(container.group(2))
-                        .filter(own -> !own.plan().labels().containsKey(ContainerFilters.TASK_LABEL))
+                        .filter(own -> !OwnContainers.isOfTask(own))
                         .isEmpty()
                 : ABOUT_COMMAND.matcher(exchange.path()).matches();
     }

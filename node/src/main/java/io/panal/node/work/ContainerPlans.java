@@ -41,7 +41,6 @@ import java.util.TreeMap;
 ///
 /// Names and labels are Docker's (20.10): container `SERVICE.SLOT.TASKID`, labels `com.docker.swarm.*`.
 final class ContainerPlans {
-    static final String TASK_LABEL = "com.docker.swarm.task.id";
     static final String SERVICE_LABEL = "com.docker.swarm.service.id";
     private static final int ID_DIGITS = 12;
 
@@ -337,7 +336,7 @@ final class ContainerPlans {
         labels.put(SERVICE_LABEL, order.service().id().value());
         labels.put("com.docker.swarm.service.name", order.service().name());
         labels.put("com.docker.swarm.task", "");
-        labels.put(TASK_LABEL, order.task().value());
+        labels.put(OwnContainers.TASK_LABEL, order.task().value());
         labels.put("com.docker.swarm.task.name", TaskTemplate.taskName(order, node));
         return labels;
     }

@@ -88,6 +88,11 @@ final class TaskDetails {
                 .toList();
     }
 
+    /// Whether a container's details are a result of [#text], whose first key no other details begin with.
+    static boolean isOfTask(String details) {
+        return details.startsWith("{\"Task\":");
+    }
+
     /// Checks cheaply whether there may be hooks: most tasks have none, and many start at once.
     static boolean hasHooks(String details) {
         return details.contains('"' + HOOKS + '"');

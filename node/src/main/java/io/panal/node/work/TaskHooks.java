@@ -31,9 +31,6 @@ import java.util.function.Supplier;
 ///
 /// The container's details contain them, so that they survive a restart of the daemon.
 final class TaskHooks {
-    /// Label on the containers of `pre_start` hooks; its value is the task's container.
-    static final String LABEL = "io.panal.pre-start-of";
-
     private static final System.Logger LOG = System.getLogger(TaskHooks.class.getName());
 
     /// Least time for a task to end by itself after its hooks have used up the grace period.
@@ -104,7 +101,7 @@ final class TaskHooks {
         abandoned.add(id);
         List<String> running = new ArrayList<>();
         for (Container container : containers.list()) {
-            boolean isHook = id.equals(container.plan().labels().get(LABEL));
+            boolean isHook = OwnContainers.hooked(container).equals(Optional.of(id));
             if (container.state().isRunning() && (isHook || container.id().equals(id))) {
                 running.add(container.id());
             }
@@ -138,7 +135,7 @@ final class TaskHooks {
                         false))
                 .on(hook.privileged() ? host.secured(TaskHostOptions.privileged(host.security())) : host)
                 .mounting(task.mounts())
-                .labelled(Map.of(LABEL, task.id()));
+                .labelled(Map.of(OwnContainers.HOOK_LABEL, task.id()));
     }
 
     private String lastLine(String id) throws IOException {
@@ -242,7 +239,7 @@ final class TaskHooks {
     /// Removes containers of `pre_start` hooks that a former daemon left.
     void removeLeftovers() throws IOException {
         for (Container container : containers.list()) {
-            if (container.plan().labels().containsKey(LABEL)) {
+            if (OwnContainers.hooked(container).isPresent()) {
                 containers.remove(container.id(), true);
             }
         }

@@ -107,18 +107,18 @@ public final class TaskWork implements AutoCloseable {
         List<AgentEvent.FoundTask> found = new ArrayList<>();
         Set<String> connected = new TreeSet<>();
         for (Container container : containers.list()) {
-            String task = container.plan().labels().get(ContainerPlans.TASK_LABEL);
-            if (task == null) {
+            Optional<Id<Task>> task = OwnContainers.task(container);
+            if (task.isEmpty()) {
                 // A container that has ended may be about to start again, and its networks must be attached
                 // before.
                 connected.add(TaskNetwork.standaloneId(container.id()));
                 continue;
             }
             if (!(container.state() instanceof ContainerState.Exited)) {
-                connected.add(task);
+                connected.add(task.get().value());
             }
-            taskByContainer.put(container.id(), new Id<>(task));
-            found.add(describe(new Id<>(task), container));
+            taskByContainer.put(container.id(), task.get());
+            found.add(describe(task.get(), container));
         }
         dataplane.sweep(connected);
         networks.keepTasks(connected::contains);
@@ -131,7 +131,7 @@ public final class TaskWork implements AutoCloseable {
     public static void removeAll(Containers containers) throws IOException {
         Optional<IOException> refused = Optional.empty();
         for (Container container : containers.list()) {
-            if (container.plan().labels().containsKey(ContainerPlans.TASK_LABEL)) {
+            if (OwnContainers.isOfTask(container)) {
                 try {
                     containers.remove(container.id(), true);
                 } catch (IOException failed) {
