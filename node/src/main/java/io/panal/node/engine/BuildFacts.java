@@ -1,12 +1,12 @@
 package io.panal.node.engine;
 
 import java.io.IOException;
-import java.net.URISyntaxException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.CodeSource;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /// When and from which commit this program was built, as recorded beside its jars.
 ///
@@ -15,17 +15,16 @@ import java.time.temporal.ChronoUnit;
 public record BuildFacts(String commit, String time) {
     private static final BuildFacts UNKNOWN = new BuildFacts("", "");
 
-    /// Reads the facts about the installed program that contains this class.
+    /// Reads the facts about the installed program that this process runs.
+    ///
+    /// The class path says where it is. A class's own code source does not: for a class from the class cache it is
+    /// the place where the cache was made, also after the program was copied or moved (observed with Java 25).
     public static BuildFacts read() throws IOException {
-        CodeSource source = BuildFacts.class.getProtectionDomain().getCodeSource();
-        if (source == null || !source.getLocation().getPath().endsWith(".jar")) {
-            return UNKNOWN;
-        }
-        try {
-            return of(Path.of(source.getLocation().toURI()));
-        } catch (URISyntaxException strange) {
-            throw new IOException("the program's own path cannot be read: " + source.getLocation(), strange);
-        }
+        Optional<Path> jar = Stream.of(System.getProperty("java.class.path").split(":"))
+                .map(Path::of)
+                .filter(entry -> entry.endsWith("panal-node.jar"))
+                .findFirst();
+        return jar.isEmpty() ? UNKNOWN : of(jar.get());
     }
 
     static BuildFacts of(Path jar) throws IOException {
