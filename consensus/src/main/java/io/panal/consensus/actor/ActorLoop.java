@@ -10,7 +10,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -21,11 +23,23 @@ import org.jspecify.annotations.Nullable;
 /// An exception in the actor means a broken invariant, and the node stops: a replica with a wrong state is worse than
 /// one that restarts.
 ///
+/// The mailbox has two limits. Clients and other nodes can send any amount, so their events go through [#offer],
+/// which makes them wait. The node's own events go through [#tell], which never waits, so that actors can tell
+/// themselves and each other; their number follows from the node's own work. If they reach their limit all the same,
+/// the actor hangs, and the node stops: a restart rebuilds what they said, whereas a dropped event would stay lost.
+///
 /// @param <E> events for the actor
 /// @param <F> effects that the actor returns
 public final class ActorLoop<E, F> implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ActorLoop.class.getName());
     private static final Duration IDLE = Duration.ofHours(1);
+
+    /// The smallest daemon has 128 MB, and an event is a few times as large as its message.
+    static final int OFFERED_BYTES_MAX = 4 << 20;
+    /// What the smallest offered event counts for.
+    static final int EVENT_BYTES = 256;
+
+    static final int EVENTS_MAX = 200_000;
 
     private final String name;
     private final Actor<E, F> actor;
@@ -33,8 +47,14 @@ public final class ActorLoop<E, F> implements AutoCloseable {
     private final Consumer<F> performer;
     private final Consumer<String> broken;
     private final HostClock clock;
-    private final BlockingQueue<E> mailbox = new LinkedBlockingQueue<>();
+    private final BlockingQueue<Letter<E>> mailbox = new LinkedBlockingQueue<>(EVENTS_MAX);
+    /// Bytes that offered events may still take; fair, so that a sender of much cannot keep the others out.
+    private final Semaphore room = new Semaphore(OFFERED_BYTES_MAX, true);
+    private final AtomicBoolean hasEnded = new AtomicBoolean();
     private final Thread thread;
+
+    /// @param bytes of the room for offered events
+    private record Letter<E>(E event, int bytes) {}
 
     /// Events that the clock causes.
     ///
@@ -82,21 +102,46 @@ public final class ActorLoop<E, F> implements AutoCloseable {
         return this;
     }
 
-    /// Adds an event to the mailbox; never blocks.
+    /// Adds an event of this node itself to the mailbox; never blocks.
     public void tell(E event) {
-        mailbox.add(event);
+        add(new Letter<>(event, 0));
+    }
+
+    /// Adds an event of a client or another node to the mailbox; waits while too many of these are in it. The caller
+    /// must be no actor, and must hold no lock that an actor needs.
+    ///
+    /// @param bytes size of the message that the event came in; 0 if it is unknown
+    /// @return false if there was no room in time; the actor then never gets the event
+    public boolean offer(E event, int bytes, Duration patience) throws InterruptedException {
+        int counted = Math.clamp(bytes, EVENT_BYTES, OFFERED_BYTES_MAX);
+        if (hasEnded.get() || !room.tryAcquire(counted, patience.toNanos(), TimeUnit.NANOSECONDS)) {
+            return false;
+        }
+        add(new Letter<>(event, counted));
+        return true;
+    }
+
+    private void add(Letter<E> letter) {
+        if (!hasEnded.get() && !mailbox.offer(letter) && hasEnded.compareAndSet(false, true)) {
+            // The actor must not go on with a gap in its events.
+            thread.interrupt();
+            broken.accept("%s: %d events wait for this actor, which does not keep up".formatted(name, EVENTS_MAX));
+        }
     }
 
     private void run() {
         try {
             while (!Thread.currentThread().isInterrupted()) {
-                E event = next();
+                Letter<E> letter = next();
                 HostClock.Reading look = clock.read();
                 if (look.isJump()) {
                     LOG.log(INFO, () -> "clock was set actor=%s by=%s".formatted(name, look.jump()));
                     handle(timekeeping.clockJumped().apply(look.jump()), look.now());
                 }
-                handle(event == null ? timekeeping.woken().get() : event, look.now());
+                handle(letter == null ? timekeeping.woken().get() : letter.event(), look.now());
+                if (letter != null && letter.bytes() > 0) {
+                    room.release(letter.bytes());
+                }
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -112,7 +157,7 @@ public final class ActorLoop<E, F> implements AutoCloseable {
         }
     }
 
-    private @Nullable E next() throws InterruptedException {
+    private @Nullable Letter<E> next() throws InterruptedException {
         Duration wait = actor.wakeAt()
                 .map(clock::until)
                 .filter(left -> left.compareTo(IDLE) < 0)
@@ -123,6 +168,7 @@ public final class ActorLoop<E, F> implements AutoCloseable {
     /// Waits until the thread has ended; drops the events that are left.
     @Override
     public void close() {
+        hasEnded.set(true);
         thread.interrupt();
         if (Thread.currentThread() != thread) {
             SingleUseThread.awaitEnd(thread);

@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
@@ -39,6 +40,8 @@ public final class SwarmAttachments {
 
     private final Optional<Dataplane> dataplane;
     private final LocalNetworks local;
+    /// Whether a comparison waits for the thread; it will see the newest orders, so one is enough.
+    private final AtomicBoolean isDue = new AtomicBoolean();
     private final ExecutorService thread = Executors.newSingleThreadExecutor(
             Thread.ofPlatform().name("swarm-attachments").daemon().factory());
     private final ReentrantLock lock = new ReentrantLock();
@@ -145,7 +148,12 @@ public final class SwarmAttachments {
             hasOrders = true;
             returned.retainAll(next.guests().stream().map(Guest::id).toList());
         });
-        thread.execute(this::compare);
+        if (!isDue.getAndSet(true)) {
+            thread.execute(() -> {
+                isDue.set(false);
+                compare();
+            });
+        }
     }
 
     private void change(Runnable change) {

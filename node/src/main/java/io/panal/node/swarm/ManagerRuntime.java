@@ -64,6 +64,12 @@ final class ManagerRuntime implements AutoCloseable {
 
     private static final String NOT_LEADER = "this manager is no longer the leader";
 
+    private static final String OVERLOADED = "the leader has more waiting than it can handle: try again later";
+
+    /// A node's message waits so long for room in a mailbox. Then its session ends, and the next one begins with
+    /// the node's full state.
+    static final Duration ROOM_PATIENCE = Duration.ofMinutes(1);
+
     private final Id<Node> self;
     private final ClusterState state;
     private final Log log;
@@ -173,16 +179,38 @@ final class ManagerRuntime implements AutoCloseable {
         ArrayBlockingQueue<Answer> answer = new ArrayBlockingQueue<>(1);
         waiting.put(request, answer);
         try {
-            loop.tell(new ManagerEvent.Asked(request, command));
-            Optional<Answer> given = Optional.ofNullable(answer.poll(patience.toNanos(), TimeUnit.NANOSECONDS));
+            Deadline end = Deadline.after(patience);
+            if (!loop.offer(new ManagerEvent.Asked(request, command), 0, patience)) {
+                return new Answer.Unavailable(OVERLOADED);
+            }
+            Optional<Answer> given = Optional.ofNullable(answer.poll(end.left().toNanos(), TimeUnit.NANOSECONDS));
             return given.orElseGet(() -> new Answer.Unavailable("context deadline exceeded"));
         } finally {
             waiting.remove(request);
         }
     }
 
-    /// Handles a node's message; messages of one session come in order.
+    /// Handles a node's message; messages of one session come in order. Waits while the leader is behind, which
+    /// slows the node down.
     void received(NodeSession from, byte[] message) {
+        try {
+            handle(from, message);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            from.close("this manager stops");
+        }
+    }
+
+    /// @return false if the session has ended instead
+    private boolean pass(NodeSession from, ManagerEvent event, int bytes) throws InterruptedException {
+        boolean isPassed = loop.offer(event, bytes, ROOM_PATIENCE);
+        if (!isPassed) {
+            from.close(OVERLOADED);
+        }
+        return isPassed;
+    }
+
+    private void handle(NodeSession from, byte[] message) throws InterruptedException {
         Id<Node> node = new Id<>(from.peer().nodeId());
         Upward content;
         try {
@@ -198,7 +226,7 @@ final class ManagerRuntime implements AutoCloseable {
                         .formatted(HELLO_BYTES_MAX >> 10));
                 return;
             }
-            openSession(from, node, hello);
+            openSession(from, node, hello, message.length);
             return;
         }
         Opened session = opened.get(from);
@@ -208,11 +236,11 @@ final class ManagerRuntime implements AutoCloseable {
         }
         switch (content) {
             case Upward.Hello _ -> throw new IllegalStateException("greeted above");
-            case Upward.Beat _ -> loop.tell(new ManagerEvent.Beaten(node, session.session()));
+            case Upward.Beat _ -> pass(from, new ManagerEvent.Beaten(node, session.session()), message.length);
             case Upward.Reports(List<Report> reports) ->
-                loop.tell(new ManagerEvent.Reported(node, session.session(), reports));
+                pass(from, new ManagerEvent.Reported(node, session.session(), reports), message.length);
             case Upward.Connected(long generation) ->
-                loop.tell(new ManagerEvent.Connected(node, session.session(), generation));
+                pass(from, new ManagerEvent.Connected(node, session.session(), generation), message.length);
             case Upward.Hosts hosts
             when size(hosts) > ATTACHMENT_BYTES_MAX ->
                 from.send(Codec.BINARY.write(new Downward.Hosted(
@@ -222,12 +250,17 @@ final class ManagerRuntime implements AutoCloseable {
                                 .formatted(ATTACHMENT_BYTES_MAX >> 10))));
             case Upward.Hosts hosts -> runRequest(from, node, () -> attachContainer(from, node, hosts));
             case Upward.Drops(List<Id<Guest>> guests) -> runRequest(from, node, () -> detachContainers(node, guests));
-            case Upward.OfImages(NodeWord word) -> sharing.received(node, session.session(), word);
+            case Upward.OfImages(NodeWord word) -> {
+                if (!sharing.received(node, session.session(), word)) {
+                    from.close(OVERLOADED);
+                }
+            }
             case Upward.Farewell _ ->
                 runRequest(from, node, () -> carryOutAndRelease(from, new Command.FarewellNode(node)));
             case Upward.Pausing _ -> {
-                loop.tell(new ManagerEvent.Paused(node, session.session()));
-                from.send(Codec.BINARY.write(new Downward.Released()));
+                if (pass(from, new ManagerEvent.Paused(node, session.session()), message.length)) {
+                    from.send(Codec.BINARY.write(new Downward.Released()));
+                }
             }
             case Upward.Parting _ -> runRequest(from, node, () -> carryOutAndRelease(from, new Command.PartNode(node)));
         }
@@ -268,7 +301,8 @@ final class ManagerRuntime implements AutoCloseable {
         }
     }
 
-    private void openSession(NodeSession from, Id<Node> node, Upward.Hello hello) {
+    private void openSession(NodeSession from, Id<Node> node, Upward.Hello hello, int bytes)
+            throws InterruptedException {
         String session = Ids.fresh();
         sessions.put(session, new SessionOrders(from, new LastOrders()));
         opened.put(from, new Opened(node, session));
@@ -280,7 +314,9 @@ final class ManagerRuntime implements AutoCloseable {
         }
         from.send(Codec.BINARY.write(new Downward.Welcome(session)));
         String address = hello.address().isEmpty() ? from.remoteAddress() : hello.address();
-        loop.tell(new ManagerEvent.SessionOpened(node, session, hello.description(), address));
+        if (!pass(from, new ManagerEvent.SessionOpened(node, session, hello.description(), address), bytes)) {
+            return;
+        }
         boolean isEnlisted = state.view()
                 .nodes()
                 .find(node)

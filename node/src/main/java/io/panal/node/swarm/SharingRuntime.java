@@ -46,12 +46,15 @@ final class SharingRuntime implements AutoCloseable {
         return view.cluster().flatMap(own -> own.spec().registryKeeper());
     }
 
-    void received(Id<Node> node, String session, NodeWord word) {
-        if (Codec.BINARY.write(word).length > MESSAGE_BYTES_MAX) {
+    /// @return false if the actor is so far behind that the message was not passed on
+    boolean received(Id<Node> node, String session, NodeWord word) throws InterruptedException {
+        int bytes = Codec.BINARY.write(word).length;
+        if (bytes > MESSAGE_BYTES_MAX) {
             LOG.log(WARNING, () -> "message about images refused, too long node=" + node);
-            return;
+            return true;
         }
-        loop.tell(new SharingEvent.Said(node, session, word, state.view()));
+        return loop.offer(
+                new SharingEvent.Said(node, session, word, state.view()), bytes, ManagerRuntime.ROOM_PATIENCE);
     }
 
     void sessionClosed(Id<Node> node, String session) {

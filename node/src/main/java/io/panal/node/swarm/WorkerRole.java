@@ -25,10 +25,8 @@ import io.panal.node.work.TaskWork;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
-import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
@@ -53,7 +51,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
     private final NodeLink link;
     private final CountDownLatch firstOrders = new CountDownLatch(1);
     private final CountDownLatch released = new CountDownLatch(1);
-    private final BlockingQueue<Upward> outgoing = new LinkedBlockingQueue<>();
+    private final Outbox outgoing = new Outbox(() -> reconnect("the leader does not read this node's messages"));
     private final Thread sender = Thread.ofVirtual().name("agent-sender").unstarted(this::sendMessages);
     private final ScheduledExecutorService heartbeats = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("heartbeats").daemon().factory());
@@ -140,8 +138,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
     @Override
     public void connected(String manager) {
         LOG.log(INFO, () -> "manager found address=" + manager);
-        outgoing.clear();
-        outgoing.add(hello.get());
+        outgoing.begin(hello.get());
     }
 
     @Override
@@ -162,23 +159,30 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
                 attachments.sessionOpened();
                 images.sessionOpened();
             }
-            case Downward.Orders whole -> applyOrders(whole.session(), last.heard(whole));
-            case Downward.Changes news -> applyOrders(news.session(), last.heard(news));
+            case Downward.Orders whole -> applyOrders(whole.session(), last.heard(whole), message.length);
+            case Downward.Changes news -> applyOrders(news.session(), last.heard(news), message.length);
             case Downward.Hosted hosted -> attachments.answered(hosted);
             case Downward.OfImages(LeaderWord word) -> images.received(word);
             case Downward.Released _ -> released.countDown();
         }
     }
 
-    private void applyOrders(String session, Assignments assignments) {
+    private void applyOrders(String session, Assignments assignments, int bytes) {
         if (!assignments.heartbeat().equals(period)) {
             period = assignments.heartbeat();
             scheduleHeartbeats();
         }
         orders.accept(assignments);
         attachments.ordered(assignments.network());
-        loop.tell(new AgentEvent.Ordered(session, assignments));
-        firstOrders.countDown();
+        try {
+            if (loop.offer(new AgentEvent.Ordered(session, assignments), bytes, ManagerRuntime.ROOM_PATIENCE)) {
+                firstOrders.countDown();
+            } else {
+                reconnect("this node does not keep up with its orders");
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     @Override
@@ -202,7 +206,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
     private void sendMessages() {
         try {
             while (true) {
-                boolean _ = link.send(Codec.BINARY.write(outgoing.take()));
+                boolean _ = link.send(outgoing.take());
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

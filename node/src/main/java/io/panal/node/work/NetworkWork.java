@@ -57,8 +57,9 @@ final class NetworkWork implements AutoCloseable {
     ///
     /// @param done called when the kernel matches these orders or later ones
     void connect(NetworkOrders orders, Runnable done) {
-        ordered.set(Optional.of(new Wanted(orders, done)));
-        thread.perform(() -> ordered.getAndSet(Optional.empty()).ifPresent(newest -> apply(newest, FIRST_PAUSE)));
+        if (ordered.getAndSet(Optional.of(new Wanted(orders, done))).isEmpty()) {
+            thread.perform(() -> ordered.getAndSet(Optional.empty()).ifPresent(newest -> apply(newest, FIRST_PAUSE)));
+        }
     }
 
     private void apply(Wanted wanted, Duration pause) {

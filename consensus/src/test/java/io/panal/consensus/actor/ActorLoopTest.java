@@ -1,0 +1,106 @@
+package io.panal.consensus.actor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.Actor;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// An actor that has not started yet stands for one that is behind.
+@Timeout(120)
+class ActorLoopTest {
+    private static final int FITTING = ActorLoop.OFFERED_BYTES_MAX / ActorLoop.EVENT_BYTES;
+    private static final Duration LONG = Duration.ofMinutes(1);
+
+    private final BlockingQueue<Integer> handled = new LinkedBlockingQueue<>();
+    private final List<String> broken = new CopyOnWriteArrayList<>();
+
+    /// Each event is its own effect.
+    private record Echo() implements Actor<Integer, Integer> {
+        @Override
+        public List<Integer> on(Integer event, Instant now) {
+            return List.of(event);
+        }
+
+        @Override
+        public Optional<Instant> wakeAt() {
+            return Optional.empty();
+        }
+    }
+
+    private ActorLoop<Integer, Integer> loop(Consumer<Integer> performer) {
+        return new ActorLoop<>("echo", new Echo(), () -> -1, performer, broken::add);
+    }
+
+    @Test
+    void aSenderWaitsWhileTheMailboxIsFullAndNothingIsLostOrSwapped() throws Exception {
+        try (var loop = loop(handled::add)) {
+            for (int event = 0; event < FITTING; event++) {
+                assertThat(loop.offer(event, 0, Duration.ZERO)).isTrue();
+            }
+            assertThat(loop.offer(-2, 0, Duration.ZERO)).isFalse();
+            loop.tell(FITTING);
+            var larger = new FutureTask<>(() -> loop.offer(FITTING + 1, Integer.MAX_VALUE, LONG));
+            Thread.startVirtualThread(larger);
+
+            loop.start();
+
+            assertThat(larger.get()).isTrue();
+            for (int event = 0; event <= FITTING + 1; event++) {
+                assertThat(handled.take()).isEqualTo(event);
+            }
+            assertThat(broken).isEmpty();
+        }
+    }
+
+    @Test
+    void actorsWithFullMailboxesStillTellEachOther() throws Exception {
+        var loops = new CopyOnWriteArrayList<ActorLoop<Integer, Integer>>();
+        Consumer<Integer> passing = event -> {
+            if (event == 0) {
+                loops.forEach(loop -> loop.tell(1));
+            } else {
+                handled.add(event);
+            }
+        };
+        try (var one = loop(passing);
+                var other = loop(passing)) {
+            loops.addAll(List.of(one, other));
+            for (int event = 0; event < FITTING; event++) {
+                assertThat(one.offer(0, 0, Duration.ZERO) && other.offer(0, 0, Duration.ZERO))
+                        .isTrue();
+            }
+
+            loops.forEach(ActorLoop::start);
+
+            for (int event = 0; event < 4 * FITTING; event++) {
+                assertThat(handled.take()).isEqualTo(1);
+            }
+            assertThat(broken).isEmpty();
+        }
+    }
+
+    @Test
+    void anActorThatHangsStopsTheNodeBeforeItsMailboxFillsTheMemory() {
+        try (var loop = loop(handled::add)) {
+            for (int event = 0; event < ActorLoop.EVENTS_MAX; event++) {
+                loop.tell(event);
+            }
+            assertThat(broken).isEmpty();
+
+            loop.tell(-2);
+            loop.tell(-3);
+
+            assertThat(broken).containsExactly("echo: 200000 events wait for this actor, which does not keep up");
+        }
+    }
+}
