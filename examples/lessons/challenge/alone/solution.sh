@@ -1,3 +1,3 @@
 #!/bin/bash
 docker exec "$(docker ps --quiet --filter name=challenge_database)" \
-    psql --username greetings --command "INSERT INTO greeting VALUES ('it', 'Ciao, mondo!')"
+    psql --username greetings --command "INSERT INTO greeting VALUES ('it', 'Ciao, mondo')"

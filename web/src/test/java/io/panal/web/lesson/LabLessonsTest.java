@@ -6,16 +6,21 @@ import io.panal.web.lesson.Courses.Found;
 import io.panal.web.lesson.LessonCourse.Step;
 import io.panal.web.play.Templates;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /// The lab's lessons are valid. The module `program` tests their checks on real machines.
 class LabLessonsTest {
     private static final Pattern CODE = Pattern.compile("```(?s:.*?)```\\{\\{.*?}}|\\{\\{fault.*?}}|\\{\\{mend.*?}}");
+    /// Blocks of code, and code in a line.
+    private static final Pattern TYPED = Pattern.compile("```\\w*\\n((?s:.*?))```|`([^`\\n]+)`");
 
     private static List<LessonCourse> lessons() throws IOException {
         List<Found> all = new Courses(List.of(Path.of("..", "examples", "lessons"))).all();
@@ -45,6 +50,29 @@ class LabLessonsTest {
 
     private static List<String> commands(String text) {
         return CODE.matcher(text).results().map(MatchResult::group).toList();
+    }
+
+    /// A student's shell is interactive, so it replaces `!` and what follows by earlier commands, even inside double
+    /// quotes. `history -p` does only that, and runs nothing.
+    @Test
+    void anInteractiveShellReadsEachCommandAsItIsWritten() throws Exception {
+        List<String> commands = lessons().stream()
+                .flatMap(lesson -> lesson.steps().stream())
+                .flatMap(step -> Stream.concat(Stream.of(step.text()), step.hint().stream()))
+                .flatMap(text -> text.byLanguage().values().stream())
+                .flatMap(text -> TYPED.matcher(text).results())
+                .map(found -> found.group(found.group(1) == null ? 2 : 1))
+                .flatMap(String::lines)
+                .toList();
+        assertThat(commands).anyMatch(line -> line.contains("Ciao"));
+        var line = new ArrayList<>(List.of("bash", "-c", "set -o history -H; history -p -- \"$@\"", "bash"));
+        line.addAll(commands);
+        var builder = new ProcessBuilder(line).redirectErrorStream(true);
+        builder.environment().put("HISTFILE", "/dev/null");
+
+        String read = new String(builder.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+
+        assertThat(read.lines()).containsExactlyElementsOf(commands);
     }
 
     @Test
