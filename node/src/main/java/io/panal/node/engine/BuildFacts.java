@@ -18,7 +18,8 @@ public record BuildFacts(String commit, String time) {
     /// Reads the facts about the installed program that this process runs.
     ///
     /// The class path says where it is. A class's own code source does not: for a class from the class cache it is
-    /// the place where the cache was made, also after the program was copied or moved (observed with Java 25).
+    /// the place where the cache was made, or none if that is gone
+    /// (`findings/java-class-caches-remember-where-jars-were.sh`).
     public static BuildFacts read() throws IOException {
         Optional<Path> jar = Stream.of(System.getProperty("java.class.path").split(":"))
                 .map(Path::of)
