@@ -75,7 +75,7 @@ record GenericHost(MachineSite site, Machine machine, Driver.Generic driver, Fol
     @Override
     public void renew() throws IOException {
         server().renew();
-        new ServerAnswer(server()).await();
+        new ServerAnswer(server()).await(_ -> {});
     }
 
     /// Logs in as the user given at the machine's creation; ssh passes the terminal's type on.

@@ -102,7 +102,7 @@ final class MachineCreation {
             // From here on the machine runs, and stays even if this command fails.
             var completed = machine.completed();
             storage.save(completed);
-            answer.await();
+            answer.await(line -> progress.report(plan.name(), line));
             progress.report(plan.name(), Machines.UP);
             return completed;
         });

@@ -4,6 +4,7 @@ import io.panal.machines.model.CommandResult;
 import io.panal.machines.model.StepProgress;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Consumer;
 
 /// What each driver does in its own way for one machine.
 ///
@@ -12,7 +13,8 @@ interface MachineHost {
     /// Waits until the daemon answers a docker client.
     @FunctionalInterface
     interface Answer {
-        void await() throws IOException;
+        /// @param waiting gets a line for the user every ten seconds
+        void await(Consumer<String> waiting) throws IOException;
     }
 
     boolean isRunning() throws IOException;

@@ -1,20 +1,26 @@
 package io.panal.machines;
 
+import io.panal.core.Patience;
+import io.panal.machines.host.LocalHost;
+import io.panal.machines.host.Pause;
 import io.panal.machines.model.Machine;
 import io.panal.machines.model.MachineFailure;
 import io.panal.machines.store.Folder;
 import io.panal.machines.tls.DaemonProbe;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.io.RandomAccessFile;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Duration;
+import java.util.function.Consumer;
 
 /// Waits until the daemon in a machine answers docker clients. If it does not, reports the end of its log.
 final class MachineReadiness {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration STANDSTILL = Duration.ofSeconds(60);
+    /// An idle machine needs minutes for so much processor time.
+    private static final Duration CPU_STEP = Duration.ofMillis(250);
+
     private static final Duration ONE_ANSWER = Duration.ofSeconds(2);
     private static final Duration ASK_AGAIN = Duration.ofMillis(20);
     private static final int FAILED_STARTS = 3;
@@ -23,29 +29,33 @@ final class MachineReadiness {
 
     private final Machine machine;
     private final Folder folder;
+    private final LocalHost host;
     private final DaemonProbe client;
     private final long logBegin;
 
-    private MachineReadiness(Machine machine, Folder folder, DaemonProbe client, long logBegin) {
+    private MachineReadiness(Machine machine, Folder folder, LocalHost host, long logBegin) throws IOException {
         this.machine = machine;
         this.folder = folder;
-        this.client = client;
+        this.host = host;
+        this.client = DaemonProbe.with(folder.path());
         this.logBegin = logBegin;
     }
 
     /// Call this before the machine starts: everything logged from here on belongs to this start.
-    static MachineReadiness of(Machine machine, Folder folder) throws IOException {
+    static MachineReadiness of(Machine machine, Folder folder, LocalHost host) throws IOException {
         var length = Files.exists(folder.log()) ? Files.size(folder.log()) : 0;
-        return new MachineReadiness(machine, folder, DaemonProbe.with(folder.path()), length);
+        return new MachineReadiness(machine, folder, host, length);
     }
 
-    /// @throws MachineFailure after a minute, or earlier if the daemon keeps crashing
-    void await() throws IOException {
-        var deadline = System.nanoTime() + PATIENCE.toNanos();
+    /// @throws MachineFailure after a minute in which the machine hardly used the processor, or earlier
+    ///     if the daemon keeps crashing
+    void await(Consumer<String> waiting) throws IOException {
+        var patience = new Patience(STANDSTILL, System::nanoTime);
         var engine = new InetSocketAddress(machine.address().toString(), Machine.ENGINE_PORT);
         while (true) {
             try {
-                client.ask(engine, "/_ping", ONE_ANSWER);
+                // A machine that is slow to start is also slow to shake hands.
+                client.ask(engine, "/_ping", ONE_ANSWER.plus(patience.waited().dividedBy(10)));
                 return;
             } catch (IOException notYet) {
                 var log = log();
@@ -53,11 +63,28 @@ final class MachineReadiness {
                 if (ends >= FAILED_STARTS) {
                     throw refusal("ended %d times".formatted(ends), log, notYet);
                 }
-                if (System.nanoTime() > deadline) {
-                    throw refusal("did not answer within %d s".formatted(PATIENCE.toSeconds()), log, notYet);
+                if (patience.isOver(cpuSteps())) {
+                    throw refusal("does not answer " + patience.spent(), log, notYet);
                 }
             }
-            pause();
+            if (patience.isReminderDue()) {
+                waiting.accept(reminder(machine, patience));
+            }
+            Pause.pause(ASK_AGAIN);
+        }
+    }
+
+    static String reminder(Machine machine, Patience patience) {
+        return "%s of \"%s\" to answer (%d s)..."
+                .formatted(Machines.WAITING, machine.name(), patience.waited().toSeconds());
+    }
+
+    /// A machine whose control group is gone makes no progress.
+    private long cpuSteps() {
+        try {
+            return host.usage().cpuNanos() / CPU_STEP.toNanos();
+        } catch (IOException _) {
+            return 0;
         }
     }
 
@@ -86,17 +113,6 @@ final class MachineReadiness {
             var bytes = new byte[(int) (file.length() - from)];
             file.readFully(bytes);
             return new String(bytes, StandardCharsets.UTF_8);
-        }
-    }
-
-    private static void pause() throws InterruptedIOException {
-        try {
-            Thread.sleep(ASK_AGAIN);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            var failure = new InterruptedIOException("interrupted while waiting for the daemon");
-            failure.initCause(interrupted);
-            throw failure;
         }
     }
 }

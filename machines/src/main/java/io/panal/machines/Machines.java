@@ -43,6 +43,9 @@ public final class Machines {
     /// The last step of a creation.
     public static final String UP = "Docker is up and running!";
 
+    /// The beginning of the step that is repeated while a machine's daemon is slow to answer.
+    public static final String WAITING = "Waiting for the daemon";
+
     private final MachineSite site;
     private final MachineStorage storage;
     private final StorageLocks locks;
@@ -91,7 +94,7 @@ public final class Machines {
             if (hosts.of(machine).isRunning()) {
                 throw new MachineFailure("Machine \"%s\" is already running.".formatted(name));
             }
-            hosts.of(machine).start().await();
+            hosts.of(machine).start().await(line -> progress.report(name, line));
             complete(machine);
             progress.report(name, "Machine \"%s\" was started.".formatted(name));
         });
@@ -130,7 +133,7 @@ public final class Machines {
         Exclusive.during(locks.own(name), _ -> {
             var machine = existing(name);
             progress.report(name, "Restarting \"%s\"...".formatted(name));
-            hosts.of(machine).restart().await();
+            hosts.of(machine).restart().await(line -> progress.report(name, line));
             complete(machine);
             progress.report(name, "Machine \"%s\" was restarted.".formatted(name));
         });

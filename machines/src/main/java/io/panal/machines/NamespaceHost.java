@@ -25,7 +25,7 @@ record NamespaceHost(MachineSite site, Machine machine, Folder folder) implement
     /// The machine's network exists since the machine got its address.
     @Override
     public Answer create(StepProgress progress) throws IOException {
-        var readiness = MachineReadiness.of(machine, folder);
+        var readiness = MachineReadiness.of(machine, folder, local());
         progress.report(
                 machine.name(), "(%s) Starting namespaces at %s...".formatted(machine.name(), machine.address()));
         local().start(machine);
@@ -37,7 +37,7 @@ record NamespaceHost(MachineSite site, Machine machine, Folder folder) implement
         Exclusive.during(
                 new StorageLocks(site).shared(),
                 _ -> LocalHost.ensureNetwork(site, machine.plan().subnet().orElseThrow()));
-        var readiness = MachineReadiness.of(machine, folder);
+        var readiness = MachineReadiness.of(machine, folder, local());
         local().start(machine);
         return readiness::await;
     }
@@ -65,7 +65,7 @@ record NamespaceHost(MachineSite site, Machine machine, Folder folder) implement
     @Override
     public void renew() throws IOException {
         if (isRunning()) {
-            restart().await();
+            restart().await(_ -> {});
         }
     }
 

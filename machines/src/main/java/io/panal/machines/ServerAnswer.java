@@ -1,5 +1,6 @@
 package io.panal.machines;
 
+import io.panal.core.Patience;
 import io.panal.machines.host.Pause;
 import io.panal.machines.model.Machine;
 import io.panal.machines.model.MachineFailure;
@@ -9,20 +10,22 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
 import java.time.Duration;
+import java.util.function.Consumer;
 
 /// Waits for the daemon of a host that is reached by SSH. If it does not answer, asks the host for the reason.
 record ServerAnswer(Server server) implements MachineHost.Answer {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration STANDSTILL = Duration.ofMinutes(2);
     private static final Duration QUESTION = Duration.ofSeconds(15);
     private static final Duration ONE_ANSWER = Duration.ofSeconds(5);
     private static final Duration ASK_AGAIN = Duration.ofMillis(200);
 
     @Override
-    public void await() throws IOException {
+    public void await(Consumer<String> waiting) throws IOException {
         var client = DaemonProbe.with(server.folder().path());
         var engine = new InetSocketAddress(server.machine().address().toString(), Machine.ENGINE_PORT);
-        var began = System.nanoTime();
-        var questioned = began;
+        var patience = new Patience(STANDSTILL, System::nanoTime);
+        var questioned = System.nanoTime();
+        var starting = "";
         var isListening = false;
         while (true) {
             try {
@@ -33,13 +36,17 @@ record ServerAnswer(Server server) implements MachineHost.Answer {
                 if (isListening && isCutOff(notYet)) {
                     throw unreachable(notYet);
                 }
-                if (now - began > PATIENCE.toNanos()) {
-                    throw silent(notYet);
+                if (patience.isOver(starting)) {
+                    throw silent(notYet, patience);
                 }
                 if (now - questioned > QUESTION.toNanos()) {
                     isListening = server.isListening(Machine.ENGINE_PORT);
+                    starting = server.starting();
                     questioned = now;
                 }
+            }
+            if (patience.isReminderDue()) {
+                waiting.accept(MachineReadiness.reminder(server.machine(), patience));
             }
             Pause.pause(ASK_AGAIN);
         }
@@ -58,12 +65,12 @@ record ServerAnswer(Server server) implements MachineHost.Answer {
                 cause);
     }
 
-    private MachineFailure silent(IOException cause) throws IOException {
+    private MachineFailure silent(IOException cause, Patience patience) throws IOException {
         return new MachineFailure(
-                "the daemon at %s did not answer within %d s (%s). Its log ends with:%n%s"
+                "the daemon at %s does not answer %s (%s). Its log ends with:%n%s"
                         .formatted(
                                 server.machine().address(),
-                                PATIENCE.toSeconds(),
+                                patience.spent(),
                                 cause.getMessage(),
                                 server.log().strip()),
                 cause);

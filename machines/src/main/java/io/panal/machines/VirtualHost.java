@@ -101,7 +101,7 @@ record VirtualHost(MachineSite site, Machine machine, Driver.Virtual driver, Fol
                             .formatted(machine.name()));
         }
         server().renew();
-        new ServerAnswer(server()).await();
+        new ServerAnswer(server()).await(_ -> {});
     }
 
     @Override

@@ -74,6 +74,7 @@ public final class Daemon {
     private final ReloadableSettings settings;
     private final DaemonOptions options;
     private final SystemdNotifier systemd = SystemdNotifier.of(System.getenv());
+    private final SystemdNotifier.Start start = systemd.starting();
     private final CountDownLatch end = new CountDownLatch(1);
     private final AtomicReference<Optional<String>> broken = new AtomicReference<>(Optional.empty());
 
@@ -244,6 +245,7 @@ public final class Daemon {
                 }
                 LOG.log(INFO, () -> "daemon ready took=" + begin.elapsed());
                 ProcessSignals.on("HUP", () -> reload(registries, node));
+                start.end();
                 systemd.ready();
                 systemd.watch(() -> Listeners.isAnswering(options.sockets()));
                 node.restore();
@@ -354,9 +356,11 @@ public final class Daemon {
                     options.containers().resolvers(),
                     options.networks().pools())));
             Future<String> runc = scope.submit(RuncVersion::read);
+            start.awaits("containerd");
             ContainerdProcess process = ContainerdProcess.start(
                     options.directories().data(), options.directories().run());
             Containerd client = Containerd.connect(process.socket());
+            start.awaits("this host's containers and networks");
             Containers containers = Containers.open(client, containerSettings(), event -> {
                 swarm.get().ifPresent(node -> node.handleEvent(event));
                 watch.happened(event);

@@ -1,16 +1,21 @@
 package io.panal.node;
 
+import io.panal.core.Patience;
+import io.panal.kernel.system.ProcessActivity;
 import io.panal.kernel.system.UnixDatagrams;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
-/// Notifies systemd of this service's state: ready, reloading, stopping, alive (`Type=notify` and `notify-reload`).
+/// Notifies systemd of this service's state: starting, ready, reloading, stopping, alive (`Type=notify` and
+/// `notify-reload`).
 ///
 /// Source: sd_notify(3), sd_watchdog_enabled(3).
 ///
@@ -18,6 +23,10 @@ import java.util.function.BooleanSupplier;
 /// @param watchdog longest time between two signs of life; empty if systemd wants none
 record SystemdNotifier(Optional<String> socket, Optional<Duration> watchdog) {
     private static final System.Logger LOG = System.getLogger(SystemdNotifier.class.getName());
+    /// The same as `TimeoutStartSec` of the package's unit.
+    private static final Duration STANDSTILL = Duration.ofMinutes(3);
+
+    private static final Duration LOOK_AGAIN = Duration.ofSeconds(10);
 
     /// @param environment as returned by [System#getenv]
     static SystemdNotifier of(Map<String, String> environment) {
@@ -31,6 +40,51 @@ record SystemdNotifier(Optional<String> socket, Optional<Duration> watchdog) {
                 Optional.of(micros)
                         .filter(text -> isMine && text.matches("[1-9][0-9]{0,15}"))
                         .map(text -> Duration.ofNanos(1000 * Long.parseLong(text))));
+    }
+
+    /// The start of the daemon, which systemd lets go on as long as the daemon or one of its children works.
+    final class Start {
+        private final Thread thread = Thread.ofVirtual().name("start-watch").unstarted(this::extend);
+        private volatile String awaited = "its directories";
+
+        /// Says what the daemon waits for now, as `systemctl status` shows it.
+        void awaits(String what) {
+            awaited = what;
+            send("STATUS=starting: waits for " + what);
+        }
+
+        private void extend() {
+            var patience = new Patience(Duration.ZERO, System::nanoTime);
+            try {
+                while (true) {
+                    Thread.sleep(LOOK_AGAIN);
+                    if (!patience.isOver(activity())) {
+                        send("EXTEND_TIMEOUT_USEC=" + STANDSTILL.toNanos() / 1000);
+                    }
+                    LOG.log(Level.INFO, () -> "daemon still starts awaited=\"%s\"".formatted(awaited));
+                }
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            }
+        }
+
+        private static List<ProcessActivity> activity() {
+            ProcessHandle daemon = ProcessHandle.current();
+            return Stream.concat(Stream.of(daemon), daemon.children())
+                    .map(ProcessActivity::of)
+                    .toList();
+        }
+
+        /// Call this before [SystemdNotifier#ready].
+        void end() {
+            thread.interrupt();
+        }
+    }
+
+    Start starting() {
+        Start start = new Start();
+        start.thread.start();
+        return start;
     }
 
     void ready() {

@@ -87,6 +87,40 @@ class DaemonLifeTest {
         }
     }
 
+    /// Works a little for longer than the daemon waits without progress, then becomes containerd.
+    private static final String SLOW_CONTAINERD = """
+            #!/usr/bin/env python3
+            import os, sys, time
+            end = time.monotonic() + 33
+            while time.monotonic() < end:
+                sum(range(200000))
+                time.sleep(0.05)
+            os.environ["PATH"] = os.environ["PATH"].split(":", 1)[1]
+            os.execvp("containerd", ["containerd"] + sys.argv[1:])
+            """;
+
+    @Test
+    void aSlowStartGoesOnWhileItMakesProgressAndSaysWhatItAwaits() throws Exception {
+        String socket = place.resolve("notify").toString();
+        Path programs = Files.createDirectory(place.resolve("bin"));
+        assertThat(Files.writeString(programs.resolve("containerd"), SLOW_CONTAINERD)
+                        .toFile()
+                        .setExecutable(true))
+                .isTrue();
+        Process systemd = new ProcessBuilder("python3", "-c", SYSTEMD, socket)
+                .redirectOutput(place.resolve("told").toFile())
+                .start();
+        assertThat(DaemonProcess.holds(() -> Files.exists(Path.of(socket)))).isTrue();
+        Map<String, String> environment =
+                Map.of("NOTIFY_SOCKET", socket, "PATH", programs + ":" + System.getenv("PATH"));
+        try (var daemon = new DaemonProcess(place, environment, List.of(), List.of())) {
+            awaitTold("STATUS=starting: waits for containerd\n.*EXTEND_TIMEOUT_USEC=180000000\n.*READY=1");
+            assertThat(daemon.logged()).contains("waiting for containerd to answer");
+        } finally {
+            systemd.destroy();
+        }
+    }
+
     @Test
     void aSocketOfSystemdIsAnsweredAndStays() throws Exception {
         Path given = place.resolve("given.sock");

@@ -1,7 +1,8 @@
 package io.panal.containers.store;
 
+import io.panal.core.Patience;
 import io.panal.kernel.system.Priority;
-import io.panal.kernel.time.Deadline;
+import io.panal.kernel.system.ProcessActivity;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.StandardProtocolFamily;
@@ -27,7 +28,7 @@ public final class ContainerdProcess implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ContainerdProcess.class.getName());
     private static final Set<String> OF_SYSTEMD =
             Set.of("NOTIFY_SOCKET", "LISTEN_PID", "LISTEN_FDS", "LISTEN_FDNAMES", "WATCHDOG_PID", "WATCHDOG_USEC");
-    private static final Duration START_PATIENCE = Duration.ofSeconds(30);
+    private static final Duration STANDSTILL = Duration.ofSeconds(30);
     private static final Duration STOP_PATIENCE = Duration.ofSeconds(10);
     private static final Duration LOOK_AGAIN = Duration.ofMillis(3);
     private static final Duration PAUSE_BETWEEN_STARTS = Duration.ofSeconds(1);
@@ -55,7 +56,8 @@ public final class ContainerdProcess implements AutoCloseable {
         Thread.ofPlatform().daemon().name("containerd-watch").start(this::watch);
     }
 
-    /// Starts or adopts the containerd of these directories, and returns when it responds.
+    /// Starts or adopts the containerd of these directories, and returns when it responds. Waits as long as it
+    /// uses the processor or the disk, and 30 seconds more.
     ///
     /// @param data containerd stores images and snapshots in its directory `containerd`; must not be on an overlay
     ///     file system
@@ -150,13 +152,20 @@ public final class ContainerdProcess implements AutoCloseable {
     }
 
     private void awaitReady() throws IOException {
-        var deadline = Deadline.after(START_PATIENCE);
+        var patience = new Patience(STANDSTILL, System::nanoTime);
         while (!isListening()) {
             if (!process.isAlive()) {
                 throw new IOException("containerd ended while it started; see " + state.resolve("containerd.log"));
             }
-            if (deadline.isOver()) {
-                throw new IOException("containerd does not answer on %s within %s".formatted(socket(), START_PATIENCE));
+            if (patience.isOver(ProcessActivity.of(process))) {
+                throw new IOException("containerd does not answer on %s %s; see %s"
+                        .formatted(socket(), patience.spent(), state.resolve("containerd.log")));
+            }
+            if (patience.isReminderDue()) {
+                LOG.log(
+                        Level.INFO,
+                        () -> "waiting for containerd to answer pid=%d seconds=%d"
+                                .formatted(process.pid(), patience.waited().toSeconds()));
             }
             LockSupport.parkNanos(LOOK_AGAIN.toNanos());
         }

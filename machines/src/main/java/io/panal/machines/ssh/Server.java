@@ -109,6 +109,14 @@ public record Server(Ssh ssh, Machine machine, Folder folder) {
         return ssh.run(List.of("sh", "-c", search), "").status() == 0;
     }
 
+    /// A text that changes as long as systemd waits for the daemon's start, which the daemon extends while it makes
+    /// progress; empty at all other times.
+    public String starting() throws IOException {
+        var question =
+                "[ \"$(systemctl show --property SubState --value panal.service)\" != start ] || cat /proc/uptime";
+        return ssh.run(List.of("sh", "-c", question), "").output();
+    }
+
     /// The last lines of the daemon's log.
     public String log() throws IOException {
         return root("no log", "journalctl --unit panal.service --lines 15 --no-pager --output cat");

@@ -1,7 +1,7 @@
 package io.panal.program.lab;
 
 import io.panal.cli.command.CommandFailure;
-import io.panal.kernel.time.Deadline;
+import io.panal.core.Patience;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,7 +10,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /// Switches the lab's machines off and on, without changing the swarm and its services.
 record Power(LabSite site) {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration STANDSTILL = Duration.ofMinutes(1);
     private static final Duration LOOK_AGAIN = Duration.ofMillis(100);
 
     int stop() throws CommandFailure {
@@ -38,12 +38,12 @@ record Power(LabSite site) {
         String first = LabSite.MANAGERS.getFirst();
         String address = LabCommands.must(LabCommands.machine(site, List.of("ip", first)), "asking for " + first)
                 .strip();
-        Deadline deadline = Deadline.after(PATIENCE);
+        var patience = new Patience(STANDSTILL, System::nanoTime);
         LabCommands.Ran nodes = LabCommands.docker(site, first, address, "node", "ls");
         while (!nodes.isWell() || nodes.output().matches("(?s).* (Down|Unknown|Unreachable) .*")) {
-            if (deadline.isOver()) {
-                throw CommandFailure.because("the machines are on, but after %d s the swarm is still incomplete:\n%s"
-                        .formatted(PATIENCE.toSeconds(), nodes.output().strip()));
+            if (patience.isOver(nodes.output())) {
+                throw CommandFailure.because("the machines are on, but the swarm is still incomplete %s:\n%s"
+                        .formatted(patience.spent(), nodes.output().strip()));
             }
             LockSupport.parkNanos(LOOK_AGAIN.toNanos());
             nodes = LabCommands.docker(site, first, address, "node", "ls");

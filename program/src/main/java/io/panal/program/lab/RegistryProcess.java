@@ -1,11 +1,12 @@
 package io.panal.program.lab;
 
 import io.panal.cli.command.CommandFailure;
+import io.panal.core.Patience;
 import io.panal.images.client.RegistryClient;
 import io.panal.images.mirror.PublicImages;
 import io.panal.images.mirror.Room;
 import io.panal.images.registry.RegistryServer;
-import io.panal.kernel.time.Deadline;
+import io.panal.kernel.system.ProcessActivity;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -26,7 +27,7 @@ import java.util.stream.Stream;
 
 /// The lab's registry: a process on this host that outlives the command that started it.
 record RegistryProcess(LabSite site) {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration STANDSTILL = Duration.ofSeconds(20);
     private static final Duration LOOK_AGAIN = Duration.ofMillis(20);
     private static final Duration CONNECT = Duration.ofMillis(500);
 
@@ -85,11 +86,11 @@ record RegistryProcess(LabSite site) {
         return true;
     }
 
-    /// @return false if it has ended or takes too long
+    /// @return false if it has ended or makes no progress
     private boolean awaitListening(ProcessHandle process) {
-        Deadline deadline = Deadline.after(PATIENCE);
+        var patience = new Patience(STANDSTILL, System::nanoTime);
         while (!isListening()) {
-            if (!process.isAlive() || deadline.isOver()) {
+            if (!process.isAlive() || patience.isOver(ProcessActivity.of(process))) {
                 return false;
             }
             LockSupport.parkNanos(LOOK_AGAIN.toNanos());

@@ -1,0 +1,65 @@
+package io.panal.core;
+
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.Set;
+import java.util.function.LongSupplier;
+
+/// Decides how long to wait for something that starts: as long as it makes progress, because no fixed time fits both
+/// a quick host and a slow one.
+///
+/// Progress is a state that was not seen before, so something that goes round in circles makes none. Something that
+/// only looks busy is given up after an hour. One thread uses one object for one wait.
+public final class Patience {
+    private static final Duration LONGEST = Duration.ofHours(1);
+    private static final Duration REMINDER = Duration.ofSeconds(10);
+
+    private final Duration standstill;
+    private final LongSupplier nanos;
+    private final long began;
+    private final Set<Object> seen = new LinkedHashSet<>();
+    private Duration progressed = Duration.ZERO;
+    private Duration reminded = Duration.ZERO;
+
+    /// Begins the wait.
+    ///
+    /// @param standstill how long to wait without progress
+    /// @param nanos a monotonic clock
+    public Patience(Duration standstill, LongSupplier nanos) {
+        this.standstill = standstill;
+        this.nanos = nanos;
+        this.began = nanos.getAsLong();
+    }
+
+    /// Whether to give up.
+    ///
+    /// @param state of what is awaited, compared by `equals`; so coarse that idling does not change it
+    public boolean isOver(Object state) {
+        Duration now = waited();
+        if (seen.add(state)) {
+            progressed = now;
+        }
+        return now.minus(progressed).compareTo(standstill) > 0 || now.compareTo(LONGEST) > 0;
+    }
+
+    /// Whether to say now what is awaited: true once in ten seconds, and not during the first ten.
+    public boolean isReminderDue() {
+        Duration now = waited();
+        boolean isDue = now.minus(reminded).compareTo(REMINDER) >= 0;
+        if (isDue) {
+            reminded = now;
+        }
+        return isDue;
+    }
+
+    public Duration waited() {
+        return Duration.ofNanos(nanos.getAsLong() - began);
+    }
+
+    /// The end of a sentence that says what did not happen: `after 75 s, the last 60 s without progress`.
+    public String spent() {
+        Duration now = waited();
+        return "after %d s, the last %d s without progress"
+                .formatted(now.toSeconds(), now.minus(progressed).toSeconds());
+    }
+}
