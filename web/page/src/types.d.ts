@@ -45,6 +45,8 @@ interface Session {
     lesson: null | { name: string; step: number; passed: number[]; begun: number[] };
     /** The teacher may look into the terminals. */
     invited: boolean;
+    /** Whether the work that failed, as `note` says, can be tried again. */
+    canRetry: boolean;
 }
 
 interface Template {

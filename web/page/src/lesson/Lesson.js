@@ -34,6 +34,20 @@ function Progress({ steps, at, passed, onTurn }) {
     </nav>`;
 }
 
+/** @param {{ steps: Step[], open: number[], onTurn: (step: number) => void }} given `open`: steps whose check has not passed */
+function Unfinished({ steps, open, onTurn }) {
+    return html`<div class="lesson-text">
+        <p>${say('lesson.unfinished.text')}</p>
+        <ul>
+            ${open.map(
+                (number) => html`<li>
+                    <${Button} small kind="quiet" label=${say('lesson.step', { number: number + 1, title: steps[number].title })} onClick=${() => onTurn(number)} />
+                </li>`,
+            )}
+        </ul>
+    </div>`;
+}
+
 /** @param {{ verdict: Verdict | null }} given */
 function Answer({ verdict }) {
     return html`<div role="status" class="lesson-answer">
@@ -121,6 +135,8 @@ export function Lesson({ session, live, run }) {
     const passed = session.lesson?.passed ?? [];
     const isDone = !step.verifies || passed.includes(at);
     const isLast = at === course.steps.length - 1;
+    // A last page without a check of its own congratulates, which is true only when all checks have passed.
+    const open = isLast && !step.verifies ? course.steps.flatMap((each, number) => (each.verifies && !passed.includes(number) ? [number] : [])) : [];
     return html`<section class="lesson" aria-label=${course.title}>
         <header>
             <div class="row">
@@ -143,10 +159,12 @@ export function Lesson({ session, live, run }) {
             <${Progress} steps=${course.steps} at=${at} passed=${passed} onTurn=${turn} />
         </header>
         <div class="lesson-page" ref=${top} tabindex="0">
-            <h1>${step.title}</h1>
+            <h1>${open.length ? say('lesson.unfinished') : step.title}</h1>
             ${session.state === 'making' &&
             html`<p class="mark busy"><span class="spinner" />${say('lesson.making')}${session.step && ': ' + say('session.step.' + session.step.kind, session.step)}</p>`}
-            <${Text} text=${step.text} course=${course.name} folder=${step.folder} scope=${scope} machines=${session.machines} run=${run} />
+            ${open.length
+                ? html`<${Unfinished} steps=${course.steps} open=${open} onTurn=${turn} />`
+                : html`<${Text} text=${step.text} course=${course.name} folder=${step.folder} scope=${scope} machines=${session.machines} run=${run} />`}
             ${step.hint &&
             html`<details key=${at} class="lesson-hint">
                 <summary>${say('lesson.hint')}</summary>
@@ -160,7 +178,7 @@ export function Lesson({ session, live, run }) {
                 <span class="grow" />
                 ${step.verifies &&
                 html`<${Button} icon="check" kind=${isDone ? undefined : 'main'} label=${say('lesson.check')} busy=${isChecking} onClick=${check} />`}
-                ${!isLast && html`<${Button} kind=${isDone ? 'main' : undefined} label=${say('lesson.next')} onClick=${() => turn(at + 1)} />`}
+                ${!isLast && html`<${Button} kind=${isDone ? 'main' : undefined} label=${say(isDone ? 'lesson.next' : 'lesson.skip')} onClick=${() => turn(at + 1)} />`}
             </div>
         </footer>
     </section>`;

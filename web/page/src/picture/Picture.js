@@ -40,7 +40,8 @@ export function Picture({ scope, live, rights }) {
     const opened = useSignal(/** @type {import('./Details.js').Opened | null} */ (null));
     const picture = view.picture.value;
     if (!picture) return html`<div class="picture picture-empty soft"><span class="spinner" /> ${say('parts.loading')}</div>`;
-    if (!picture.nodes.size) return html`<div class="picture picture-empty soft"><p>${live.session.value?.state === 'making' ? say('session.making') : picture.message || say('picture.none')}</p></div>`;
+    // In the past the time line stays, also at a time without a swarm: it is the way back.
+    if (!picture.nodes.size && view.time.value === null) return html`<div class="picture picture-empty soft"><p>${live.session.value?.state === 'making' ? say('session.making') : picture.message || say('picture.none')}</p></div>`;
 
     const drawings = /** @type {const} */ ([['machines', 'grid'], ['networks', 'share'], ['table', 'list']]);
     const { kind, of } = opened.value ?? {};
@@ -59,7 +60,7 @@ export function Picture({ scope, live, rights }) {
             <${Services} view=${view} />
             <div class="picture-drawing">
                 <${Waiting} view=${view} />
-                ${drawing.value === 'machines' && html`<${Machines} view=${view} />`}
+                ${drawing.value === 'machines' && picture.nodes.size > 0 && html`<${Machines} view=${view} />`}
                 ${drawing.value === 'networks' && html`<${Networks} view=${view} />`}
                 ${drawing.value === 'table' && html`<${TableView} view=${view} />`}
             </div>

@@ -24,7 +24,7 @@ export function Machines({ session, live, desk, children }) {
     /** @param {Role} role */
     async function add(role) {
         isAdding.value = true;
-        const made = await attempt(() => ask('POST', `/api/sessions/${key}/machines/`, role ? { role } : {}));
+        const made = await attempt(() => ask('POST', `/api/sessions/${key}/machines`, role ? { role } : {}));
         isAdding.value = false;
         if (made) desk.awaitTerminal(made.name);
     }

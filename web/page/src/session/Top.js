@@ -21,6 +21,12 @@ async function close(session) {
 }
 
 /** @param {Session} session */
+async function retry(session) {
+    if (!(await question({ title: say('session.retry'), text: say('session.retryWhat'), action: say('session.retry') }))) return;
+    await attempt(() => ask('POST', `/api/sessions/${session.key}/retry`));
+}
+
+/** @param {Session} session */
 async function save(session) {
     const given = await question({
         title: say('session.save'),
@@ -64,6 +70,7 @@ export function Top({ session }) {
             ${isBusy && html`<span class="spinner" />`} ${isBusy && (session.step ? say('session.step.' + session.step.kind, session.step) : say('session.making'))}
             ${!isBusy && session.note && html`<span class="mark bad clip" title=${session.note}>${session.note}</span>`}
         </div>
+        ${session.canRetry && html`<${Button} small icon="again" kind="main" label=${say('session.retry')} onClick=${() => retry(session)} />`}
         <${Clock} session=${session} />
         <${Invite} session=${session} />
         <${Menu} icon="more" bare kind="quiet" label=${say('session.more')} items=${actions(session)} />

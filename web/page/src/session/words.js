@@ -8,6 +8,7 @@ addWords({
     'session.making': ['Creating the machines…', 'Creando las máquinas…'],
     'session.step.queue': ['Others are starting: you are number {detail} in the queue', 'Otros están arrancando: eres el número {detail} de la cola'],
     'session.step.create': ['Creating {machine}', 'Creando {machine}'],
+    'session.step.answer': ['Waiting for the daemon of {machine}, which is slow to start', 'Esperando al daemon de {machine}, que tarda en arrancar'],
     'session.step.init': ['{machine} creates the swarm', '{machine} crea el swarm'],
     'session.step.join': ['{machine} joins as a {detail}', '{machine} se une como {detail}'],
     'session.step.swarm': ['Waiting for the swarm', 'Esperando al swarm'],
@@ -19,6 +20,11 @@ addWords({
     'session.step.start': ['Starting {machine}', 'Encendiendo {machine}'],
     'session.step.stop': ['Stopping {machine}', 'Apagando {machine}'],
     'session.step.remove': ['Removing the machines', 'Borrando las máquinas'],
+    'session.retry': ['Try again', 'Volver a intentarlo'],
+    'session.retryWhat': [
+        'The machines that the failed attempt created are replaced by new ones. Your changes in them are lost.',
+        'Las máquinas que creó el intento fallido se sustituyen por otras nuevas. Tus cambios en ellas se pierden.',
+    ],
     'session.close': ['Close the session', 'Cerrar la sesión'],
     'session.closeWhat': [
         'This ends “{name}” for everybody, and deletes its machines and everything on them.',

@@ -2,6 +2,7 @@ package io.panal.web.play;
 
 import io.panal.cli.client.RefusedException;
 import io.panal.cli.json.JsonObject;
+import io.panal.core.Patience;
 import io.panal.machines.model.Machine;
 import io.panal.machines.model.MachineName;
 import java.io.IOException;
@@ -118,11 +119,11 @@ final class Enrolment {
 
     /// Waits until a manager reports this number of nodes as ready.
     void awaitReady(MachineName manager, int nodes) throws IOException {
-        long deadline = System.nanoTime() + Engines.SLOW.toNanos();
-        while (ready(manager) < nodes) {
-            if (System.nanoTime() > deadline) {
-                throw new IOException("not all %d machines are ready in the swarm after %d s"
-                        .formatted(nodes, Engines.SLOW.toSeconds()));
+        var patience = new Patience(Engines.SLOW, System::nanoTime);
+        for (long ready = ready(manager); ready < nodes; ready = ready(manager)) {
+            if (patience.isOver(ready)) {
+                throw new IOException(
+                        "only %d of %d machines are ready in the swarm %s".formatted(ready, nodes, patience.spent()));
             }
             LockSupport.parkNanos(LOOK_AGAIN.toNanos());
         }

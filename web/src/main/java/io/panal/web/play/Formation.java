@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 
@@ -81,15 +81,37 @@ final class Formation {
                         .map(SessionTemplate.Member::name)
                         .findFirst();
         machines.share(allowance.session());
-        machines.create(plans, (name, step) -> {
-            witness.note(Kind.CREATE.of(name.text(), ""));
-            if (step.equals(Machines.UP)) {
-                witness.networkReady();
-                enrol(name, roles.getOrDefault(name.text(), ""), first);
+        try (var joins = Executors.newVirtualThreadPerTaskExecutor()) {
+            try {
+                machines.create(plans, (name, step) -> {
+                    note(name, step);
+                    if (step.equals(Machines.UP)) {
+                        witness.networkReady();
+                        Runnable enrol = () -> enrol(name, roles.getOrDefault(name.text(), ""), first);
+                        if (first.equals(Optional.of(name.text()))) {
+                            enrol.run();
+                        } else {
+                            joins.execute(enrol);
+                        }
+                    }
+                });
+            } finally {
+                // The others wait for the swarm as long as its first manager may still come, and no longer.
+                begun.countDown();
             }
-        });
+        }
         if (!failures.isEmpty()) {
             throw new IOException(String.join("\n", failures));
+        }
+    }
+
+    /// Runs on the thread that creates the machine.
+    private void note(MachineName name, String step) {
+        boolean isWaiting = step.startsWith(Machines.WAITING);
+        witness.note((isWaiting ? Kind.ANSWER : Kind.CREATE).of(name.text(), ""));
+        if (isWaiting && !witness.isWanted()) {
+            // The wait holds the machine's lock, which the closing of the session needs.
+            Thread.currentThread().interrupt();
         }
     }
 
@@ -110,9 +132,7 @@ final class Formation {
                 witness.note(Kind.INIT.of(name.text(), ""));
                 invite(enrolment.begin(machines.existing(name)));
             } else if (!role.isEmpty()) {
-                if (!begun.await(Engines.SLOW.toSeconds(), TimeUnit.SECONDS)) {
-                    throw new IOException("there is no swarm to join");
-                }
+                begun.await();
                 witness.note(Kind.JOIN.of(name.text(), role));
                 enrolment.join(
                         machines.existing(name),
@@ -121,8 +141,6 @@ final class Formation {
             }
         } catch (IOException failed) {
             failures.add("%s: %s".formatted(name, failed.getMessage()));
-            // The swarm was not created, so do not let the others wait for it.
-            begun.countDown();
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             failures.add("%s: interrupted".formatted(name));

@@ -174,6 +174,7 @@ public final class PlaySession {
                 now.endsAt(),
                 allowance.machines(),
                 work.note(),
+                work.canRetry(),
                 work.step(),
                 states.views(observer.last()),
                 now.lesson(),
@@ -193,7 +194,10 @@ public final class PlaySession {
         if (!machines.names().isEmpty()) {
             throw new HttpRefusal(409, "this session already has machines: delete them, or create a new session");
         }
-        make(wanted.machines().size(), () -> formation().make(wanted));
+        make(wanted.machines().size(), () -> formation().make(wanted), () -> {
+            replace(wanted);
+            learn(now -> now.map(lesson -> LessonProgress.at(lesson.name(), 0)));
+        });
     }
 
     /// Creates one machine in a separate thread.
@@ -224,7 +228,15 @@ public final class PlaySession {
         if (role.equals("worker") && manager.isEmpty()) {
             throw new HttpRefusal(409, "there is no swarm to join yet: create a manager first");
         }
-        make(1, () -> formation().add(List.of(member), manager));
+        make(1, () -> formation().add(List.of(member), manager), () -> {
+            if (machines.names().contains(MachineName.of(wanted))) {
+                remove(wanted);
+            }
+            claiming(
+                    1,
+                    () -> formation()
+                            .add(List.of(member), role.isEmpty() ? Optional.empty() : manager(states.running())));
+        });
         return wanted;
     }
 
@@ -233,17 +245,33 @@ public final class PlaySession {
     /// @param then work to do in the new machines
     public void renew(SessionTemplate template, Errand then) throws IOException {
         SessionTemplate wanted = template.checked(allowance.machines());
-        work.begin(() -> {
-            work.tell(SessionStep.Kind.REMOVE.of("", ""));
-            clear();
-            HostMemory.claim(wanted.machines().size());
-            try {
-                formation().make(wanted);
-            } finally {
-                HostMemory.release(wanted.machines().size());
-            }
+        Errand renewal = () -> {
+            replace(wanted);
             then.run();
-        });
+        };
+        work.begin(renewal, renewal);
+    }
+
+    private void replace(SessionTemplate wanted) throws IOException {
+        work.tell(SessionStep.Kind.REMOVE.of("", ""));
+        clear();
+        claiming(wanted.machines().size(), () -> formation().make(wanted));
+    }
+
+    private static void claiming(int machines, Errand errand) throws IOException {
+        HostMemory.claim(machines);
+        try {
+            errand.run();
+        } finally {
+            HostMemory.release(machines);
+        }
+    }
+
+    /// Does the work that has failed again, in a separate thread. Machines that it had created are replaced.
+    ///
+    /// @throws Refusal 409 unless the last work failed
+    public void retry() throws HttpRefusal {
+        work.retry();
     }
 
     /// Shows the current step to browsers.
@@ -259,16 +287,18 @@ public final class PlaySession {
                 .orElseThrow();
     }
 
-    private void make(int count, Errand errand) throws IOException {
+    private void make(int count, Errand errand, Errand again) throws IOException {
         HostMemory.claim(count);
         try {
-            work.begin(() -> {
-                try {
-                    errand.run();
-                } finally {
-                    HostMemory.release(count);
-                }
-            });
+            work.begin(
+                    () -> {
+                        try {
+                            errand.run();
+                        } finally {
+                            HostMemory.release(count);
+                        }
+                    },
+                    again);
         } catch (HttpRefusal busy) {
             HostMemory.release(count);
             throw busy;
@@ -367,7 +397,7 @@ public final class PlaySession {
 
     /// Switches all machines off or on, in a separate thread.
     public void power(boolean on) throws HttpRefusal {
-        work.begin(() -> {
+        Errand switching = () -> {
             for (MachineName name : on ? machines.names() : machines.names().reversed()) {
                 work.tell((on ? SessionStep.Kind.START : SessionStep.Kind.STOP).of(name.text(), ""));
                 MachineState state = machines.state(name);
@@ -378,7 +408,8 @@ public final class PlaySession {
                 }
                 change(now -> now.struckBy(name.text(), List.of()));
             }
-        });
+        };
+        work.begin(switching, switching);
     }
 
     /// Changes the session's record.

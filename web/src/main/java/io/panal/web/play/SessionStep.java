@@ -12,6 +12,7 @@ public record SessionStep(String kind, String machine, String detail) {
     public enum Kind {
         QUEUE("waiting for other sessions: number %2$s in the queue"),
         CREATE("creating %1$s"),
+        ANSWER("waiting for the daemon of %1$s, which is slow to start"),
         INIT("%1$s creates the swarm"),
         JOIN("%1$s joins as a %2$s"),
         SWARM("waiting for the swarm"),

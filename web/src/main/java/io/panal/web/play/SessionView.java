@@ -9,6 +9,7 @@ import java.util.Optional;
 /// @param state `ready`, `making` or `closing`
 /// @param limit maximum number of machines
 /// @param note  the current step in English, or why the work failed; otherwise empty
+/// @param canRetry whether the work that failed can be tried again
 public record SessionView(
         String key,
         String name,
@@ -17,6 +18,7 @@ public record SessionView(
         Instant endsAt,
         int limit,
         String note,
+        boolean canRetry,
         Optional<SessionStep> step,
         List<MachineView> machines,
         Optional<LessonProgress> lesson,

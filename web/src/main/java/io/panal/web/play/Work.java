@@ -17,6 +17,8 @@ final class Work {
     private volatile String state = "";
     private volatile String note = "";
     private volatile Optional<SessionStep> step = Optional.empty();
+    /// What to do instead of the last work, if that failed.
+    private volatile Optional<Errand> retry = Optional.empty();
     /// The current or last work.
     private Thread worker = Thread.ofVirtual().unstarted(() -> {});
 
@@ -44,22 +46,38 @@ final class Work {
         note = next.text();
     }
 
+    /// Whether the last work failed, and may be tried again.
+    boolean canRetry() {
+        return state.isEmpty() && retry.isPresent();
+    }
+
+    /// @throws Refusal 409 unless the last work failed
+    synchronized void retry() throws HttpRefusal {
+        Errand again = retry.orElseThrow(
+                () -> new HttpRefusal(409, "there is nothing to try again: no work of this session has failed"));
+        begin(again, again);
+    }
+
+    /// @param again does the same after the errand has failed at any point
     /// @throws Refusal 409 if other work is in progress
-    synchronized void begin(Errand errand) throws HttpRefusal {
+    synchronized void begin(Errand errand, Errand again) throws HttpRefusal {
         if (!state.isEmpty()) {
             throw new HttpRefusal(409, "this session is being changed: %s".formatted(note));
         }
         state = "making";
-        worker = Thread.ofVirtual().name("session").start(() -> run(errand));
+        note = "";
+        retry = Optional.empty();
+        worker = Thread.ofVirtual().name("session").start(() -> run(errand, again));
     }
 
-    private void run(Errand errand) {
+    private void run(Errand errand, Errand again) {
         try {
             errand.run();
             note = "";
         } catch (IOException failed) {
             LOG.log(Level.WARNING, () -> "session not created reason=" + failed.getMessage());
             note = String.valueOf(failed.getMessage());
+            retry = Optional.of(again);
         } finally {
             end();
         }

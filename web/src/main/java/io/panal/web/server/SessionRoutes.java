@@ -38,6 +38,7 @@ record SessionRoutes(Gate gate, Courses courses) implements RouteGroup {
                 .on("POST", SESSION + "/stop", call -> power(call, false))
                 .on("POST", SESSION + "/start", call -> power(call, true))
                 .on("POST", SESSION + "/setup", this::form)
+                .on("POST", SESSION + "/retry", this::retry)
                 .on("POST", SESSION + "/clone", this::copy)
                 .on("POST", SESSION + "/template", this::saveAsTemplate)
                 .on("POST", SESSION + "/invite", this::invite);
@@ -162,6 +163,12 @@ record SessionRoutes(Gate gate, Courses courses) implements RouteGroup {
         PlaySession session = gate.session(call);
         session.power(on);
         changed(call, 200, session);
+    }
+
+    private void retry(Call call) throws IOException {
+        PlaySession session = gate.session(call);
+        session.retry();
+        changed(call, 202, session);
     }
 
     private record SetUp(Optional<String> template) {}
