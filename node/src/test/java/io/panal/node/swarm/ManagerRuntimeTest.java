@@ -16,12 +16,15 @@ import io.panal.core.store.Change;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 /// Tests which messages a leader accepts from a node that an attacker controls.
 class ManagerRuntimeTest {
@@ -51,7 +54,9 @@ class ManagerRuntimeTest {
     }
 
     private static final class Told implements NodeSession {
-        private final List<String> closed = new ArrayList<>();
+        private final List<String> closed = Collections.synchronizedList(new ArrayList<>());
+        /// The leader's actor stands still when it ends this session while a test holds this.
+        private final ReentrantLock closing = new ReentrantLock();
 
         @Override
         public NodeName peer() {
@@ -75,7 +80,9 @@ class ManagerRuntimeTest {
 
         @Override
         public void close(String why) {
+            closing.lock();
             closed.add(why);
+            closing.unlock();
         }
     }
 
@@ -95,6 +102,35 @@ class ManagerRuntimeTest {
 
     private void say(Upward word) {
         runtime.received(session, Codec.BINARY.write(word));
+    }
+
+    @Test
+    @Timeout(120)
+    void aNodeThatSendsMoreThanTheLeaderHandlesWaitsAndLosesNothing() throws InterruptedException {
+        int beats = 50_000;
+        Thread flood = Thread.ofPlatform().unstarted(() -> {
+            for (int i = 0; i < beats; i++) {
+                say(new Upward.Beat());
+            }
+        });
+        session.closing.lock();
+        try {
+            // The next term does not know the session, and answers each heartbeat by ending it.
+            runtime.led(2);
+            flood.start();
+            while (flood.isAlive() && flood.getState() != Thread.State.TIMED_WAITING) {
+                Thread.yield();
+            }
+            assertThat(flood.isAlive()).isTrue();
+        } finally {
+            session.closing.unlock();
+        }
+
+        flood.join();
+        while (session.closed.size() < beats) {
+            Thread.sleep(10);
+        }
+        assertThat(session.closed).hasSize(beats).containsOnly("this manager does not know the session");
     }
 
     @Test
