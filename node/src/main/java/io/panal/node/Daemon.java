@@ -357,9 +357,9 @@ public final class Daemon {
             ContainerdProcess process = ContainerdProcess.start(
                     options.directories().data(), options.directories().run());
             Containerd client = Containerd.connect(process.socket());
-            Containers containers = Containers.open(client, containerSettings(), event -> {
+            Containers containers = Containers.open(client, containerSettings(), (event, container) -> {
                 swarm.get().ifPresent(node -> node.handleEvent(event));
-                watch.happened(event);
+                watch.happened(event, container);
             });
             return new Opened(process, client, containers, dataplane.get(), runc.get());
         } catch (ExecutionException failed) {

@@ -1,7 +1,12 @@
 package io.panal.containers.lifecycle;
 
-/// Receives the events of all containers, in order, on one thread. It should return quickly.
+import io.panal.containers.plan.Container;
+
+/// Receives the events of all containers, in order, on one thread.
+///
+/// It must not wait for a change of a container: changes wait for a listener that is far behind.
 @FunctionalInterface
 public interface ContainerListener {
-    void happened(ContainerEvent event);
+    /// @param container as it was right after the event
+    void happened(ContainerEvent event, Container container);
 }

@@ -17,18 +17,23 @@ import io.panal.containers.plan.IsolationPlan;
 import io.panal.containers.plan.Runtimes;
 import io.panal.containers.specification.ImageMounts;
 import io.panal.containers.store.Containerd;
+import io.panal.kernel.disk.DamagedData;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.List;
+import java.util.HashSet;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Stores containers as containerd's records. Each record contains the container's plan as an extension, so no
 /// other file is needed.
 final class ContainerRecords {
+    private static final System.Logger LOG = System.getLogger(ContainerRecords.class.getName());
+
     /// Marks Panal's containers; other programs may create containers in the same namespace.
     static final String EXTENSION = "io.panal.container";
 
@@ -43,6 +48,10 @@ final class ContainerRecords {
 
     /// A record that was read from containerd.
     record Found(Kept kept, Instant createdAt) {}
+
+    interface Receiver {
+        void found(Found found) throws IOException;
+    }
 
     private final Containerd containerd;
     private final ContainersSettings settings;
@@ -153,26 +162,93 @@ final class ContainerRecords {
         Containerd.remove(() -> containerd.containers().delete(request));
     }
 
-    /// Panal's containers, without those of other programs.
-    List<Found> list() throws IOException {
-        var found = new ArrayList<Found>();
+    /// Hands each of Panal's containers to a receiver, one message for each. A record that cannot be read or that
+    /// the receiver refuses is left as it is, with a line in the log.
+    ///
+    /// @param expected ids that probably have a record. They are asked for one by one if the list lacks them,
+    ///     because one record above the size of a message ends the list
+    /// @return ids of all records, including those that were set aside
+    Set<String> readAll(Set<String> expected, Receiver receiver) throws ContainersException {
+        var ids = new HashSet<String>();
         var request = ListContainersRequest.getDefaultInstance();
-        for (var record :
-                Containerd.call(() -> containerd.containers().list(request)).getContainersList()) {
-            var extension = record.getExtensionsMap().get(EXTENSION);
-            if (extension != null) {
-                var kept = JsonMapper.shared().readValue(extension.getValue().toByteArray(), Kept.class);
-                found.add(new Found(kept, instant(record.getCreatedAt())));
+        try {
+            // Without a deadline, because the time grows with the number of containers.
+            var all = Containerd.call(
+                    () -> containerd.containers().withDeadline(null).listStream(request));
+            while (Containerd.call(all::hasNext)) {
+                var record = all.next().getContainer();
+                ids.add(record.getId());
+                read(record, receiver);
+            }
+        } catch (ContainersException failed) {
+            if (failed.reason() == ContainersException.Reason.UNAVAILABLE) {
+                throw failed;
+            }
+            LOG.log(Level.WARNING, () -> "cannot list all containers, asking for each reason=" + failed.text());
+        }
+        for (String id : expected) {
+            if (!ids.contains(id) && readOne(id, receiver)) {
+                ids.add(id);
             }
         }
-        return found;
+        return ids;
+    }
+
+    /// @return false if there is no record
+    private boolean readOne(String id, Receiver receiver) throws ContainersException {
+        try {
+            read(get(id), receiver);
+        } catch (ContainersException failed) {
+            switch (failed.reason()) {
+                case MISSING -> {
+                    return false;
+                }
+                case UNAVAILABLE -> throw failed;
+                case CONFLICT, INVALID, FAILED -> setAside(id, failed);
+            }
+        }
+        return true;
+    }
+
+    private void read(io.panal.containerd.containers.Container record, Receiver receiver) {
+        var extension = record.getExtensionsMap().get(EXTENSION);
+        if (extension == null) {
+            return;
+        }
+        try {
+            var kept = JsonMapper.shared().readValue(extension.getValue().newInput(), Kept.class);
+            if (!kept.plan().id().equals(record.getId())) {
+                throw new IOException("the record describes another container");
+            }
+            receiver.found(new Found(sharingLabels(kept), instant(record.getCreatedAt())));
+        } catch (IOException | RuntimeException damaged) {
+            // A record that lacks a part fails with any exception, wherever the part is first used.
+            setAside(record.getId(), damaged);
+        }
+    }
+
+    /// All containers of an image have its labels, which may be megabytes; the memory holds them once.
+    private static Kept sharingLabels(Kept kept) {
+        var labels = new HashMap<String, String>();
+        kept.plan().labels().forEach((key, value) -> labels.put(key.intern(), value.intern()));
+        return new Kept(kept.plan().labelled(labels), Objects.requireNonNull(kept.image(), "image"));
+    }
+
+    private static void setAside(String id, Exception why) {
+        LOG.log(
+                Level.ERROR,
+                () -> "set aside a container whose record cannot be read; its files stay id=%s reason=%s"
+                        .formatted(id, DamagedData.reason(why)));
+    }
+
+    private io.panal.containerd.containers.Container get(String id) throws ContainersException {
+        var request = GetContainerRequest.newBuilder().setId(id).build();
+        return Containerd.call(() -> containerd.containers().get(request)).getContainer();
     }
 
     /// The stored specification of a container.
     JsonNode specification(String id) throws ContainersException {
-        var request = GetContainerRequest.newBuilder().setId(id).build();
-        var record = Containerd.call(() -> containerd.containers().get(request)).getContainer();
-        return JsonMapper.shared().readTree(record.getSpec().getValue().toByteArray());
+        return JsonMapper.shared().readTree(get(id).getSpec().getValue().toByteArray());
     }
 
     static Instant instant(Timestamp time) {

@@ -70,8 +70,7 @@ final class ContainerWarmUp {
         var kept = JsonMapper.shared().writeValueAsBytes(new ContainerRecords.Kept(plan, NOBODY));
         var _ = JsonMapper.shared().readValue(kept, ContainerRecords.Kept.class);
         var state = JsonMapper.shared()
-                .writerFor(ContainerState.class)
-                .writeValueAsBytes(new ContainerState.Running(Instant.EPOCH, 1, false));
+                .writeValueAsBytes(LifeRecord.NEW.begun(new ContainerState.Running(Instant.EPOCH, 1, false)));
         LOG.log(Level.DEBUG, () -> "warm-up bytes=%d".formatted(specification.length + kept.length + state.length));
     }
 

@@ -1,6 +1,5 @@
 package io.panal.containers.lifecycle;
 
-import io.panal.containerd.snapshots.RemoveSnapshotRequest;
 import io.panal.containerd.tasks.ListPidsRequest;
 import io.panal.containerd.tasks.ResizePtyRequest;
 import io.panal.containers.logs.LogQuery;
@@ -19,7 +18,6 @@ import io.panal.containers.specification.AppArmor;
 import io.panal.containers.specification.HostFeatures;
 import io.panal.containers.specification.ImageMounts;
 import io.panal.containers.specification.RuntimeSpecification;
-import io.panal.containers.specification.SharedNamespaces;
 import io.panal.containers.specification.VolumeMounts;
 import io.panal.containers.store.Accounts;
 import io.panal.containers.store.Containerd;
@@ -29,7 +27,6 @@ import io.panal.containers.store.ImageLayer;
 import io.panal.containers.store.ImageStore;
 import io.panal.containers.store.KeptBlobs;
 import io.panal.containers.store.LayerFiles;
-import io.panal.containers.store.OrphanedShims;
 import io.panal.containers.store.StoredImage;
 import io.panal.images.archive.TarEntry;
 import io.panal.kernel.system.NetworkNamespace;
@@ -42,10 +39,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 
 /// Creates, starts, stops and removes the containers on this host. Start at [#create] and [#start].
 ///
@@ -62,7 +58,6 @@ public final class Containers implements AutoCloseable {
     private final ContainerdEvents feed;
     private final Creation creation;
     private final RootFiles files;
-    private final Stops stops;
     private final PlanChanges changes;
     private final TrackedContainers tracked = new TrackedContainers();
     private final Executions executions;
@@ -70,9 +65,7 @@ public final class Containers implements AutoCloseable {
     private final HostFeatures host;
     private final VolumeMounts volumes;
     private final ActionTimes times = new ActionTimes("changes", "commit", "create", "delete", "start");
-    private final DeviceInjection devices;
-    private final ExecutorService teller = Executors.newSingleThreadExecutor(
-            Thread.ofVirtual().name("container-listener").factory());
+    private final EventQueue teller = new EventQueue();
 
     private Containers(Containerd containerd, ContainersSettings settings, ContainerListener listener)
             throws IOException {
@@ -85,27 +78,15 @@ public final class Containers implements AutoCloseable {
         ControlGroups.makeRoom(host, settings.cgroup());
         this.pump = new StreamPump();
         this.volumes = new VolumeMounts(settings, new LayerFiles(containerd));
-        this.devices = new DeviceInjection(settings, records);
-        this.lifecycle = new Lifecycle(containerd, settings, records, pump, this::tell);
+        var tasks = new ContainerTasks(containerd, settings, records, pump);
+        this.lifecycle = new Lifecycle(containerd, settings, records, tasks, volumes, tracked, this::tell);
         this.files = new RootFiles(containerd, settings);
         this.creation = new Creation(containerd, settings, host, records, lifecycle, pump, volumes);
         this.executions = new Executions(containerd, settings, records, pump, host);
         this.health = new HealthChecks(tracked, executions, this::tell);
-        this.stops = new Stops(containerd, lifecycle, tracked, images, this::tell);
         this.changes = new PlanChanges(containerd, records, tracked, host, settings.defaults());
-        for (var found : records.list()) {
-            var container = creation.track(found.kept().plan(), found.kept().image(), found.createdAt());
-            tracked.add(container);
-            container.recall();
-            if (container.state().isRunning()) {
-                volumes.takeAll(container.plan());
-            } else {
-                container.output.close();
-            }
-        }
-        var agreement = new Reconciliation(containerd, lifecycle, tracked, executions, this::tell);
-        agreement.sweep(settings);
-        OrphanedShims.end(containerd.socket(), agreement.reach());
+        var agreement = new Reconciliation(containerd, tasks, tracked, executions, this::tell);
+        agreement.recover(settings, records, creation);
         health.resume();
         this.feed = new ContainerdEvents(containerd, agreement);
         var rehearsal = new ContainerWarmUp(containerd, settings, pump, host);
@@ -121,21 +102,32 @@ public final class Containers implements AutoCloseable {
         return new Containers(containerd, settings, listener);
     }
 
-    private void tell(ContainerEvent event) {
-        if (event instanceof ContainerEvent.Exited) {
-            tracked.find(event.id()).ifPresent(container -> volumes.releaseAll(container.plan()));
+    /// From now on, containers are connected, restarted and removed as the supervisor says. This also applies the
+    /// policies to the containers that do not run. Call it once, before the first request of a user.
+    public void supervise(Supervisor supervisor) {
+        lifecycle.use(supervisor);
+        for (var container : tracked.all()) {
+            container.life.post(() -> new LifeEvent.Supervised(lifecycle.policy(container)));
         }
-        inTurn(() -> {
-            health.heard(event);
-            listener.happened(event);
-        });
     }
 
-    /// Runs a short task on the listener's thread, after all events so far.
+    /// Leaves restarts and automatic removals to the next daemon.
+    public void stopSupervising() {
+        tracked.all().forEach(container -> container.life.post(LifeEvent.Unsupervised::new));
+    }
+
+    private void tell(ContainerEvent event) {
+        Optional<Container> subject =
+                event instanceof ContainerEvent.Removed removed ? Optional.of(removed.container()) : find(event.id());
+        subject.ifPresent(container -> inTurn(() -> {
+            health.heard(event);
+            listener.happened(event, container);
+        }));
+    }
+
+    /// Runs a short task on the listener's thread, after all events so far. Waits while the listener is far behind.
     public void inTurn(Runnable piece) {
-        if (!teller.isShutdown()) {
-            teller.execute(piece);
-        }
+        teller.add(piece);
     }
 
     /// Durations of actions on containers, including those of tasks.
@@ -172,6 +164,35 @@ public final class Containers implements AutoCloseable {
         return new KeptBlobs(containerd, name, settings.data());
     }
 
+    /// A name that no other container can take until this is closed.
+    public interface ReservedName extends AutoCloseable {
+        String name();
+
+        /// Frees the name, unless the container has been created.
+        @Override
+        void close();
+    }
+
+    /// Reserves the first free name for a container that is about to be created.
+    ///
+    /// @param names an endless sequence
+    public ReservedName reserveName(String id, Iterator<String> names) {
+        String name = tracked.claimAny(names, id);
+        return new ReservedName() {
+            @Override
+            public String name() {
+                return name;
+            }
+
+            @Override
+            public void close() {
+                if (tracked.find(id).isEmpty()) {
+                    tracked.release(name, id);
+                }
+            }
+        };
+    }
+
     /// Creates a container without starting it. Its image must be in the store.
     public Container create(ContainerPlan plan) throws IOException {
         Stopwatch begin = Stopwatch.started();
@@ -180,6 +201,7 @@ public final class Containers implements AutoCloseable {
         tracked.claim(plan.name(), plan.id());
         try {
             var container = creation.create(plan, image);
+            container.life.post(() -> new LifeEvent.Created(lifecycle.policy(container)));
             tracked.add(container);
             tell(new ContainerEvent.Created(container.view(), Instant.now()));
             times.done("create", begin);
@@ -192,158 +214,112 @@ public final class Containers implements AutoCloseable {
 
     /// Starts a container, and returns when its process runs.
     ///
-    /// @return false if it was already running
+    /// @return false if it was already running, or waits for a restart
+    /// @throws IOException also that of [Supervisor#connect]
     public boolean start(String id) throws IOException {
         Stopwatch begin = Stopwatch.started();
-        var container = tracked.known(id);
-        container.lock.lock();
-        try {
-            if (container.isRemoved()) {
-                throw TrackedContainers.missing(id);
-            }
-            if (container.state().isRunning()) {
-                return false;
-            }
-            startWithVolumes(container);
+        boolean started = ask(id, new LifeRequest.Start()).await();
+        if (started) {
             times.done("start", begin);
-            return true;
-        } finally {
-            container.lock.unlock();
         }
+        return started;
     }
 
-    private void startWithVolumes(TrackedContainer container) throws IOException {
-        try {
-            volumes.takeAll(container.plan());
-            SharedNamespaces.enter(
-                    container.plan(),
-                    settings,
-                    id -> tracked.find(id)
-                            .filter(other -> other.state() instanceof ContainerState.Running)
-                            .map(other -> ((ContainerState.Running) other.state()).pid()));
-            devices.give(container.plan());
-        } catch (ContainersException missing) {
-            volumes.releaseAll(container.plan());
-            container.become(Lifecycle.startedInVain(container.state(), missing));
-            throw missing;
-        }
-        try {
-            lifecycle.start(container);
-        } catch (IOException failed) {
-            if (!container.state().isRunning()) {
-                volumes.releaseAll(container.plan());
-            }
-            throw failed;
-        }
+    private Reply ask(String id, LifeRequest request) throws ContainersException {
+        return tracked.known(id).life.ask(request);
     }
 
-    /// Records that a container could not be started because something it needs is missing.
-    ///
-    /// @param why the error in the container's state
-    public void failed(String id, String why) throws IOException {
-        var container = tracked.known(id);
-        container.lock.lock();
-        try {
-            if (!container.state().isRunning() && !container.isRemoved()) {
-                var failure = new ContainersException(Reason.FAILED, why);
-                container.become(Lifecycle.startedInVain(container.state(), failure));
-            }
-        } finally {
-            container.lock.unlock();
-        }
-    }
-
-    /// Sends a signal to a container, and kills it if it has not ended after the grace period.
+    /// Sends a signal to a container, and kills it if it has not ended after the grace period. No restart
+    /// follows. The stop goes on if the caller is interrupted.
     ///
     /// @param signal in the form of [Signals#parse]; if empty, that of the container's plan, then that of its
     ///     image, then `TERM`
     /// @param grace negative to wait without limit
-    /// @return false if it was not running
+    /// @return false if it was neither running nor waiting for a restart
     public boolean stop(String id, Optional<String> signal, Duration grace) throws IOException {
-        return stops.stop(id, signal, grace);
+        return ask(id, new LifeRequest.Stop(stopSignal(id, signal), grace)).awaitUnlessInterrupted();
+    }
+
+    /// Stops a container as [#stop] does, and starts it again. Its end in between does not remove it.
+    ///
+    /// @throws ContainersException CONFLICT if a later request has stopped, killed or removed it before its start
+    public void restart(String id, Optional<String> signal, Duration grace) throws IOException {
+        boolean _ =
+                ask(id, new LifeRequest.Restart(stopSignal(id, signal), grace)).await();
+    }
+
+    private int stopSignal(String id, Optional<String> asked) throws ContainersException {
+        return Signals.parse(asked.isPresent() ? asked.get() : ownStopSignal(id).orElse("TERM"));
+    }
+
+    private Optional<String> ownStopSignal(String id) throws ContainersException {
+        ContainerPlan plan = tracked.known(id).plan();
+        if (plan.process().stopSignal().isPresent()) {
+            return plan.process().stopSignal();
+        }
+        return images.find(plan.image())
+                .map(image -> image.configuration().process().stopSignal())
+                .filter(name -> !name.isEmpty());
     }
 
     /// Stops a container as [#stop] does, because the host shuts down. The next daemon does not regard it as
     /// stopped by a user, and starts it again if its restart policy says so.
     public void endWithHost(String id, Duration grace) throws IOException {
-        stops.endWithHost(id, grace);
+        boolean _ = ask(id, new LifeRequest.EndWithHost(stopSignal(id, Optional.empty()), grace))
+                .await();
     }
 
-    /// Sends a signal to the container's first process.
+    /// Sends a signal to the container's first process; after KILL, waits for its end.
+    ///
+    /// As in Docker 28, no restart follows the next end, unless the container has a stop signal of its own and this
+    /// is neither that one nor KILL.
     public void kill(String id, int signal) throws IOException {
-        stops.kill(id, signal);
+        boolean stops =
+                signal == Signals.KILL || ownStopSignal(id).isEmpty() || signal == stopSignal(id, Optional.empty());
+        boolean _ = ask(id, new LifeRequest.Kill(signal, stops)).await();
+    }
+
+    /// Begins to wait. All requests that follow this call come after it, so the wait misses no end that they cause.
+    public Reply watch(String id, WaitCondition condition) throws ContainersException {
+        return ask(id, new LifeRequest.Wait(condition));
     }
 
     /// Waits until the container does not run.
-    public ContainerState await(String id) throws IOException, InterruptedException {
-        var container = tracked.known(id);
-        if (container.state().isRunning()) {
-            container.ended().await();
+    ///
+    /// @return its exit code
+    public int await(String id) throws IOException, InterruptedException {
+        try (Reply end = watch(id, WaitCondition.NOT_RUNNING)) {
+            return end.exitCode();
         }
-        return container.state();
     }
 
     /// Freezes all processes of a container.
     public void pause(String id) throws IOException {
-        stops.pause(id);
+        boolean _ = ask(id, new LifeRequest.Pause()).await();
     }
 
     /// Continues all processes of a paused container.
     public void resume(String id) throws IOException {
-        stops.resume(id);
+        boolean _ = ask(id, new LifeRequest.Unpause()).await();
     }
 
-    /// Removes a container with its log and its files, but not its volumes.
+    /// Removes a container with its log and its files, but not its volumes, unless its policy removes it.
     ///
-    /// @param force kills a running container; otherwise removing it fails with CONFLICT
+    /// @param force kills a running container; otherwise removing it, or one that waits for a restart, fails with
+    ///     CONFLICT
     public void remove(String id, boolean force) throws IOException {
-        Stopwatch begin = Stopwatch.started();
-        var container = tracked.known(id);
-        boolean gone = false;
-        while (!gone) {
-            if (force) {
-                stops.end(id);
-            }
-            container.lock.lock();
-            try {
-                gone = !container.state().isRunning();
-                if (gone) {
-                    removeEnded(container);
-                } else if (!force) {
-                    throw new ContainersException(
-                            Reason.CONFLICT,
-                            "cannot remove container \"/%s\": container is running: stop the container before removing or force remove"
-                                    .formatted(container.plan().name()));
-                }
-                // The loop ends the container again if it was started in the meantime.
-            } finally {
-                container.lock.unlock();
-            }
-        }
-        times.done("delete", begin);
+        remove(id, new LifeRequest.Remove(force, false));
     }
 
-    private void removeEnded(TrackedContainer container) throws IOException {
-        String id = container.id();
-        boolean first = !container.isRemoved();
-        container.removedNow();
-        records.delete(id);
-        var request = RemoveSnapshotRequest.newBuilder()
-                .setSnapshotter(Containerd.SNAPSHOTTER)
-                .setKey(id)
-                .build();
-        Containerd.remove(() -> containerd.snapshots().remove(request));
-        tracked.remove(container);
-        container.output.close();
-        volumes.leave(container.plan());
-        Directories.delete(settings.directory(id));
-        Directories.delete(settings.pipes(id));
-        // The runtime removes the control group with the task, but not if it was killed while it created the
-        // container.
-        ControlGroups.removeEmpty(settings.cgroup(container.plan()));
-        if (first) {
-            tell(new ContainerEvent.Removed(container.view(), Instant.now()));
-        }
+    /// As [#remove], and with its anonymous volumes.
+    public void removeWithVolumes(String id, boolean force) throws IOException {
+        remove(id, new LifeRequest.Remove(force, true));
+    }
+
+    private void remove(String id, LifeRequest.Remove request) throws IOException {
+        Stopwatch begin = Stopwatch.started();
+        boolean _ = ask(id, request).await();
+        times.done("delete", begin);
     }
 
     /// Which weights for disk access the kernel supports.
@@ -378,16 +354,11 @@ public final class Containers implements AutoCloseable {
         return tracked.find(id).map(TrackedContainer::view);
     }
 
-    /// As [#find], but waits for a running change of the container first, such as a start.
-    public Optional<Container> settled(String id) {
-        return tracked.find(id).map(container -> {
-            container.lock.lock();
-            try {
-                return container.view();
-            } finally {
-                container.lock.unlock();
-            }
-        });
+    /// Runs work while the container neither starts, nor ends, nor changes its plan; waits for a running step first.
+    ///
+    /// @param work may change the plan, but must not wait for another request about the container
+    public <T> T betweenSteps(String id, NetworkNamespace.Work<T> work) throws IOException {
+        return tracked.known(id).betweenSteps(work);
     }
 
     /// @param name without a leading slash
@@ -407,7 +378,9 @@ public final class Containers implements AutoCloseable {
 
     /// Replaces the details that the caller stores with a container.
     public void describe(String id, String details) throws IOException {
+        var container = tracked.known(id);
         changes.describe(id, details);
+        container.life.post(() -> new LifeEvent.PolicySet(lifecycle.policy(container)));
     }
 
     /// Rewrites the container's `/etc/hosts`, `/etc/resolv.conf` and `/etc/hostname`. The container sees the
@@ -569,9 +542,10 @@ public final class Containers implements AutoCloseable {
     @Override
     public void close() {
         feed.close();
+        tracked.all().forEach(container -> container.life.close());
         health.close();
         pump.close();
-        teller.shutdown();
+        teller.close();
         ControlGroups.removeEmpty(settings.cgroup());
     }
 }

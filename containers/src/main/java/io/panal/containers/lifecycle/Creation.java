@@ -20,7 +20,6 @@ import io.panal.containers.store.LayerFiles;
 import io.panal.containers.store.StoredImage;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -32,6 +31,7 @@ final class Creation {
     private final HostFeatures host;
     private final LayerFiles layers;
     private final ContainerRecords records;
+    private final ContainerTasks tasks;
     private final Lifecycle lifecycle;
     private final StreamPump pump;
     private final VolumeMounts volumes;
@@ -48,6 +48,7 @@ final class Creation {
         this.host = host;
         this.layers = new LayerFiles(containerd);
         this.records = records;
+        this.tasks = new ContainerTasks(containerd, settings, records, pump);
         this.lifecycle = lifecycle;
         this.pump = pump;
         this.volumes = volumes;
@@ -70,10 +71,12 @@ final class Creation {
         try {
             HostFiles.write(directory, plan.host(), settings.defaults().resolvers());
             var specification = new RuntimeSpecification(plan, process, host, directory, settings.cgroup(plan)).json();
-            var createdAt = records.create(new ContainerRecords.Kept(plan, image.digest()), specification);
-            var mounts = lifecycle.prepare(plan.id(), top);
+            var kept = new ContainerRecords.Kept(plan, image.digest());
+            var createdAt = records.create(kept, specification);
+            var mounts = tasks.prepare(plan.id(), top);
             VolumeCopy.fill(plan, () -> layers.layers(top), volumes);
-            var container = track(plan, image.digest(), createdAt);
+            CollectorFile.write(directory, plan, image.digest(), createdAt);
+            var container = track(new ContainerRecords.Found(kept, createdAt));
             container.mountedBy(mounts);
             return container;
         } catch (IOException failed) {
@@ -92,11 +95,11 @@ final class Creation {
     }
 
     /// Creates this daemon's object for a container that exists.
-    TrackedContainer track(ContainerPlan plan, String image, Instant createdAt) throws IOException {
+    TrackedContainer track(ContainerRecords.Found found) throws IOException {
+        var plan = found.kept().plan();
         var directory = settings.directory(plan.id());
         Files.createDirectories(directory);
-        CollectorFile.write(directory, plan, image, createdAt);
-        return new TrackedContainer(plan, image, createdAt, directory, new ContainerOutput(pump, directory, plan));
+        return new TrackedContainer(found, directory, new ContainerOutput(pump, directory, plan), lifecycle);
     }
 
     private RuntimeProcess process(ContainerPlan plan, ImageConfiguration.ImageProcess image, Accounts accounts)

@@ -16,6 +16,8 @@ import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
 /// Changes the plan of an existing container: its name, limits, host names and details.
+///
+/// Each change runs between two steps of the container's life, so no start and no other change overlaps it.
 final class PlanChanges {
     /// Parts of the specification's resources that [ContainerLimits] defines completely.
     private static final List<String> WHOLE = List.of("memory", "cpu", "pids");
@@ -40,35 +42,32 @@ final class PlanChanges {
     }
 
     void rename(String id, String name) throws IOException {
-        var container = tracked.known(id);
-        tracked.claim(name, id);
-        var plan = container.plan();
-        replan(
-                container,
-                new ContainerPlan(
-                        plan.id(),
-                        name,
-                        plan.image(),
-                        plan.process(),
-                        plan.host(),
-                        plan.mounts(),
-                        plan.labels(),
-                        plan.details()));
-        tracked.release(plan.name(), id);
+        change(id, container -> {
+            String former = container.plan().name();
+            tracked.claim(name, id);
+            try {
+                replan(container, container.plan().renamed(name));
+            } finally {
+                if (!former.equals(name)) {
+                    tracked.release(container.plan().name().equals(name) ? former : name, id);
+                }
+            }
+        });
     }
 
     void limit(String id, ContainerLimits limits) throws IOException {
-        var container = tracked.known(id);
-        if (container.state().isRunning()) {
-            var json = JsonMapper.shared().writeValueAsBytes(RuntimeSpecification.limits(limits, host));
-            var request = UpdateTaskRequest.newBuilder()
-                    .setContainerId(id)
-                    .setResources(ContainerRecords.any(ContainerRecords.RESOURCES_TYPE, json))
-                    .build();
-            var _ = Containerd.call(() -> containerd.tasks().update(request));
-        }
-        keep(id, limits);
-        replan(container, container.plan().on(container.plan().host().limited(limits)));
+        change(id, container -> {
+            if (container.state().isRunning()) {
+                var json = JsonMapper.shared().writeValueAsBytes(RuntimeSpecification.limits(limits, host));
+                var request = UpdateTaskRequest.newBuilder()
+                        .setContainerId(id)
+                        .setResources(ContainerRecords.any(ContainerRecords.RESOURCES_TYPE, json))
+                        .build();
+                var _ = Containerd.call(() -> containerd.tasks().update(request));
+            }
+            keep(id, limits);
+            replan(container, container.plan().on(container.plan().host().limited(limits)));
+        });
     }
 
     /// Stores the limits in the specification, for the next start.
@@ -83,25 +82,32 @@ final class PlanChanges {
     }
 
     void name(String id, NamesPlan names) throws IOException {
-        var container = tracked.known(id);
-        HostPlan named = container.plan().host().named(names);
-        HostFiles.write(container.directory, named, defaults.resolvers());
-        replan(container, container.plan().on(named));
+        change(id, container -> {
+            HostPlan named = container.plan().host().named(names);
+            HostFiles.write(container.directory, named, defaults.resolvers());
+            replan(container, container.plan().on(named));
+        });
     }
 
     void describe(String id, String details) throws IOException {
-        var container = tracked.known(id);
-        replan(container, container.plan().described(details));
+        change(id, container -> replan(container, container.plan().described(details)));
+    }
+
+    private interface Change {
+        void of(TrackedContainer container) throws IOException;
+    }
+
+    private void change(String id, Change change) throws IOException {
+        boolean _ = tracked.known(id).betweenSteps(() -> {
+            // The container may have been removed while this thread waited.
+            change.of(tracked.known(id));
+            return true;
+        });
     }
 
     private void replan(TrackedContainer container, ContainerPlan plan) throws IOException {
-        container.lock.lock();
-        try {
-            records.update(new ContainerRecords.Kept(plan, container.image));
-            container.replanned(plan);
-            CollectorFile.write(container.directory, plan, container.image, container.createdAt);
-        } finally {
-            container.lock.unlock();
-        }
+        records.update(new ContainerRecords.Kept(plan, container.image));
+        container.replanned(plan);
+        CollectorFile.write(container.directory, plan, container.image, container.createdAt);
     }
 }

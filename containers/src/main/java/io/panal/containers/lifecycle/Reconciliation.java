@@ -7,88 +7,117 @@ import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.ContainersException.Reason;
 import io.panal.containers.plan.ContainersSettings;
 import io.panal.containers.store.Containerd;
+import io.panal.containers.store.OrphanedShims;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.HashMap;
-import java.util.Optional;
+import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
-/// Adapts this daemon's view of its containers to containerd's state: at the start, after each interruption and
-/// with every event.
+/// Tells the containers' lives what containerd knows: at the start, after each interruption and with every event.
 final class Reconciliation implements ContainerdEvents.Heard {
     private static final System.Logger LOG = System.getLogger(Reconciliation.class.getName());
 
     private final Containerd containerd;
-    private final Lifecycle lifecycle;
+    private final ContainerTasks tasks;
     private final TrackedContainers tracked;
     private final Executions executions;
     private final Consumer<ContainerEvent> tell;
 
     Reconciliation(
             Containerd containerd,
-            Lifecycle lifecycle,
+            ContainerTasks tasks,
             TrackedContainers tracked,
             Executions executions,
             Consumer<ContainerEvent> tell) {
         this.containerd = containerd;
-        this.lifecycle = lifecycle;
+        this.tasks = tasks;
         this.tracked = tracked;
         this.executions = executions;
         this.tell = tell;
     }
 
-    /// Deletes directories of containers that do not exist. A daemon may have died while it removed a container.
-    void sweep(ContainersSettings settings) throws IOException {
-        sweep(settings.data());
-        sweep(settings.run());
+    /// Finds the containers of earlier daemons, and returns when their states agree with containerd's tasks.
+    void recover(ContainersSettings settings, ContainerRecords records, Creation creation) throws IOException {
+        Set<String> recorded = records.readAll(entries(settings.data()), found -> {
+            var container = creation.track(found);
+            if (!container.state().isRunning()) {
+                container.output.close();
+            }
+            tracked.add(container);
+        });
+        sweep(settings.data(), recorded);
+        sweep(settings.run(), recorded);
+        Set<String> withTask = listTasks();
+        for (var container : suspects(withTask)) {
+            try {
+                boolean _ = container.life.check().await();
+            } catch (IOException failed) {
+                LOG.log(Level.ERROR, "cannot adopt container id=" + container.id(), failed);
+            }
+        }
+        OrphanedShims.end(containerd.socket(), withTask);
     }
 
-    private void sweep(Path parent) throws IOException {
+    /// The names of the containers' directories.
+    private static Set<String> entries(Path parent) throws IOException {
         var directory = parent.resolve("containers");
         if (!Files.isDirectory(directory)) {
-            return;
+            return Set.of();
         }
         try (var entries = Files.list(directory)) {
-            for (var entry : entries.toList()) {
-                if (tracked.find(entry.getFileName().toString()).isEmpty()) {
-                    Directories.delete(entry);
+            return entries.map(entry -> entry.getFileName().toString()).collect(Collectors.toSet());
+        }
+    }
+
+    /// Deletes directories of containers that do not exist. A daemon may have died while it removed a container.
+    private static void sweep(Path parent, Set<String> recorded) throws IOException {
+        for (String name : entries(parent)) {
+            Path left = parent.resolve("containers").resolve(name);
+            try {
+                if (!recorded.contains(name)) {
+                    Directories.delete(left);
                 }
+            } catch (IOException | UncheckedIOException failed) {
+                LOG.log(Level.WARNING, () -> "cannot delete a leftover path=%s reason=%s".formatted(left, failed));
             }
         }
     }
 
-    /// Adapts the state of all containers to containerd's tasks.
+    /// Ids of the containers that have a task.
     ///
-    /// @return ids of the containers that have a task
-    Set<String> reach() throws ContainersException {
-        var tasks = new HashMap<String, Process>();
+    /// containerd sends them in one message and ignores filters. Each entry has less than 1 KB and needs a shim
+    /// of several megabytes, so a host runs out of memory long before the message is full.
+    private Set<String> listTasks() throws ContainersException {
         var request = ListTasksRequest.getDefaultInstance();
-        for (var task : Containerd.call(() -> containerd.tasks().list(request)).getTasksList()) {
-            tasks.put(task.getId(), task);
-        }
-        for (var container : tracked.all()) {
-            var task = Optional.ofNullable(tasks.get(container.id()));
-            // A locked container is being started or ended, and that thread also checks the task.
-            if (container.lock.tryLock()) {
-                try {
-                    lifecycle.agree(container, task);
-                } catch (IOException failed) {
-                    LOG.log(Level.ERROR, "cannot adopt container id=" + container.id(), failed);
-                } finally {
-                    container.lock.unlock();
-                }
-            }
-        }
-        return tasks.keySet();
+        return Containerd.call(() -> containerd.tasks().list(request)).getTasksList().stream()
+                .map(Process::getId)
+                .collect(Collectors.toSet());
+    }
+
+    /// The containers whose state may differ from their task's.
+    private List<TrackedContainer> suspects(Set<String> withTask) {
+        return tracked.all().stream()
+                .filter(container ->
+                        withTask.contains(container.id()) || container.state().isRunning())
+                .toList();
     }
 
     @Override
     public void exited(TaskExit exit) {
-        Thread.ofVirtual().name("exited-" + exit.getContainerId()).start(() -> end(exit));
+        if (!exit.getId().equals(exit.getContainerId())) {
+            Thread.ofVirtual().name("exited-" + exit.getId()).start(() -> endExecution(exit));
+            return;
+        }
+        Instant at = ContainerRecords.instant(exit.getExitedAt());
+        tracked.find(exit.getId())
+                .ifPresent(container -> container.life.post(() ->
+                        new LifeEvent.ProcessEnded(exit.getPid(), tasks.end(container, exit.getExitStatus(), at))));
     }
 
     @Override
@@ -101,37 +130,17 @@ final class Reconciliation implements ContainerdEvents.Heard {
 
     @Override
     public void missed() throws ContainersException {
-        var _ = reach();
-    }
-
-    private void end(TaskExit exit) {
-        var id = exit.getContainerId();
-        try {
-            if (!exit.getId().equals(id)) {
-                executions.exited(exit.getId(), exit.getExitStatus());
-                return;
-            }
-            var container = tracked.find(id);
-            if (container.isPresent()) {
-                end(container.get(), exit);
-            }
-        } catch (IOException failed) {
-            if (failed instanceof ContainersException refused && refused.reason() == Reason.UNAVAILABLE) {
-                // All containers are checked again when containerd responds again, or when the next daemon starts.
-                LOG.log(Level.DEBUG, "containerd does not respond at a container's end id=" + id, failed);
-                return;
-            }
-            LOG.log(Level.ERROR, "cannot clean up after a container's end id=" + id, failed);
+        for (var container : suspects(listTasks())) {
+            Reply _ = container.life.check();
         }
     }
 
-    private void end(TrackedContainer container, TaskExit exit) throws IOException {
-        container.lock.lock();
+    private void endExecution(TaskExit exit) {
         try {
-            lifecycle.exited(
-                    container, exit.getPid(), exit.getExitStatus(), ContainerRecords.instant(exit.getExitedAt()));
-        } finally {
-            container.lock.unlock();
+            executions.exited(exit.getId(), exit.getExitStatus());
+        } catch (IOException failed) {
+            boolean isAway = failed instanceof ContainersException refused && refused.reason() == Reason.UNAVAILABLE;
+            LOG.log(isAway ? Level.DEBUG : Level.ERROR, "cannot clean up after an exec id=" + exit.getId(), failed);
         }
     }
 }

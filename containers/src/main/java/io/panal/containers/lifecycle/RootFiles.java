@@ -43,7 +43,7 @@ final class RootFiles {
 
     /// All files that the container sees, including its volumes.
     <T> T of(TrackedContainer container, NetworkNamespace.Work<T> work) throws IOException {
-        while (settled(container) instanceof ContainerState.Running running) {
+        while (container.betweenSteps(container::state) instanceof ContainerState.Running running) {
             var ended = container.ended();
             Optional<T> done = PrivateRoot.ofProcess(running.pid(), work);
             if (done.isPresent()) {
@@ -69,16 +69,6 @@ final class RootFiles {
             }
         }
         return places;
-    }
-
-    /// The container's state after any running change, such as a start or the cleanup after its end.
-    private static ContainerState settled(TrackedContainer container) {
-        container.lock.lock();
-        try {
-            return container.state();
-        } finally {
-            container.lock.unlock();
-        }
     }
 
     /// Waits for the event of a container's end, which arrives shortly after the process has ended.

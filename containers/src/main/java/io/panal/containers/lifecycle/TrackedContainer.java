@@ -5,6 +5,8 @@ import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerPlan;
 import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.Health;
+import io.panal.kernel.disk.DamagedData;
+import io.panal.kernel.system.NetworkNamespace;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
@@ -16,40 +18,49 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 
 /// This daemon's object for one container: its plan, its state, and what only exists while the daemon runs.
 ///
-/// Threads that change the state hold the lock; reading needs none.
+/// Only its [LifeLoop] changes the state. It holds the lock during each step, and so do changes of the plan; reading
+/// needs none.
 final class TrackedContainer {
     private static final System.Logger LOG = System.getLogger(TrackedContainer.class.getName());
-    final ReentrantLock lock = new ReentrantLock();
+    private static final String STATE = "state.json";
+    private static final String HEALTH = "health.json";
+
+    final ReentrantLock lock = new ReentrantLock(true);
     final String image;
     final Instant createdAt;
     final Path directory;
     final ContainerOutput output;
+    final LifeLoop life;
 
     private volatile ContainerPlan plan;
-    private volatile ContainerState state = new ContainerState.Created(0, "");
+    private volatile LifeRecord record;
     private volatile CountDownLatch ended = new CountDownLatch(1);
-    private volatile Optional<Health> health = Optional.empty();
+    private volatile Optional<Health> health;
     private volatile boolean outOfMemory;
-    private volatile boolean askedToEnd;
-    private volatile boolean askedToStop;
-    private volatile boolean removed;
     private volatile List<Mount> mounts = List.of();
     private volatile @Nullable InputPipe input;
 
-    TrackedContainer(ContainerPlan plan, String image, Instant createdAt, Path directory, ContainerOutput output) {
-        this.plan = plan;
-        this.image = image;
-        this.createdAt = createdAt;
+    /// Reads the state and the health that an earlier daemon has stored, if there are any.
+    TrackedContainer(ContainerRecords.Found found, Path directory, ContainerOutput output, Lifecycle lifecycle) {
+        this.plan = found.kept().plan();
+        this.image = found.kept().image();
+        this.createdAt = found.createdAt();
         this.directory = directory;
         this.output = output;
+        // This daemon decides anew about a restart.
+        this.record = read(STATE, LifeRecord.class).orElse(LifeRecord.NEW).noRestartPending();
+        this.health = read(HEALTH, Health.class);
+        this.life = new LifeLoop(this, record, lifecycle);
     }
 
     Container view() {
-        return new Container(plan, image, createdAt, state, health);
+        LifeRecord now = record;
+        return new Container(plan, image, createdAt, now.state(), health, now.restarts());
     }
 
     String id() {
@@ -65,7 +76,7 @@ final class TrackedContainer {
     }
 
     ContainerState state() {
-        return state;
+        return record.state();
     }
 
     /// The mounts of the root file system; empty if containerd has not been asked yet.
@@ -93,6 +104,7 @@ final class TrackedContainer {
         }
     }
 
+    /// Opens at the end of the present process.
     CountDownLatch ended() {
         return ended;
     }
@@ -105,62 +117,40 @@ final class TrackedContainer {
         outOfMemory = true;
     }
 
-    boolean wasAskedToEnd() {
-        return askedToEnd;
-    }
-
-    void askToEnd() {
-        askedToEnd = true;
-    }
-
-    /// Whether the container ended by a stop instead of a kill.
-    boolean wasAskedToStop() {
-        return askedToStop;
-    }
-
-    void askToStop() {
-        askedToStop = true;
-    }
-
-    boolean isRemoved() {
-        return removed;
-    }
-
-    void removedNow() {
-        removed = true;
-        ended.countDown();
-    }
-
-    /// Changes the state and stores it for the next daemon. If the disk is full, the end of a container still
-    /// counts; the next daemon then reports the exit code [Lifecycle#UNSEEN].
-    void become(ContainerState next) throws IOException {
-        if (next.equals(state)) {
-            return;
-        }
-        if (begins(next) && plan.host().health().isPresent()) {
-            become(Health.FRESH);
-        }
+    /// Runs work between two steps of the container's life.
+    <T> T betweenSteps(NetworkNamespace.Work<T> work) throws IOException {
+        lock.lock();
         try {
-            write(
-                    "state.json",
-                    JsonMapper.shared().writerFor(ContainerState.class).writeValueAsBytes(next));
-        } catch (IOException full) {
-            if (begins(next)) {
-                throw full;
-            }
-            LOG.log(Level.WARNING, () -> "cannot store state of a container id=%s reason=%s".formatted(id(), full));
+            return work.run();
+        } finally {
+            lock.unlock();
         }
-        enter(next);
+    }
+
+    /// Writes the record for the next daemon, and shows it to readers even if the disk is full.
+    void store(LifeRecord next) throws IOException {
+        boolean begins = next.state().isRunning() && !state().isRunning();
+        try {
+            if (begins && plan.host().health().isPresent()) {
+                become(Health.FRESH);
+            }
+            write(STATE, JsonMapper.shared().writeValueAsBytes(next));
+        } finally {
+            if (begins) {
+                outOfMemory = false;
+                ended = new CountDownLatch(1);
+            }
+            record = next;
+            if (!next.state().isRunning()) {
+                ended.countDown();
+            }
+        }
     }
 
     private void write(String name, byte[] content) throws IOException {
         var fresh = directory.resolve(name + ".new");
         Files.write(fresh, content);
         Files.move(fresh, directory.resolve(name), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    }
-
-    private boolean begins(ContainerState next) {
-        return next.isRunning() && !state.isRunning();
     }
 
     Optional<Health> health() {
@@ -170,31 +160,22 @@ final class TrackedContainer {
     /// Changes the health and stores it for the next daemon.
     void become(Health next) throws IOException {
         health = Optional.of(next);
-        write("health.json", JsonMapper.shared().writeValueAsBytes(next));
+        write(HEALTH, JsonMapper.shared().writeValueAsBytes(next));
     }
 
-    private void enter(ContainerState next) {
-        if (begins(next)) {
-            outOfMemory = false;
-            askedToEnd = false;
-            askedToStop = false;
-            ended = new CountDownLatch(1);
-        }
-        state = next;
-        if (!next.isRunning()) {
-            ended.countDown();
-        }
-    }
-
-    /// Reads the state that an earlier daemon has stored, if there is one.
-    void recall() throws IOException {
-        var file = directory.resolve("state.json");
-        if (Files.exists(file)) {
-            enter(JsonMapper.shared().readValue(Files.readAllBytes(file), ContainerState.class));
-        }
-        var finding = directory.resolve("health.json");
-        if (Files.exists(finding)) {
-            health = Optional.of(JsonMapper.shared().readValue(Files.readAllBytes(finding), Health.class));
+    /// A damaged file counts as missing: containerd still knows whether the container runs.
+    private <T> Optional<T> read(String name, Class<T> type) {
+        Path file = directory.resolve(name);
+        try {
+            return Files.exists(file)
+                    ? Optional.ofNullable(JsonMapper.shared().readValue(Files.readAllBytes(file), type))
+                    : Optional.empty();
+        } catch (IOException | JacksonException damaged) {
+            LOG.log(
+                    Level.WARNING,
+                    () -> "set aside a container's damaged file path=%s reason=%s"
+                            .formatted(file, DamagedData.reason(damaged)));
+            return Optional.empty();
         }
     }
 }

@@ -3,6 +3,7 @@ package io.panal.containers.lifecycle;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.ContainersException.Reason;
 import java.util.Collection;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,10 +24,19 @@ final class TrackedContainers {
         release(container.plan().name(), container.id());
     }
 
-    /// Reserves a name for a new container.
+    /// Reserves the first free name of a sequence for a new container.
+    String claimAny(Iterator<String> names, String id) {
+        String name = names.next();
+        while (idsByName.putIfAbsent(name, id) != null) {
+            name = names.next();
+        }
+        return name;
+    }
+
+    /// Reserves a name for a container, unless it has reserved it already.
     void claim(String name, String id) throws ContainersException {
         var holder = idsByName.putIfAbsent(name, id);
-        if (holder != null) {
+        if (holder != null && !holder.equals(id)) {
             throw new ContainersException(
                     Reason.CONFLICT,
                     "Conflict. The container name \"/%s\" is already in use by container \"%s\". You have to remove (or rename) that container to be able to reuse that name."

@@ -9,7 +9,12 @@ import java.util.Optional;
 ///     another
 /// @param health empty without a health check, and before the first start
 public record Container(
-        ContainerPlan plan, String image, Instant createdAt, ContainerState state, Optional<Health> health) {
+        ContainerPlan plan,
+        String image,
+        Instant createdAt,
+        ContainerState state,
+        Optional<Health> health,
+        Restarts restarts) {
     public String id() {
         return plan.id();
     }

@@ -34,6 +34,10 @@ public record ContainerPlan(
                 id, name, image, ProcessPlan.ofImage(), HostPlan.standard(id), List.of(), Map.of(), "");
     }
 
+    public ContainerPlan renamed(String other) {
+        return new ContainerPlan(id, other, image, process, host, mounts, labels, details);
+    }
+
     public ContainerPlan running(ProcessPlan other) {
         return new ContainerPlan(id, name, image, other, host, mounts, labels, details);
     }

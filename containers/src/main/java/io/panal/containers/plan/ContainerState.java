@@ -43,6 +43,11 @@ public sealed interface ContainerState {
         public Exited toStay() {
             return new Exited(startedAt, finishedAt, code, outOfMemory, true, error);
         }
+
+        /// The state after a new daemon has decided to start the container, even if a user had stopped it.
+        public Exited toReturn() {
+            return new Exited(startedAt, finishedAt, code, outOfMemory, false, error);
+        }
     }
 
     /// Whether the container has a process.

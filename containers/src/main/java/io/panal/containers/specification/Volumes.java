@@ -1,11 +1,14 @@
 package io.panal.containers.specification;
 
+import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.MountPlan;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.ContainerSpec;
+import io.panal.kernel.disk.DamagedData;
 import io.panal.kernel.disk.DurableFile;
 import io.panal.kernel.system.HostMounts;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -18,6 +21,7 @@ import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -27,6 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /// The local volumes of this host. Each has a directory with its files and a description.
 public final class Volumes {
+    private static final System.Logger LOG = System.getLogger(Volumes.class.getName());
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]+");
     private static final List<String> OPTIONS = List.of("device", "o", "type");
     private static final String DATA = "_data";
@@ -200,6 +205,9 @@ public final class Volumes {
 
     /// Finds a volume by name. If it has no description, it has no labels, and its creation time is that of its
     /// directory.
+    ///
+    /// @throws IOException if its description is damaged. It may name another file system, so the volume must not
+    ///     be used as a plain directory
     public Optional<Volume> find(String name) throws IOException {
         Path data = root.resolve(name).resolve(DATA);
         if (!isName(name) || !Files.isDirectory(data)) {
@@ -209,8 +217,19 @@ public final class Volumes {
         return Optional.of(volume(
                 name,
                 Files.exists(about)
-                        ? Codec.JSON.read(Files.readAllBytes(about), About.class)
+                        ? read(about)
                         : new About(Files.getLastModifiedTime(data).toInstant(), Map.of(), Map.of())));
+    }
+
+    private static About read(Path file) throws IOException {
+        try {
+            return Objects.requireNonNull(Codec.JSON.read(Files.readAllBytes(file), About.class), "it is empty");
+        } catch (RuntimeException damaged) {
+            throw new ContainersException(
+                    ContainersException.Reason.FAILED,
+                    "%s is damaged (%s): restore it, or delete it to keep the volume without labels and options"
+                            .formatted(file, DamagedData.reason(damaged)));
+        }
     }
 
     private Volume volume(String name, About about) {
@@ -230,7 +249,7 @@ public final class Volumes {
                 : new Volumes(folder.getParent()).find(nameOf(data));
     }
 
-    /// All volumes, ordered by name.
+    /// All volumes, ordered by name. One that cannot be read is left out, with a line in the log.
     public List<Volume> list() throws IOException {
         if (!Files.isDirectory(root)) {
             return List.of();
@@ -238,7 +257,11 @@ public final class Volumes {
         List<Volume> volumes = new ArrayList<>();
         try (Stream<Path> folders = Files.list(root)) {
             for (Path folder : folders.sorted().toList()) {
-                find(String.valueOf(folder.getFileName())).ifPresent(volumes::add);
+                try {
+                    find(String.valueOf(folder.getFileName())).ifPresent(volumes::add);
+                } catch (IOException damaged) {
+                    LOG.log(Level.WARNING, () -> "set aside a volume reason=" + damaged.getMessage());
+                }
             }
         }
         return volumes;

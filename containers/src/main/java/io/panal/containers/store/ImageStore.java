@@ -5,13 +5,13 @@ import io.panal.containerd.content.ReadContentRequest;
 import io.panal.containerd.images.CreateImageRequest;
 import io.panal.containerd.images.DeleteImageRequest;
 import io.panal.containerd.images.Image;
-import io.panal.containerd.images.ListImagesRequest;
 import io.panal.containerd.images.UpdateImageRequest;
 import io.panal.containerd.snapshots.StatSnapshotRequest;
 import io.panal.containerd.snapshots.UsageRequest;
 import io.panal.containerd.types.Descriptor;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.store.ImageDocuments.Manifest;
+import io.panal.kernel.disk.DamagedData;
 import java.io.ByteArrayOutputStream;
 import java.io.FileInputStream;
 import java.io.FileNotFoundException;
@@ -81,10 +81,7 @@ public final class ImageStore {
             // The daemon must start on a full disk too; the leases also expire by themselves.
             LOG.log(Level.WARNING, () -> "could not end unfinished imports of images reason=" + failed.text());
         }
-        var list = ListImagesRequest.getDefaultInstance();
-        for (var image : Containerd.call(() -> containerd.images().list(list)).getImagesList()) {
-            names.put(image.getName(), image.getTarget());
-        }
+        new ImageRecords(containerd, image -> names.put(image.getName(), image.getTarget())).readAll();
     }
 
     /// Begins to add an image.
@@ -153,11 +150,21 @@ public final class ImageStore {
         return target == null ? Optional.empty() : Optional.of(describe(target.getDigest()));
     }
 
-    /// All images, ordered by digest.
+    /// All images, ordered by digest. One that cannot be read is left out, with a line in the log.
     public List<StoredImage> list() throws ContainersException {
         var images = new ArrayList<StoredImage>();
-        for (var digest : namesByDigest().keySet()) {
-            images.add(describe(digest));
+        for (var image : namesByDigest().entrySet()) {
+            try {
+                images.add(describe(image.getKey(), image.getValue()));
+            } catch (ContainersException damaged) {
+                if (damaged.reason() == ContainersException.Reason.UNAVAILABLE) {
+                    throw damaged;
+                }
+                LOG.log(
+                        Level.WARNING,
+                        () -> "set aside an image names=%s reason=%s"
+                                .formatted(image.getValue(), DamagedData.reason(damaged)));
+            }
         }
         return List.copyOf(images);
     }
@@ -312,12 +319,15 @@ public final class ImageStore {
     ///
     /// @throws ContainersException if the image does not exist any more
     public StoredImage describe(String digest) throws ContainersException {
+        return describe(digest, namesByDigest().getOrDefault(digest, List.of()));
+    }
+
+    private StoredImage describe(String digest, List<String> itsNames) throws ContainersException {
         var known = described.get(digest);
         if (known == null) {
             known = load(digest);
             described.put(digest, known);
         }
-        var itsNames = namesByDigest().getOrDefault(digest, List.of());
         return new StoredImage(itsNames, digest, known.layers, known.created, known.configuration);
     }
 

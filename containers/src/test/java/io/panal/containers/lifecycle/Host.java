@@ -44,7 +44,7 @@ final class Host implements AutoCloseable {
         containerd = Containerd.connect(process.socket());
         var settings = new ContainersSettings(
                 directory.resolve("data"), directory.resolve("run"), "/panal-test-" + directory.getFileName());
-        containers = Containers.open(containerd, settings, events::add);
+        containers = Containers.open(containerd, settings, (event, _) -> events.add(event));
     }
 
     /// Leaves everything as a killed daemon does, without notifying anyone.

@@ -194,7 +194,8 @@ public final class Dataplane implements Closeable {
                 tasks.add(plan, TaskNamespace.adopt(place.namespaces().resolve(id)), true);
                 plan.gatewayAddress().ifPresent(own -> devices.gateway().adopt(own.address()));
                 devices.ports().adopt(plan);
-            } catch (IOException unusable) {
+            } catch (IOException | RuntimeException unusable) {
+                // A damaged file may contain an address or a number that no parser accepts.
                 LOG.log(
                         Level.WARNING,
                         () -> "could not adopt the network of a task task=%s reason=%s".formatted(id, unusable));

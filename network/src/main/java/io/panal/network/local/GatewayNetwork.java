@@ -33,7 +33,7 @@ final class GatewayNetwork {
     }
 
     /// Creates the bridge with the chosen address. A conflict is only logged, so that the daemon can start.
-    void load() throws IOException {
+    void load() {
         Optional<Cidr> chosen = chosen();
         if (chosen.isPresent() && dataplane.isPresent()) {
             try {
@@ -44,8 +44,14 @@ final class GatewayNetwork {
         }
     }
 
-    private Optional<Cidr> chosen() throws IOException {
-        return file.load().map(bytes -> Cidr.of(new String(bytes, StandardCharsets.UTF_8)));
+    /// A damaged file counts as missing.
+    private Optional<Cidr> chosen() {
+        try {
+            return file.load().map(bytes -> Cidr.of(new String(bytes, StandardCharsets.UTF_8)));
+        } catch (IOException damaged) {
+            LOG.log(Level.WARNING, () -> "set aside the address of network=%s reason=%s".formatted(NAME, damaged));
+            return Optional.empty();
+        }
     }
 
     /// The bridge's own address with its subnet's prefix; empty if the bridge does not exist.

@@ -1,8 +1,10 @@
 package io.panal.network.local;
 
 import io.panal.core.codec.Codec;
+import io.panal.kernel.disk.DamagedData;
 import io.panal.kernel.disk.DurableFile;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,9 +15,10 @@ import java.util.stream.Stream;
 
 /// Stores the networks of this host, each in a JSON file that is named by its id.
 record NetworkFiles(Path directory) {
+    private static final System.Logger LOG = System.getLogger(NetworkFiles.class.getName());
     private static final String ENDING = ".json";
 
-    /// All stored networks, the oldest first.
+    /// All stored networks, the oldest first. A damaged file is left out and stays, with a line in the log.
     List<LocalNetwork> load() throws IOException {
         List<LocalNetwork> found = new ArrayList<>();
         if (!Files.isDirectory(directory)) {
@@ -24,14 +27,23 @@ record NetworkFiles(Path directory) {
         try (Stream<Path> files = Files.list(directory)) {
             for (Path file :
                     files.filter(each -> each.toString().endsWith(ENDING)).toList()) {
-                Optional<byte[]> bytes = new DurableFile(file).load();
-                if (bytes.isPresent()) {
-                    found.add(Codec.JSON.read(bytes.get(), LocalNetwork.class));
-                }
+                read(file).ifPresent(found::add);
             }
         }
         found.sort(Comparator.comparing(LocalNetwork::createdAt).thenComparing(LocalNetwork::id));
         return found;
+    }
+
+    private static Optional<LocalNetwork> read(Path file) {
+        try {
+            return new DurableFile(file).load().map(bytes -> Codec.JSON.read(bytes, LocalNetwork.class));
+        } catch (IOException | Codec.Malformed damaged) {
+            LOG.log(
+                    Level.ERROR,
+                    () -> "set aside a network; create it again and delete its file path=%s reason=%s"
+                            .formatted(file, DamagedData.reason(damaged)));
+            return Optional.empty();
+        }
     }
 
     void save(LocalNetwork network) throws IOException {

@@ -2,6 +2,8 @@ package io.panal.node.engine;
 
 import io.panal.containers.lifecycle.Attachment;
 import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.lifecycle.Reply;
+import io.panal.containers.lifecycle.WaitCondition;
 import io.panal.containers.logs.LogQuery;
 import io.panal.containers.logs.LogStream;
 import io.panal.containers.plan.Container;
@@ -16,26 +18,22 @@ import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import tools.jackson.databind.node.ObjectNode;
 
 /// A container's streams: attach, logs, and waiting for its end.
 final class AttachCalls {
-    private static final List<String> CONDITIONS = List.of("", "not-running", "next-exit", "removed");
     private static final long INPUT_LOOK_MILLIS = 20;
-    private static final long EVENT_LOOK_MILLIS = 1000;
 
     private final Containers containers;
     private final ContainerLookup lookup;
     private final ContainerWatch watch;
-    private final EventFeed events;
 
-    AttachCalls(ContainerServices host, EventFeed events) {
+    AttachCalls(ContainerServices host) {
         this.containers = host.containers();
         this.lookup = host.lookup();
         this.watch = host.watch();
-        this.events = events;
     }
 
     void routes(Router router) {
@@ -149,45 +147,30 @@ final class AttachCalls {
     /// Sends the response's head at once: `docker run` starts the container only after it has received it.
     private void await(Call call) throws IOException {
         Container container = lookup.require(call.name("name"));
-        String condition = call.query().text("condition");
-        if (!CONDITIONS.contains(condition)) {
-            throw new HttpRefusal(400, "invalid condition: \"%s\"".formatted(condition));
-        }
-        try (EventFeed.Listener listener = events.listen(Instant.MAX);
+        String asked = call.query().text("condition");
+        WaitCondition condition = switch (asked) {
+            case "", "not-running" -> WaitCondition.NOT_RUNNING;
+            case "next-exit" -> WaitCondition.NEXT_EXIT;
+            case "removed" -> WaitCondition.REMOVED;
+            default -> throw new HttpRefusal(400, "invalid condition: \"%s\"".formatted(asked));
+        };
+        try (Reply end = containers.watch(container.id(), condition);
                 OutputStream out = call.exchange().stream(200, Exchange.JSON)) {
-            int code = condition.equals("next-exit") || condition.equals("removed")
-                    ? nextExit(container, listener, condition.equals("removed"))
-                    : code(containers.await(container.id()));
-            out.write("{\"StatusCode\":%d}\n".formatted(code).getBytes(StandardCharsets.UTF_8));
+            out.write((waited(end) + "\n").getBytes(StandardCharsets.UTF_8));
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the client has left");
         }
     }
 
-    private static int code(ContainerState state) {
-        return switch (state) {
-            case ContainerState.Created created -> created.code();
-            case ContainerState.Running _ -> 0;
-            case ContainerState.Exited exited -> exited.code();
-        };
-    }
-
-    private int nextExit(Container container, EventFeed.Listener listener, boolean removed)
-            throws InterruptedException {
-        int code = code(container.state());
-        while (true) {
-            EngineEvent event = listener.next(EVENT_LOOK_MILLIS);
-            boolean own = event != null
-                    && event.type().equals("container")
-                    && event.id().equals(container.id());
-            if (event != null && own && event.action().equals("die")) {
-                code = Integer.parseInt(event.attributes().getOrDefault("exitCode", "0"));
-            }
-            boolean over = own && event != null && event.action().equals(removed ? "destroy" : "die");
-            if (over || containers.find(container.id()).isEmpty()) {
-                return code;
-            }
+    /// The head has been sent, so a failure is a part of the body, as in dockerd.
+    private static ObjectNode waited(Reply end) throws InterruptedException {
+        ObjectNode body = JsonBodies.object();
+        try {
+            return body.put("StatusCode", end.exitCode());
+        } catch (IOException failed) {
+            body.put("StatusCode", -1).putObject("Error").put("Message", failed.getMessage());
+            return body;
         }
     }
 }

@@ -7,7 +7,6 @@ import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.lifecycle.OutputReceiver;
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerPlan;
-import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.HealthPlan;
 import io.panal.containers.plan.HostPlan;
 import io.panal.containers.plan.LogPlan;
@@ -68,9 +67,11 @@ final class BuildRuns implements Build.Runs {
         String id = HexFormat.of().formatHex(bytes);
         String brief = id.substring(0, 12);
         Path secrets = BuildMounts.inMemory().resolve(secrets(host) + brief);
-        try (BuildMounts mounts = BuildMounts.of(command.mounts(), host.caches(), secrets)) {
+        try (BuildMounts mounts = BuildMounts.of(command.mounts(), host.caches(), secrets);
+                var name = containers.reserveName(id, ContainerNames.candidates(RANDOM))) {
             try {
-                Container _ = containers.create(plan(id, brief, command).mounting(mounts.plans()));
+                Container _ =
+                        containers.create(plan(id, name.name(), brief, command).mounting(mounts.plans()));
                 step.note(" ---> Running in " + brief);
                 int code = runs(id, step.output());
                 if (code != 0) {
@@ -114,7 +115,7 @@ final class BuildRuns implements Build.Runs {
         }
     }
 
-    private ContainerPlan plan(String id, String brief, Build.Command command) throws IOException {
+    private ContainerPlan plan(String id, String name, String brief, Build.Command command) throws IOException {
         ProcessPlan process = new ProcessPlan(
                 Optional.of(List.of()),
                 Optional.of(command.arguments()),
@@ -139,11 +140,7 @@ final class BuildRuns implements Build.Runs {
                 throw new BuildException(
                         "a build on network %s is not supported: leave it out, or use none or host".formatted(mode));
         };
-        return ContainerPlan.of(
-                        id,
-                        ContainerNames.fresh(
-                                RANDOM, name -> containers.named(name).isPresent()),
-                        command.image())
+        return ContainerPlan.of(id, name, command.image())
                 .running(process)
                 .labelled(Map.of(LABEL, ""))
                 .on(BuildOptions.applied(options, HostPlan.standard(id))
@@ -155,12 +152,10 @@ final class BuildRuns implements Build.Runs {
     private int runs(String id, OutputReceiver output) throws IOException, InterruptedException {
         try (Attachment attachment = containers.attach(id)) {
             Thread reader = Thread.ofVirtual().name("build-output").start(() -> forward(attachment, output));
-            // An interrupted start would leave a half-created container, so the start runs on a thread that the
-            // client's disconnection does not interrupt.
-            boolean _ = SingleUseThread.run(() -> containers.start(id));
-            ContainerState ended = containers.await(id);
+            boolean _ = containers.start(id);
+            int code = containers.await(id);
             reader.join();
-            return ended instanceof ContainerState.Exited exited ? exited.code() : 1;
+            return code;
         }
     }
 

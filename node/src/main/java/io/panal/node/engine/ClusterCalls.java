@@ -72,7 +72,8 @@ final class ClusterCalls {
     /// Creates an object without another round through the log to prove the lead. The leader checks the command
     /// against its own state in any case.
     ///
-    /// @return empty if no command was sent, because the request was refused; the reason may be out of date
+    /// @return empty if no command was sent, because the request was refused, for a reason that may be out of
+    ///     date; or if the name that this node chose was taken
     private Optional<ApiResult.Answered> created(ApiRequest request, View view) throws IOException {
         ApiRequest completed;
         try {
@@ -80,9 +81,13 @@ final class ClusterCalls {
         } catch (HttpRefusal _) {
             return Optional.empty();
         }
-        return api.handle(completed, view, swarm.standing()) instanceof ApiResult.Submit submit
-                ? Optional.of(submit.outcome(swarm.submit(submit.command())))
-                : Optional.empty();
+        if (!(api.handle(completed, view, swarm.standing()) instanceof ApiResult.Submit submit)) {
+            return Optional.empty();
+        }
+        Answer answer = swarm.submit(submit.command());
+        return ServiceBodies.hasLostItsName(request, completed, answer)
+                ? Optional.empty()
+                : Optional.of(submit.outcome(answer));
     }
 
     private void answerFromNewestState(Call call, ApiRequest request) throws IOException {
@@ -100,8 +105,14 @@ final class ClusterCalls {
             case ApiResult.Answered answered -> JsonBodies.answer(call, answered);
             case ApiResult.Listed listed ->
                 JsonBodies.list(call, listed.elements().iterator());
-            case ApiResult.Submit submit ->
-                JsonBodies.answer(call, submit.outcome(warned(swarm.submit(submit.command()), followed.warnings())));
+            case ApiResult.Submit submit -> {
+                Answer answer = swarm.submit(submit.command());
+                if (ServiceBodies.hasLostItsName(request, completed, answer)) {
+                    answerFromNewestState(call, request);
+                } else {
+                    JsonBodies.answer(call, submit.outcome(warned(answer, followed.warnings())));
+                }
+            }
             case ApiResult.NotMine _ -> Router.notFound(call);
         }
     }

@@ -12,7 +12,7 @@ import java.util.Map;
 
 /// Remembers the networks for which a connect event was published, to publish the matching disconnect events.
 ///
-/// Used only on the thread of [ContainerWatch].
+/// Used only by [ContainerWatch], on the thread of the containers' listener.
 final class ConnectEvents {
     private final EventFeed feed;
     /// Networks by container id and network id.

@@ -9,37 +9,32 @@ import io.panal.core.api.Filters;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
-import io.panal.kernel.system.SingleUseThread;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Comparator;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /// `/containers`: requests about existing containers.
 final class ContainerCalls {
-    private final ContainerServices host;
     private final Containers containers;
     private final ContainerLookup lookup;
     private final ContainerJson containerJson;
     private final ContainerStarts starts;
     private final ContainerWatch watch;
     private final ExecCalls executions;
-    private final RestartBackoff attempts;
-    private final ContainerVolumes volumes;
     private final ContainerNetworks networks;
 
-    ContainerCalls(ContainerServices host, ContainerStarts starts, ExecCalls executions, RestartBackoff attempts) {
-        this.host = host;
-        this.attempts = attempts;
+    ContainerCalls(ContainerServices host, ContainerStarts starts, ExecCalls executions) {
         this.containers = host.containers();
         this.lookup = host.lookup();
         this.containerJson = host.containerJson();
         this.watch = host.watch();
-        this.volumes = host.volumes();
         this.networks = host.networks();
         this.starts = starts;
         this.executions = executions;
@@ -71,25 +66,25 @@ final class ContainerCalls {
         Filters filters = networks.byNames(ContainerFilters.of(call.query()));
         boolean all = call.query().isSet("all") || ContainerFilters.wantsEnded(filters);
         long limit = limit(call.query().text("limit"));
-        ArrayNode list = JsonBodies.object().putArray("list");
-        var newestFirst = containers.list().stream()
-                .sorted(Comparator.comparing(Container::createdAt).reversed())
-                .toList();
-        for (Container container : newestFirst) {
-            boolean shown = all || limit > 0 || container.state().isRunning() || containerJson.isRestarting(container);
-            if (shown
-                    && ContainerFilters.fits(container, filters, containerJson.isRestarting(container))
+        List<Container> shown = new ArrayList<>();
+        for (Container container : containers.list().reversed()) {
+            boolean isLive =
+                    container.state().isRunning() || container.restarts().pending();
+            if ((all || limit > 0 || isLive)
+                    && ContainerFilters.fits(container, filters)
                     && isBetween(container, filters)
-                    && (limit == 0 || list.size() < limit)) {
-                ObjectNode node = containerJson.listed(container);
-                if (call.query().isSet("size")) {
-                    containerJson.measure(node, container);
-                }
-                OlderContainers.list(node, call.version());
-                list.add(node);
+                    && (limit == 0 || shown.size() < limit)) {
+                shown.add(container);
             }
         }
-        JsonBodies.json(call, 200, list);
+        JsonBodies.list(call, shown, container -> {
+            ObjectNode node = containerJson.listed(container);
+            if (call.query().isSet("size")) {
+                containerJson.measure(node, container);
+            }
+            OlderContainers.list(node, call.version());
+            return node;
+        });
     }
 
     private boolean isBetween(Container container, Filters filters) throws HttpRefusal {
@@ -118,8 +113,7 @@ final class ContainerCalls {
 
     private void start(Call call) throws IOException {
         Container container = lookup.require(call.name("name"));
-        attempts.cancel(container.id());
-        JsonBodies.empty(call, SingleUseThread.run(() -> starts.start(container)) ? 204 : 304);
+        JsonBodies.empty(call, starts.start(container) ? 204 : 304);
     }
 
     private static Duration grace(Call call, Container container) throws HttpRefusal {
@@ -138,63 +132,43 @@ final class ContainerCalls {
     }
 
     private void stop(Call call) throws IOException {
-        Container container = host.settled(call.name("name"));
-        attempts.cancel(container.id());
-        Duration grace = grace(call, container);
-        // The client may disconnect in the meantime.
-        boolean ran = SingleUseThread.run(() -> containers.stop(container.id(), signal(call), grace));
+        Container container = lookup.require(call.name("name"));
+        boolean ran = containers.stop(container.id(), signal(call), grace(call, container));
         JsonBodies.empty(call, ran ? 204 : 304);
     }
 
     private void restart(Call call) throws IOException {
         Container container = lookup.require(call.name("name"));
-        attempts.cancel(container.id());
         Duration grace = grace(call, container);
         boolean isOfTask = container.plan().labels().containsKey(ContainerFilters.TASK_LABEL);
-        boolean _ = SingleUseThread.run(() -> {
-            try (ContainerWatch.Restart _ = watch.keep(container.id())) {
-                boolean ran = containers.stop(container.id(), signal(call), grace);
-                // A task's container runs once: its service replaces it.
-                return isOfTask ? ran : starts.start(lookup.require(container.id()));
-            }
-        });
+        if (isOfTask) {
+            // A task's container runs once: its service replaces it.
+            boolean _ = containers.stop(container.id(), signal(call), grace);
+        } else {
+            starts.restart(container, signal(call), grace);
+        }
         watch.publishLater(container, "restart", Map.of(), Instant.now());
         JsonBodies.empty(call, 204);
     }
 
     private void kill(Call call) throws IOException {
-        Container container = host.settled(call.name("name"));
-        if (!container.state().isRunning()) {
-            throw new HttpRefusal(
-                    409,
-                    "cannot kill container: %s: container %s is not running"
-                            .formatted(call.name("name"), container.id()));
-        }
-        int signal;
+        Container container = lookup.require(call.name("name"));
         try {
-            signal = Signals.parse(signal(call).orElse("KILL"));
-        } catch (ContainersException wrong) {
-            throw new HttpRefusal(400, "cannot kill container: %s: %s".formatted(call.name("name"), wrong.text()));
+            containers.kill(container.id(), Signals.parse(signal(call).orElse("KILL")));
+        } catch (ContainersException refused) {
+            throw new ContainersException(
+                    refused.reason(), "cannot kill container: %s: %s".formatted(call.name("name"), refused.text()));
         }
-        containers.kill(container.id(), signal);
         JsonBodies.empty(call, 204);
     }
 
     private void pause(Call call) throws IOException {
-        Container container = host.settled(call.name("name"));
-        if (container.state() instanceof ContainerState.Running running && running.paused()) {
-            throw new HttpRefusal(409, "Container %s is already paused".formatted(container.id()));
-        }
-        containers.pause(container.id());
+        containers.pause(lookup.require(call.name("name")).id());
         JsonBodies.empty(call, 204);
     }
 
     private void unpause(Call call) throws IOException {
-        Container container = host.settled(call.name("name"));
-        if (!(container.state() instanceof ContainerState.Running running) || !running.paused()) {
-            throw new HttpRefusal(500, "Container %s is not paused".formatted(container.id()));
-        }
-        containers.resume(container.id());
+        containers.resume(lookup.require(call.name("name")).id());
         JsonBodies.empty(call, 204);
     }
 
@@ -218,7 +192,7 @@ final class ContainerCalls {
         } catch (ContainersException taken) {
             throw new ContainersException(taken.reason(), "Error when allocating new name: " + taken.text());
         }
-        starts.refresh(lookup.require(container.id()));
+        starts.refresh(container.id());
         watch.publishLater(
                 lookup.require(container.id()),
                 "rename",
@@ -252,32 +226,32 @@ final class ContainerCalls {
             throw new HttpRefusal(409, "Conflict, cannot remove the default link name of the container");
         }
         boolean force = call.query().isSet("force");
-        if (container.state().isRunning() && !force) {
-            throw new HttpRefusal(
-                    409,
-                    "cannot remove container \"%s\": container is %s: stop the container before removing or force remove"
-                            .formatted(container.plan().name(), ContainerJson.status(container.state())));
+        try {
+            if (call.query().isSet("v")) {
+                containers.removeWithVolumes(container.id(), force);
+            } else {
+                containers.remove(container.id(), force);
+            }
+        } catch (ContainersException refused) {
+            throw new ContainersException(
+                    refused.reason(),
+                    "cannot remove container \"%s\": %s"
+                            .formatted(container.plan().name(), refused.text()));
         }
-        if (containerJson.isRestarting(container) && !force) {
-            throw new HttpRefusal(
-                    409,
-                    "cannot remove container \"%s\": container is restarting: stop the container before removing or force remove"
-                            .formatted(container.plan().name()));
-        }
-        boolean withVolumes = call.query().isSet("v");
-        boolean _ = SingleUseThread.run(() -> {
-            delete(container, force, withVolumes);
-            return true;
-        });
         JsonBodies.empty(call, 204);
     }
 
-    private void delete(Container container, boolean force, boolean withVolumes) throws IOException {
-        attempts.cancel(container.id());
-        containers.remove(container.id(), force);
-        starts.detach(container.id());
-        if (withVolumes) {
-            volumes.removeUnnamed(container, containers.list());
+    /// @return the size of the container's own files; empty if it runs, restarts or is gone by now
+    private OptionalLong pruned(Container container) throws IOException {
+        try {
+            long written = containers.writtenBytes(container.id());
+            containers.remove(container.id(), false);
+            return OptionalLong.of(written);
+        } catch (ContainersException refused) {
+            return switch (refused.reason()) {
+                case CONFLICT, MISSING -> OptionalLong.empty();
+                case INVALID, UNAVAILABLE, FAILED -> throw refused;
+            };
         }
     }
 
@@ -293,10 +267,9 @@ final class ContainerCalls {
                     ? container.state() instanceof ContainerState.Exited
                     : !container.state().isRunning();
             if (ended && filters.fits(container.plan().labels(), container.createdAt())) {
-                long written = containers.writtenBytes(container.id());
-                delete(container, false, false);
-                reclaimed += written;
-                deleted.add(container.id());
+                OptionalLong written = pruned(container);
+                reclaimed += written.orElse(0);
+                written.ifPresent(_ -> deleted.add(container.id()));
             }
         }
         watch.publishPruned("container", reclaimed);

@@ -74,14 +74,21 @@ final class ContainerCreation {
     private void create(Call call) throws IOException {
         HostRequests.Read<CreateContainer> read =
                 HostRequests.creation(JsonBodies.text(call), call.version().minor());
-        CreateContainer body = read.body();
         byte[] bytes = new byte[32];
         random.nextBytes(bytes);
         String id = HexFormat.of().formatHex(bytes);
         String name = call.query().text("name").replaceFirst("^/", "");
-        if (name.isEmpty()) {
-            name = ContainerNames.fresh(random, taken -> containers.named(taken).isPresent());
+        if (!name.isEmpty()) {
+            create(call, read, id, name);
+            return;
         }
+        try (var generated = containers.reserveName(id, ContainerNames.candidates(random))) {
+            create(call, read, id, generated.name());
+        }
+    }
+
+    private void create(Call call, HostRequests.Read<CreateContainer> read, String id, String name) throws IOException {
+        CreateContainer body = read.body();
         refuseNoName(name);
         if (body.config().image().isEmpty()) {
             throw new HttpRefusal(400, "config cannot be empty in order to create a container");
@@ -92,7 +99,7 @@ final class ContainerCreation {
         StoredImage image = names.require(body.config().image());
         Platforms.check(call, image, body.config().image());
         ContainerDetails asked = details(body, weights);
-        ContainerRestarts.check(asked.restartPolicy(), asked.isAutoRemoved());
+        RestartPolicies.check(asked.restartPolicy(), asked.isAutoRemoved());
         ContainerDetails details = asked.publishing(
                 HostPortChoice.chosen(asked, image.configuration().ports(), containers.list()));
         ContainerStarts.refuseUnreadablePorts(details);

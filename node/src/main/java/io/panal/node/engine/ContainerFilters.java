@@ -77,13 +77,12 @@ final class ContainerFilters {
         return !filters.all("status").isEmpty() || !filters.all("exited").isEmpty();
     }
 
-    /// @param isRestarting whether it ended and will soon start again
-    static boolean fits(Container container, Filters filters, boolean isRestarting) {
+    static boolean fits(Container container, Filters filters) {
         var labels = container.plan().labels();
         return filters.prefix("id", container.id())
                 && named(container.plan().name(), filters.all("name"))
                 && filters.labels("label", labels)
-                && filters.exact("status", isRestarting ? "restarting" : ContainerJson.status(container.state()))
+                && filters.exact("status", ContainerJson.status(container))
                 && filters.exact(
                         "health",
                         container.health().map(own -> own.status().word()).orElse("none"))

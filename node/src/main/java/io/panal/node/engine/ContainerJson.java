@@ -39,14 +39,17 @@ final class ContainerJson {
 
     private final Containers containers;
     private final AttachedNetworks networks;
-    private final RestartBackoff restarts;
     private final Clock clock;
 
-    ContainerJson(Containers containers, AttachedNetworks networks, RestartBackoff restarts, Clock clock) {
-        this.restarts = restarts;
+    ContainerJson(Containers containers, AttachedNetworks networks, Clock clock) {
         this.containers = containers;
         this.networks = networks;
         this.clock = clock;
+    }
+
+    /// Returns created, running, paused, restarting or exited.
+    static String status(Container container) {
+        return container.restarts().pending() ? "restarting" : status(container.state());
     }
 
     /// Returns created, running, paused or exited.
@@ -67,16 +70,10 @@ final class ContainerJson {
             case ContainerState.Exited exited ->
                 "%s (%d) %s ago"
                         .formatted(
-                                isRestarting(container) ? "Restarting" : "Exited",
+                                container.restarts().pending() ? "Restarting" : "Exited",
                                 exited.code(),
                                 since(exited.finishedAt()));
         };
-    }
-
-    /// Whether the container ended and will soon start again.
-    boolean isRestarting(Container container) {
-        return container.state() instanceof ContainerState.Exited
-                && restarts.of(container.id()).pending();
     }
 
     private String since(Instant at) {
@@ -136,7 +133,7 @@ final class ContainerJson {
         node.put("Created", container.createdAt().getEpochSecond());
         node.set("Ports", ports(container, details).listed());
         node.set("Labels", Codec.JSON.tree(container.plan().labels()));
-        node.put("State", isRestarting(container) ? "restarting" : status(container.state()));
+        node.put("State", status(container));
         node.put("Status", statusLine(container));
         node.putObject("HostConfig").put("NetworkMode", details.shownMode());
         Map<String, String> annotations = details.hostConfig().annotations();
@@ -258,7 +255,7 @@ final class ContainerJson {
         node.put("Path", command.isEmpty() ? "" : command.getFirst());
         node.set("Args", Codec.JSON.tree(command.stream().skip(1).toList()));
         ObjectNode state = state(container.state());
-        if (isRestarting(container)) {
+        if (container.restarts().pending()) {
             state.put("Status", "restarting").put("Running", true).put("Restarting", true);
         }
         container.health().ifPresent(health -> state.set("Health", ContainerHealth.shown(health)));
@@ -271,7 +268,7 @@ final class ContainerJson {
         node.put("HostsPath", folder + "/hosts");
         node.put("LogPath", log.toString());
         node.put("Name", "/" + container.plan().name());
-        node.put("RestartCount", restarts.of(container.id()).count());
+        node.put("RestartCount", container.restarts().count());
         node.put("Driver", "overlayfs");
         node.put("Platform", "linux");
         node.put("MountLabel", "");

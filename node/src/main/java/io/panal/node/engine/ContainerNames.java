@@ -1,8 +1,9 @@
 package io.panal.node.engine;
 
+import java.util.Iterator;
 import java.util.List;
-import java.util.function.Predicate;
 import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
 
 /// Random names for containers: an adjective and a bee.
 final class ContainerNames {
@@ -40,12 +41,10 @@ final class ContainerNames {
 
     private ContainerNames() {}
 
-    static String fresh(RandomGenerator random, Predicate<String> isTaken) {
-        String name = pair(random);
-        while (isTaken.test(name)) {
-            name = pair(random) + random.nextInt(10_000);
-        }
-        return name;
+    /// An endless sequence of names to try. All but the first end with a number, because there are few pairs.
+    static Iterator<String> candidates(RandomGenerator random) {
+        return Stream.iterate(pair(random), _ -> pair(random) + random.nextInt(10_000))
+                .iterator();
     }
 
     private static String pair(RandomGenerator random) {

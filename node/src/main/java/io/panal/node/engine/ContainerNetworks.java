@@ -22,22 +22,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// The networks of users' own containers: bridges of this host, and published ports.
 public final class ContainerNetworks {
-    private static final int STRIPES = 64;
-
     private final Optional<Dataplane> dataplane;
     private final LocalNetworks local;
     private final SwarmAttachments attachments;
-    /// Locks for containers, each shared by several: a container's start and the removal of its network after its
-    /// end exclude each other.
-    private final List<ReentrantLock> stripes =
-            IntStream.range(0, STRIPES).mapToObj(_ -> new ReentrantLock()).toList();
 
     private ContainerNetworks(Optional<Dataplane> dataplane, LocalNetworks local, SwarmAttachments attachments) {
         this.dataplane = dataplane;
@@ -64,11 +56,6 @@ public final class ContainerNetworks {
 
     private static String name(String containerId) {
         return TaskNetwork.standaloneId(containerId);
-    }
-
-    /// Hold this from reading a container's state until its network has been created or removed.
-    ReentrantLock lock(String containerId) {
-        return stripes.get(Math.floorMod(containerId.hashCode(), STRIPES));
     }
 
     /// The path that a container's network namespace will have once it is attached.

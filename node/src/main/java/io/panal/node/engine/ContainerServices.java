@@ -2,8 +2,7 @@ package io.panal.node.engine;
 
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.plan.Container;
-import io.panal.http.HttpRefusal;
-import java.util.concurrent.locks.ReentrantLock;
+import java.io.IOException;
 
 /// What the classes for requests about containers share.
 record ContainerServices(
@@ -16,17 +15,11 @@ record ContainerServices(
         BuildCaches caches,
         UploadedArchives uploads) {
     /// Finds a container; if it is just being started, waits for its process, as dockerd does.
-    Container settled(String name) throws HttpRefusal {
+    Container settled(String name) throws IOException {
         Container seen = lookup.require(name);
-        if (seen.state().isRunning()) {
-            return seen;
-        }
-        ReentrantLock start = networks.lock(seen.id());
-        start.lock();
-        try {
-            return containers.settled(seen.id()).orElse(seen);
-        } finally {
-            start.unlock();
-        }
+        return seen.state().isRunning()
+                ? seen
+                : containers.betweenSteps(
+                        seen.id(), () -> containers.find(seen.id()).orElse(seen));
     }
 }

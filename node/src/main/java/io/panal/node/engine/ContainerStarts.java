@@ -1,6 +1,8 @@
 package io.panal.node.engine;
 
 import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.lifecycle.LifePolicy;
+import io.panal.containers.lifecycle.Supervisor;
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.NamesPlan;
@@ -10,13 +12,16 @@ import io.panal.network.dataplane.PortTakenException;
 import io.panal.network.local.InvalidNetworkException;
 import io.panal.network.plan.TaskNetwork;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.ReentrantLock;
 
-/// Starts containers, and attaches users' own containers to their networks.
-final class ContainerStarts {
+/// Starts containers, and gives users' own containers their policies and networks; the agent does it for tasks.
+final class ContainerStarts implements Supervisor {
+    private static final System.Logger LOG = System.getLogger(ContainerStarts.class.getName());
+
     private final Containers containers;
     private final ContainerNetworks networks;
     private final ContainerWatch watch;
@@ -33,47 +38,22 @@ final class ContainerStarts {
 
     /// @return false if it already ran
     boolean start(Container container) throws IOException {
-        boolean started = startLocked(container);
-        // The container may have another address than before.
-        for (Container other : started ? links.leadingTo(container) : List.<Container>of()) {
-            refresh(other);
+        if (!container.state().isRunning()) {
+            refuseOfTask(container);
         }
-        return started;
-    }
-
-    private boolean startLocked(Container container) throws IOException {
-        ReentrantLock lock = networks.lock(container.id());
-        lock.lock();
         try {
-            return startAlone(container);
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    private boolean startAlone(Container container) throws IOException {
-        try {
-            // The container may have ended since it was looked up.
-            Container now = containers.find(container.id()).orElse(container);
-            if (!now.state().isRunning()) {
-                refuseOfTask(now);
-                join(now);
-                connect(now);
-            }
             return containers.start(container.id());
-        } catch (HttpRefusal refusal) {
-            containers.failed(container.id(), String.valueOf(refusal.getMessage()));
-            giveUp(container);
-            throw refusal;
         } catch (ContainersException failure) {
-            String why = failure.text().startsWith("failed to create shim task")
-                    ? "failed to create task for container: " + failure.text()
-                    : failure.text();
-            if (!container.state().isRunning()) {
-                containers.failed(container.id(), why);
-                giveUp(container);
-            }
-            throw isUsersMistake(why) ? new HttpRefusal(400, why) : new ContainersException(failure.reason(), why);
+            throw isUsersMistake(failure.text()) ? new HttpRefusal(400, failure.text()) : failure;
+        }
+    }
+
+    /// See [Containers#restart].
+    void restart(Container container, Optional<String> signal, Duration grace) throws IOException {
+        try {
+            containers.restart(container.id(), signal, grace);
+        } catch (ContainersException failure) {
+            throw isUsersMistake(failure.text()) ? new HttpRefusal(400, failure.text()) : failure;
         }
     }
 
@@ -94,19 +74,40 @@ final class ContainerStarts {
                 || why.contains("permission denied");
     }
 
-    /// `docker run --rm` waits until a container that failed to start is removed.
-    private void giveUp(Container container) throws IOException {
-        detach(container.id());
-        watch.publishLeft(container.id());
-        if (ContainerDetails.of(container).isAutoRemoved()) {
-            containers.remove(container.id(), true);
-            volumes.removeUnnamed(container, containers.list());
+    @Override
+    public LifePolicy policy(Container container) {
+        ContainerDetails details = ContainerDetails.of(container);
+        return details.isOfUser() ? new LifePolicy(details.restartPolicy(), details.isAutoRemoved()) : LifePolicy.NONE;
+    }
+
+    @Override
+    public void connect(Container container) throws IOException {
+        if (!ContainerDetails.of(container).isOfUser()) {
+            return;
+        }
+        join(container);
+        connectEndpoints(container);
+        // The container may have another address than before.
+        for (Container other : links.leadingTo(container)) {
+            try {
+                refresh(other.id());
+            } catch (IOException failed) {
+                LOG.log(Level.WARNING, () -> "could not renew a link id=%s reason=%s".formatted(other.id(), failed));
+            }
         }
     }
 
-    /// Detaches a user's own container from its networks; the agent does it for tasks.
-    void detach(String id) throws IOException {
-        networks.detach(id);
+    @Override
+    public void disconnect(Container container) throws IOException {
+        if (ContainerDetails.of(container).isOfUser()) {
+            networks.detach(container.id());
+            watch.publishLeft(container.id());
+        }
+    }
+
+    @Override
+    public void removeVolumes(Container removed) throws IOException {
+        volumes.removeUnnamed(removed, containers.list());
     }
 
     /// A container with private shared memory cannot share it.
@@ -139,7 +140,7 @@ final class ContainerStarts {
     }
 
     /// The namespace was created with the container; its interfaces and published ports are added now.
-    private void connect(Container container) throws IOException {
+    private void connectEndpoints(Container container) throws IOException {
         List<EndpointSettings> endpoints;
         try {
             endpoints = attach(container);
@@ -159,16 +160,12 @@ final class ContainerStarts {
     }
 
     /// Publishes a running container's new name on its networks.
-    void refresh(Container container) throws IOException {
-        ReentrantLock lock = networks.lock(container.id());
-        lock.lock();
-        try {
-            if (container.state().isRunning()) {
-                var _ = attach(container);
-            }
-        } finally {
-            lock.unlock();
-        }
+    void refresh(String id) throws IOException {
+        var _ = containers.betweenSteps(id, () -> {
+            Optional<Container> running =
+                    containers.find(id).filter(container -> container.state().isRunning());
+            return running.isPresent() ? attach(running.get()) : List.of();
+        });
     }
 
     /// Attaches a container to its stored networks; also applies changes while it runs.

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// The volumes of containers. Anonymous volumes are removed with their container.
 final class ContainerVolumes {
@@ -70,8 +71,13 @@ final class ContainerVolumes {
 
     /// Whether a container uses the volume whose files are at `data`.
     static boolean uses(Container container, String data) {
+        return sources(container).anyMatch(data::equals);
+    }
+
+    /// Where the files of a container's volumes are.
+    static Stream<String> sources(Container container) {
         return container.plan().mounts().stream()
-                .anyMatch(mount -> mount instanceof MountPlan.Volume volume
-                        && volume.source().equals(data));
+                .flatMap(mount ->
+                        mount instanceof MountPlan.Volume volume ? Stream.of(volume.source()) : Stream.empty());
     }
 }

@@ -45,8 +45,7 @@ public final class Engine implements Handler, AutoCloseable {
             SwarmRegistry registry) {}
 
     private final Router router;
-    private final Thread watcher;
-    private final RestartBackoff attempts = new RestartBackoff();
+    private final Containers containers;
     private final Buildkit buildkit;
     private final MetricCalls metrics;
     private final RemoteTasks remote;
@@ -69,7 +68,7 @@ public final class Engine implements Handler, AutoCloseable {
         var shared = new ContainerServices(
                 host.containers(),
                 new ContainerLookup(host.containers()),
-                new ContainerJson(host.containers(), attached, attempts, Clock.systemUTC()),
+                new ContainerJson(host.containers(), attached, Clock.systemUTC()),
                 host.watch(),
                 host.networks(),
                 new ContainerVolumes(host.volumes(), parts.events()),
@@ -81,16 +80,15 @@ public final class Engine implements Handler, AutoCloseable {
         new InfoCalls(parts.facts(), parts.swarm(), shared, parts.events()).routes(router);
         new DiskUsageCalls(shared, host.volumes()).routes(router);
         var starts = new ContainerStarts(shared);
-        var restarts = new ContainerRestarts(host.containers(), starts, attempts);
         metrics = new MetricCalls(
                 new HostMetrics(parts.facts(), shared, parts.events()),
                 new SwarmMetrics(parts.swarm()),
                 new NodeHealth(host.containers(), parts.swarm(), parts.facts().dataRoot()));
         metrics.routes(router);
-        new ContainerCalls(shared, starts, executions, attempts).routes(router);
+        new ContainerCalls(shared, starts, executions).routes(router);
         new UpdateCalls(shared).routes(router);
         new ContainerCreation(shared, new ImageNames(host.containers().images())).routes(router);
-        new AttachCalls(shared, parts.events()).routes(router);
+        new AttachCalls(shared).routes(router);
         new SocketAttachCalls(shared).routes(router);
         new StatisticsCalls(shared).routes(router);
         executions.routes(router);
@@ -115,11 +113,9 @@ public final class Engine implements Handler, AutoCloseable {
                 .on("PRI", "*", buildkit::answerAtOnce);
         new BuildCalls(shared, host.images(), parts.events(), buildkit).routes(router);
         new ArchiveCalls(shared).routes(router);
-        host.watch().follow(host.containers());
-        restarts.resume();
-        watcher = Thread.ofVirtual()
-                .name("container-watch")
-                .start(() -> host.watch().run(host.containers(), host.networks(), shared.volumes(), restarts));
+        containers = host.containers();
+        host.watch().follow(containers, host.networks().local());
+        containers.supervise(starts);
     }
 
     /// Headers of every answer of an Engine API.
@@ -150,11 +146,10 @@ public final class Engine implements Handler, AutoCloseable {
         };
     }
 
-    /// Stops publishing containers' events, and ends builds.
+    /// Stops restarting containers, and ends builds.
     @Override
     public void close() {
-        attempts.cancelAll();
-        watcher.interrupt();
+        containers.stopSupervising();
         buildkit.close();
         invitations.close();
     }

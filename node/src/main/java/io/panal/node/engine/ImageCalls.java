@@ -82,7 +82,7 @@ final class ImageCalls {
         if (!asked.filter().isEmpty()) {
             wanted.add(asked.filter());
         }
-        ArrayNode list = JsonBodies.object().putArray("list");
+        List<ImageJson.Shown> listed = new ArrayList<>();
         Instant before = made(filters, "before").min(Comparator.naturalOrder()).orElse(Instant.MAX);
         Instant since = made(filters, "since").max(Comparator.naturalOrder()).orElse(Instant.MIN);
         Instant until = PruneFilters.until(filters, Instant.now()).orElse(Instant.MAX);
@@ -102,21 +102,23 @@ final class ImageCalls {
             boolean isBetween = made.isAfter(since) && made.isBefore(before) && made.isBefore(until);
             boolean hidden = shown.isStep() && (!isWhole || Ancestry.isCached(shown));
             if (fits && isBetween && !hidden) {
-                List<Container> own = users.of(shown.image());
-                ObjectNode node = ImageJson.listed(shown, own.size(), ancestry.parent(shown));
-                node.set("Descriptor", manifests.target(shown.image()));
-                if (asked.manifests()) {
-                    node.set("Manifests", manifests.all(shown.image(), own));
-                }
-                if (asked.sharedSize()) {
-                    node.put("SharedSize", shared.bytesOf(shown.image()));
-                }
-                narrow(node, wanted);
-                OlderImages.list(node, call.version());
-                list.add(node);
+                listed.add(shown);
             }
         }
-        JsonBodies.json(call, 200, list);
+        JsonBodies.list(call, listed, shown -> {
+            List<Container> own = users.of(shown.image());
+            ObjectNode node = ImageJson.listed(shown, own.size(), ancestry.parent(shown));
+            node.set("Descriptor", manifests.target(shown.image()));
+            if (asked.manifests()) {
+                node.set("Manifests", manifests.all(shown.image(), own));
+            }
+            if (asked.sharedSize()) {
+                node.put("SharedSize", shared.bytesOf(shown.image()));
+            }
+            narrow(node, wanted);
+            OlderImages.list(node, call.version());
+            return node;
+        });
     }
 
     private Stream<Instant> made(Filters filters, String key) throws IOException {

@@ -11,10 +11,13 @@ import io.panal.http.HttpRefusal;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Iterator;
+import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -75,6 +78,30 @@ final class JsonBodies {
                 }
             }
             out.write(LIST_END);
+        }
+    }
+
+    /// Makes an element of an array.
+    interface Element<T> {
+        JsonNode of(T source) throws IOException;
+    }
+
+    /// Answers with an array that has one element for each source. The memory holds one element at a time.
+    static <T> void list(Call call, List<T> sources, Element<T> element) throws IOException {
+        try {
+            list(
+                    call,
+                    sources.stream()
+                            .map(source -> {
+                                try {
+                                    return element.of(source);
+                                } catch (IOException failed) {
+                                    throw new UncheckedIOException(failed);
+                                }
+                            })
+                            .iterator());
+        } catch (UncheckedIOException failed) {
+            throw Objects.requireNonNull(failed.getCause());
         }
     }
 

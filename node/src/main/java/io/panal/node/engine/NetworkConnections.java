@@ -11,7 +11,6 @@ import io.panal.http.Router;
 import io.panal.network.local.LocalNetwork;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.concurrent.locks.ReentrantLock;
 
 /// `POST /networks/X/connect` and `disconnect`, for containers that run and those that do not.
 final class NetworkConnections {
@@ -134,9 +133,7 @@ final class NetworkConnections {
 
     /// Stores the change with the container, then applies it if the container runs; undoes it if that fails.
     private void change(String id, Change change) throws IOException {
-        ReentrantLock lock = networks.lock(id);
-        lock.lock();
-        try {
+        boolean _ = containers.betweenSteps(id, () -> {
             Container container = lookup.require(id);
             ContainerDetails before = ContainerDetails.of(container);
             refuseTask(container, before);
@@ -156,8 +153,7 @@ final class NetworkConnections {
                     throw failed;
                 }
             }
-        } finally {
-            lock.unlock();
-        }
+            return true;
+        });
     }
 }

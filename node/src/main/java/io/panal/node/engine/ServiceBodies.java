@@ -3,11 +3,13 @@ package io.panal.node.engine;
 import io.panal.core.api.ApiRequest;
 import io.panal.core.api.Lookup;
 import io.panal.core.codec.Codec;
+import io.panal.core.manager.control.Answer;
 import io.panal.core.store.View;
 import io.panal.http.HttpRefusal;
 import io.panal.network.local.LocalNetwork;
 import io.panal.network.local.LocalNetworks;
 import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
@@ -59,10 +61,30 @@ final class ServiceBodies {
         if (!spec.path("Name").asString("").isEmpty()) {
             return false;
         }
-        spec.put(
-                "Name",
-                ContainerNames.fresh(random, name -> view.serviceNamed(name).isPresent()));
+        Iterator<String> names = ContainerNames.candidates(random);
+        String name = names.next();
+        while (view.serviceNamed(name).isPresent()) {
+            name = names.next();
+        }
+        spec.put("Name", name);
         return true;
+    }
+
+    /// Whether the leader has refused the name that [#completed] chose, because another request took it meanwhile.
+    /// Nothing was created then, so the request can be completed and sent again.
+    static boolean hasLostItsName(ApiRequest asked, ApiRequest completed, Answer answer) {
+        return answer instanceof Answer.Conflict(String why)
+                && !completed.body().equals(asked.body())
+                && name(asked).isEmpty()
+                && !name(completed).isEmpty()
+                && why.contains(name(completed));
+    }
+
+    private static String name(ApiRequest request) {
+        return Codec.JSON
+                .parse(request.body().getBytes(StandardCharsets.UTF_8))
+                .path("Name")
+                .asString("");
     }
 
     /// `host` and `bridge` have a different id on each host, so their ids are replaced by names.

@@ -46,8 +46,8 @@ final class UpdateCalls {
         long quota = details.hostConfig().resources().cpuQuota();
         refuseTwoShares(container, quota, wanted);
         ContainerLimits after = changed(container, wanted);
-        ContainerRestarts.check(read.body().restartPolicy().orElse(new RestartPolicy("", 0)), details.isAutoRemoved());
-        describe(container, details, read.body());
+        RestartPolicies.check(read.body().restartPolicy().orElse(new RestartPolicy("", 0)), details.isAutoRemoved());
+        describe(container, read.body());
         if (!after.equals(before)) {
             containers.limit(container.id(), after);
         }
@@ -105,7 +105,8 @@ final class UpdateCalls {
     }
 
     /// Stores what only the details contain: the restart policy, and the form of the CPU limit.
-    private void describe(Container container, ContainerDetails details, UpdateContainer asked) throws IOException {
+    private void describe(Container container, UpdateContainer asked) throws IOException {
+        ContainerDetails details = ContainerDetails.of(container);
         Optional<RestartPolicy> policy =
                 asked.restartPolicy().filter(wanted -> !wanted.name().isEmpty());
         long quota = asked.resources().cpuQuota();
@@ -116,7 +117,12 @@ final class UpdateCalls {
                             .formatted(container.plan().name()));
         }
         if (details.isOfUser() && (policy.isPresent() || quota != 0)) {
-            containers.describe(container.id(), details.updated(policy, quota).text());
+            boolean _ = containers.betweenSteps(container.id(), () -> {
+                // Another request may have changed the container's networks meanwhile.
+                ContainerDetails now = ContainerDetails.of(lookup.require(container.id()));
+                containers.describe(container.id(), now.updated(policy, quota).text());
+                return true;
+            });
         }
     }
 }

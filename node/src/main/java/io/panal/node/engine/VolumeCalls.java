@@ -12,6 +12,8 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -43,8 +45,10 @@ final class VolumeCalls {
         Filters filters = Filters.of(call.query(), FILTERS);
         ObjectNode node = JsonBodies.object();
         ArrayNode list = node.putArray("Volumes");
+        Set<String> used =
+                containers.list().stream().flatMap(ContainerVolumes::sources).collect(Collectors.toSet());
         for (Volumes.Volume volume : volumes.list()) {
-            boolean dangling = users(volume).isEmpty();
+            boolean dangling = !used.contains(volume.data().toString());
             if (filters.pattern("name", volume.name())
                     && filters.labels("label", volume.labels())
                     && filters.exact("driver", "local")

@@ -8,7 +8,6 @@ import io.panal.containers.lifecycle.Execution;
 import io.panal.containers.logs.LogQuery;
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerPlan;
-import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.HostPlan;
 import io.panal.containers.plan.ProcessPlan;
@@ -80,8 +79,9 @@ final class TaskHooks {
             boolean _ = containers.start(plan.id());
             // It may have been created after the others were killed.
             refuseAbandoned(task.id());
-            if (containers.await(plan.id()) instanceof ContainerState.Exited exited && exited.code() != 0) {
-                throw failed("pre_start", hook, exited.code(), plan.host().log().kept() ? lastLine(plan.id()) : "");
+            int code = containers.await(plan.id());
+            if (code != 0) {
+                throw failed("pre_start", hook, code, plan.host().log().kept() ? lastLine(plan.id()) : "");
             }
         } finally {
             containers.remove(plan.id(), true);

@@ -39,11 +39,7 @@ class BuildSecretsTest {
         return new ContainerServices(
                 host.containers,
                 new ContainerLookup(host.containers),
-                new ContainerJson(
-                        host.containers,
-                        new AttachedNetworks(networks, new NoSwarm()),
-                        new RestartBackoff(),
-                        Clock.systemUTC()),
+                new ContainerJson(host.containers, new AttachedNetworks(networks, new NoSwarm()), Clock.systemUTC()),
                 new ContainerWatch(host.events),
                 networks,
                 new ContainerVolumes(new Volumes(directory.resolve("volumes")), host.events),

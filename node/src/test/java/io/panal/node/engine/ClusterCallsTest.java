@@ -25,9 +25,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ClusterCallsTest {
     private static final Id<Node> SELF = new Id<>("self");
@@ -36,7 +38,7 @@ class ClusterCallsTest {
     private Path directory;
 
     /// A leader that gives one answer to each command, and notes what it was asked.
-    private static final class ToldLeader extends NoSwarm {
+    private static class ToldLeader extends NoSwarm {
         private final List<String> steps = new CopyOnWriteArrayList<>();
         private final boolean isBusy;
         private final Answer answer;
@@ -94,6 +96,25 @@ class ClusterCallsTest {
 
         assertThat(post(leader, path + "?version=1", body)).isEqualTo(status);
         assertThat(String.join(" ", leader.steps)).isEqualTo(steps);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aServiceWhoseGeneratedNameWasTakenMeanwhileGetsAnother(boolean isBusy) throws Exception {
+        var isFirst = new AtomicBoolean(true);
+        var leader = new ToldLeader(isBusy, new Answer.Done("id", 1, List.of())) {
+            @Override
+            public Answer submit(Command command) {
+                return isFirst.getAndSet(false) && command instanceof Command.CreateService create
+                        ? new Answer.Conflict("service %s already exists"
+                                .formatted(create.spec().name()))
+                        : super.submit(command);
+            }
+        };
+
+        String body = "{\"TaskTemplate\": {\"ContainerSpec\": {\"Image\": \"nginx\"}}}";
+        assertThat(post(leader, "/services/create", body)).isEqualTo(201);
+        assertThat(isFirst).isFalse();
     }
 
     private int post(Swarm swarm, String target, String body) throws IOException, InterruptedException {

@@ -177,7 +177,7 @@ final class SharingCluster implements AutoCloseable {
                     containerd,
                     new ContainersSettings(
                             directory.resolve("data"), directory.resolve("run"), "/panal-test-sharing-" + id),
-                    _ -> {});
+                    (_, _) -> {});
             store = containers.images();
             sharing = new SharedImages(store, 0);
             images = new LocalImages(store, registries, sharing, Substitutes.NONE);

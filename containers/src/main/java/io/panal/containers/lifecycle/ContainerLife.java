@@ -1,0 +1,535 @@
+package io.panal.containers.lifecycle;
+
+import io.panal.containers.lifecycle.LifeEffect.Done;
+import io.panal.containers.lifecycle.LifeEffect.Outcome;
+import io.panal.containers.lifecycle.LifeEffect.Refused;
+import io.panal.containers.lifecycle.LifeRequest.Check;
+import io.panal.containers.lifecycle.LifeRequest.EndWithHost;
+import io.panal.containers.lifecycle.LifeRequest.Kill;
+import io.panal.containers.lifecycle.LifeRequest.Pause;
+import io.panal.containers.lifecycle.LifeRequest.Remove;
+import io.panal.containers.lifecycle.LifeRequest.Restart;
+import io.panal.containers.lifecycle.LifeRequest.Start;
+import io.panal.containers.lifecycle.LifeRequest.Stop;
+import io.panal.containers.lifecycle.LifeRequest.Unpause;
+import io.panal.containers.lifecycle.LifeRequest.Wait;
+import io.panal.containers.plan.ContainerState;
+import io.panal.containers.plan.ContainerState.Created;
+import io.panal.containers.plan.ContainerState.Exited;
+import io.panal.containers.plan.ContainerState.Running;
+import io.panal.containers.plan.ContainersException;
+import io.panal.containers.plan.ContainersException.Reason;
+import io.panal.containers.plan.Restarts;
+import io.panal.core.Actor;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// Makes all decisions about the life of one container: when it starts, ends, starts again and is removed.
+///
+/// It has no IO, clock or thread; [LifeLoop] runs it. `now` is a time of a clock that nobody sets. Where Docker
+/// has a rule, this follows Engine 28; `docs/decisions/container-life.md` lists the laws and the differences.
+final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
+    private static final Duration KILL_PATIENCE = Duration.ofSeconds(15);
+    private static final Duration FIRST_DELAY = Duration.ofMillis(100);
+    private static final Duration LONGEST_DELAY = Duration.ofMinutes(1);
+    /// After a run of this length the delays of restarts begin anew.
+    private static final Duration STEADY = Duration.ofSeconds(10);
+
+    private static final String UNFINISHED = "the daemon ended while it started the container";
+    private static final Outcome DONE = new Done(true);
+    private static final Outcome UNCHANGED = new Done(false);
+
+    private final String id;
+    /// The requests without an answer, by ticket. Between actions these are only waits, and requests that wait for
+    /// the end of the process.
+    private final Map<Long, LifeRequest> open = new LinkedHashMap<>();
+
+    private final List<LifeEffect> effects = new ArrayList<>();
+
+    private LifeRecord record;
+    private LifePolicy policy = LifePolicy.NONE;
+    private boolean isSupervised;
+    private boolean isRemoved;
+    /// The delay before the last restart; zero before the first.
+    private Duration delay = Duration.ZERO;
+
+    private Optional<Instant> restartAt = Optional.empty();
+    private Optional<Instant> killAt = Optional.empty();
+    /// When the requests that wait for a killed process fail.
+    private Optional<Instant> giveUpAt = Optional.empty();
+
+    /// @param stored what an earlier daemon has stored, or [LifeRecord#NEW]
+    ContainerLife(String id, LifeRecord stored) {
+        this.id = id;
+        this.record = stored;
+    }
+
+    @Override
+    public List<LifeEffect> on(LifeEvent event, Instant now) {
+        switch (event) {
+            case LifeEvent.Asked asked -> asked(asked, now);
+            case LifeEvent.Withdrawn(long ticket) -> open.remove(ticket);
+            case LifeEvent.ProcessEnded(int pid, LifeEvent.End end) -> {
+                if (record.state() instanceof Running running && running.pid() == pid) {
+                    ended(running, end, now);
+                }
+            }
+            case LifeEvent.Supervised(LifePolicy known) -> supervised(known, now);
+            case LifeEvent.Created(LifePolicy first) -> {
+                policy = first;
+                isSupervised = true;
+            }
+            case LifeEvent.PolicySet(LifePolicy next) -> policy = next;
+            case LifeEvent.Unsupervised _ -> unsupervised();
+            case LifeEvent.Due _ -> due(now);
+            case LifeEvent.Succeeded(LifeEffect.Action action, Instant at) -> succeeded(action, at);
+            case LifeEvent.Failed(LifeEffect.Action action, IOException why) -> failed(action, why, now);
+            case LifeEvent.TaskCreated(int pid, Instant at) ->
+                effects.add(new LifeEffect.StartTask(record.begun(new Running(at, pid, false))));
+            case LifeEvent.FoundRunning found -> foundRunning(found);
+            case LifeEvent.FoundEnded(LifeEvent.End end) -> foundEnded(end, now);
+            case LifeEvent.FoundUnstarted(Instant at) -> foundUnstarted(at, now);
+        }
+        List<LifeEffect> wanted = List.copyOf(effects);
+        effects.clear();
+        return wanted;
+    }
+
+    @Override
+    public Optional<Instant> wakeAt() {
+        return Stream.of(restartAt, killAt, giveUpAt).flatMap(Optional::stream).min(Comparator.naturalOrder());
+    }
+
+    private void asked(LifeEvent.Asked asked, Instant now) {
+        long ticket = asked.ticket();
+        Optional<Outcome> atOnce = answerAtOnce(asked.request());
+        if (atOnce.isPresent()) {
+            effects.add(new LifeEffect.Answer(ticket, atOnce.get()));
+            return;
+        }
+        open.put(ticket, asked.request());
+        switch (asked.request()) {
+            case Start _ -> startAnew();
+            case Stop(int signal, Duration grace) -> stop(signal, grace, asked.at(), now);
+            case Restart(int signal, Duration grace) -> end(signal, grace, now);
+            case EndWithHost(int signal, Duration grace) -> {
+                unsupervised();
+                end(signal, grace, now);
+            }
+            case Kill(int signal, boolean stops) when !stops -> effects.add(new LifeEffect.Signal(signal, false));
+            case Kill(int signal, boolean _) -> stop(signal, Duration.ofSeconds(-1), asked.at(), now);
+            case Remove _ -> stop(Signals.KILL, Duration.ZERO, asked.at(), now);
+            case Pause _ -> effects.add(new LifeEffect.Freeze());
+            case Unpause _ -> effects.add(new LifeEffect.Thaw());
+            case Check _ -> effects.add(new LifeEffect.InspectTask());
+            case Wait _ -> {}
+        }
+    }
+
+    /// The answer to a request that the present state refuses or already meets.
+    private Optional<Outcome> answerAtOnce(LifeRequest request) {
+        if (isRemoved) {
+            return Optional.of(afterRemoval(request, new Refused(TrackedContainers.missing(id))));
+        }
+        boolean isRunning = record.state().isRunning();
+        boolean isRestarting = record.restarts().pending();
+        boolean isLive = isRunning || isRestarting;
+        return switch (request) {
+            case Start _, Restart _
+            when has(Remove.class) -> conflict("container is marked for removal and cannot be started");
+            case Start _ when isPaused() -> conflict("cannot start a paused container, try unpause instead");
+            case Start _ when isLive -> Optional.of(UNCHANGED);
+            case Kill _, Pause _ when !isLive -> conflict("container %s is not running".formatted(id));
+            case Kill(int _, boolean stops) when isRestarting && !stops -> Optional.of(UNCHANGED);
+            case Pause _
+            when isRestarting ->
+                conflict("Container %s is restarting, wait until the container is running".formatted(id));
+            case Pause _ when isPaused() -> conflict("Container %s is already paused".formatted(id));
+            case Unpause _
+            when !isPaused() -> Optional.of(refused(Reason.FAILED, "Container %s is not paused".formatted(id)));
+            case Remove(boolean force, boolean _)
+            when !force && isPaused() -> conflict("container is paused and must be unpaused first");
+            case Remove(boolean force, boolean _)
+            when !force && isLive ->
+                conflict("container is %s: stop the container before removing or force remove"
+                        .formatted(isRunning ? "running" : "restarting"));
+            case Wait(WaitCondition condition)
+            when condition == WaitCondition.NOT_RUNNING && !isLive -> Optional.of(exitCode());
+            case LifeRequest _ -> Optional.empty();
+        };
+    }
+
+    /// @param otherwise the answer to a request that the removal does not meet
+    private Outcome afterRemoval(LifeRequest request, Outcome otherwise) {
+        return switch (request) {
+            case Wait _ -> exitCode();
+            case Remove _, Check _ -> DONE;
+            case Start _, Stop _, Restart _, EndWithHost _, Kill _, Pause _, Unpause _ -> otherwise;
+        };
+    }
+
+    /// Ends the container so that it stays ended: cancels the restart of the policy, and that of an earlier request.
+    private void stop(int signal, Duration grace, Instant at, Instant now) {
+        answer(
+                Restart.class::isInstance,
+                refused(Reason.CONFLICT, "another request stopped container %s while it restarted".formatted(id)));
+        boolean wasRestarting = record.restarts().pending();
+        store(record.askedToStop());
+        if (wasRestarting) {
+            tellStopped(at);
+            answer(ContainerLife::waitsForExit, exitCode());
+        } else if (!record.state().isRunning()) {
+            answer(Stop.class::isInstance, UNCHANGED);
+        }
+        end(signal, grace, now);
+    }
+
+    /// Signals the process if there is one. [#proceed] follows its end.
+    private void end(int signal, Duration grace, Instant now) {
+        restartAt = Optional.empty();
+        if (!record.state().isRunning()) {
+            proceed();
+            return;
+        }
+        if (signal == Signals.KILL) {
+            giveUpAt = earlier(giveUpAt, now.plus(KILL_PATIENCE));
+        } else if (!grace.isNegative()) {
+            killAt = earlier(killAt, now.plus(grace));
+        }
+        effects.add(new LifeEffect.Signal(signal, true));
+    }
+
+    private void due(Instant now) {
+        if (hasCome(restartAt, now)) {
+            restartAt = Optional.empty();
+            effects.add(new LifeEffect.CreateTask(true));
+        } else if (hasCome(giveUpAt, now)) {
+            giveUp(new ContainersException(
+                    Reason.FAILED,
+                    "container %s did not end within %d s of being killed".formatted(id, KILL_PATIENCE.toSeconds())));
+        } else if (hasCome(killAt, now)) {
+            killAt = Optional.empty();
+            end(Signals.KILL, Duration.ZERO, now);
+        }
+    }
+
+    /// Refuses the requests that wait for the end of the process.
+    private void giveUp(IOException why) {
+        killAt = Optional.empty();
+        giveUpAt = Optional.empty();
+        answer(request -> !(request instanceof Wait), new Refused(why));
+    }
+
+    private void ended(Running running, LifeEvent.End end, Instant now) {
+        if (Duration.between(running.startedAt(), end.at()).compareTo(STEADY) >= 0) {
+            delay = Duration.ZERO;
+        }
+        var exited = new Exited(
+                running.startedAt(), end.at(), end.code(), end.outOfMemory(), record.stopAsked(), Optional.empty());
+        leaveRunning(exited, now);
+        effects.add(new LifeEffect.Tell(new ContainerEvent.Exited(id, end.code(), end.at(), end.outOfMemory())));
+        tellStopped(end.at());
+        cleanUp(false);
+    }
+
+    private void leaveRunning(ContainerState next, Instant now) {
+        killAt = Optional.empty();
+        giveUpAt = Optional.empty();
+        effects.add(new LifeEffect.Release());
+        store(has(Restart.class) ? record.in(next) : restartingIfWanted(record.in(next), now));
+    }
+
+    /// @param kills see [LifeEffect.DeleteTask]
+    private void cleanUp(boolean kills) {
+        // `docker restart` keeps the container's addresses.
+        if (!has(Restart.class)) {
+            effects.add(new LifeEffect.Disconnect());
+        }
+        answer(ContainerLife::waitsForExit, exitCode());
+        effects.add(new LifeEffect.DeleteTask(kills));
+    }
+
+    private void tellStopped(Instant at) {
+        if (has(Stop.class) || has(Restart.class)) {
+            effects.add(new LifeEffect.Tell(new ContainerEvent.Stopped(id, at)));
+        }
+    }
+
+    /// Plans the next restart, if the policy wants one.
+    private LifeRecord restartingIfWanted(LifeRecord ended, Instant now) {
+        int count = ended.restarts().count();
+        if (!isSupervised || !isRestartWanted(ended)) {
+            return ended.noRestartPending();
+        }
+        Duration doubled = delay.isZero() ? FIRST_DELAY : delay.multipliedBy(2);
+        delay = doubled.compareTo(LONGEST_DELAY) > 0 ? LONGEST_DELAY : doubled;
+        restartAt = Optional.of(now.plus(delay));
+        return ended.counting(new Restarts(count + 1, true));
+    }
+
+    private boolean isRestartWanted(LifeRecord ended) {
+        return ended.state() instanceof Exited exited
+                && !exited.asked()
+                && policy.restartsAfter(exited.code(), ended.restarts().count());
+    }
+
+    /// Does what the open requests and the policy want of a container without a process.
+    private void proceed() {
+        if (has(Restart.class)) {
+            answer(request -> !(request instanceof Wait || request instanceof Restart), DONE);
+            startAnew();
+        } else if (has(Remove.class) || (isAutoRemoved() && record.state() instanceof Exited)) {
+            effects.add(new LifeEffect.DeleteContainer());
+        } else {
+            answer(request -> !(request instanceof Wait), DONE);
+        }
+    }
+
+    /// A user's start. As in Docker, it resets the count and the delay of restarts.
+    private void startAnew() {
+        delay = Duration.ZERO;
+        store(record.counting(Restarts.NONE));
+        effects.add(new LifeEffect.CreateTask(false));
+    }
+
+    private void supervised(LifePolicy known, Instant now) {
+        policy = known;
+        isSupervised = true;
+        if (isRemoved || record.state().isRunning()) {
+            return;
+        }
+        if (policy.autoRemoved()) {
+            effects.add(new LifeEffect.DeleteContainer());
+        } else if (record.state() instanceof Exited exited) {
+            // The former daemon may have died between the container's end and this step.
+            effects.add(new LifeEffect.Disconnect());
+            if (policy.isAlways() || isRestartWanted(record)) {
+                restartAt = Optional.of(now);
+                store(record.in(exited.toReturn()).counting(new Restarts(0, true)));
+            }
+        }
+    }
+
+    private void unsupervised() {
+        isSupervised = false;
+        restartAt = Optional.empty();
+        store(record.noRestartPending());
+    }
+
+    private void succeeded(LifeEffect.Action action, Instant at) {
+        switch (action) {
+            case LifeEffect.StartTask(LifeRecord begun) -> {
+                record = begun;
+                if (begun.state() instanceof Running running) {
+                    effects.add(
+                            new LifeEffect.Tell(new ContainerEvent.Started(id, running.pid(), running.startedAt())));
+                }
+                answer(ContainerLife::waitsForStart, DONE);
+            }
+            case LifeEffect.Signal(int signal, boolean thaws) -> {
+                effects.add(new LifeEffect.Tell(new ContainerEvent.Signalled(id, signal, at)));
+                answer(ContainerLife::waitsForSignal, DONE);
+                if (thaws && isPaused()) {
+                    effects.add(new LifeEffect.Thaw());
+                }
+            }
+            case LifeEffect.Freeze _ -> paused(true, new ContainerEvent.Paused(id, at));
+            case LifeEffect.Thaw _ -> paused(false, new ContainerEvent.Resumed(id, at));
+            case LifeEffect.DeleteTask _ -> proceed();
+            case LifeEffect.DeleteContainer _ -> deleted();
+            case LifeEffect.DeleteVolumes _ -> answerAfterRemoval();
+            case LifeEffect.CreateTask _, LifeEffect.InspectTask _ ->
+                throw new IllegalStateException("this action has results of its own: " + action);
+        }
+    }
+
+    private void failed(LifeEffect.Action action, IOException why, Instant now) {
+        var refused = new Refused(why);
+        switch (action) {
+            case LifeEffect.CreateTask _, LifeEffect.StartTask _ -> startFailed(why, now);
+            case LifeEffect.Signal _
+            when why instanceof ContainersException known && known.reason() == Reason.MISSING -> {
+                // The process has ended, and the report is on its way or lost.
+                answer(ContainerLife::waitsForSignal, DONE);
+                effects.add(new LifeEffect.InspectTask());
+            }
+            case LifeEffect.Signal(int _, boolean thaws) when !thaws -> answer(ContainerLife::waitsForSignal, refused);
+            case LifeEffect.Signal _ -> giveUp(why);
+            case LifeEffect.Freeze _ -> answer(Pause.class::isInstance, refused);
+            // After a signal the container may be ending already, which is no failure.
+            case LifeEffect.Thaw _ -> answer(Unpause.class::isInstance, refused);
+            case LifeEffect.InspectTask _ -> answer(Check.class::isInstance, refused);
+            // The next check or start deletes the task.
+            case LifeEffect.DeleteTask _ -> proceed();
+            case LifeEffect.DeleteContainer _ -> {
+                answer(
+                        request -> request instanceof Remove || request.equals(new Wait(WaitCondition.REMOVED)),
+                        refused);
+                answer(request -> !(request instanceof Wait), DONE);
+            }
+            case LifeEffect.DeleteVolumes _ -> {
+                answer(Remove.class::isInstance, refused);
+                answerAfterRemoval();
+            }
+        }
+    }
+
+    /// Unlike Docker, repeats a failed restart: the port may be free and containerd back at the next attempt.
+    private void startFailed(IOException why, Instant now) {
+        String words = String.valueOf(why.getMessage());
+        int code = CommandExit.of(new ContainersException(Reason.FAILED, words), CommandExit.NOT_STARTED);
+        LifeRecord next = record.in(startedInVain(code, words));
+        effects.add(new LifeEffect.Release());
+        // StartTask may have stored its record, so this one is stored even if it is the same as before.
+        record = record.restarts().pending() ? restartingIfWanted(next, now) : next;
+        effects.add(new LifeEffect.Store(record));
+        effects.add(new LifeEffect.Disconnect());
+        answer(ContainerLife::waitsForStart, new Refused(why));
+        if (!record.restarts().pending()) {
+            answer(new Wait(WaitCondition.NOT_RUNNING)::equals, exitCode());
+        }
+        if (isAutoRemoved()) {
+            effects.add(new LifeEffect.DeleteContainer());
+        }
+    }
+
+    /// A container that has run before remains an ended one, so that a later daemon applies its policy.
+    private ContainerState startedInVain(int code, String words) {
+        return record.state() instanceof Exited exited ? exited.startedInVain(code, words) : new Created(code, words);
+    }
+
+    private void paused(boolean paused, ContainerEvent event) {
+        if (record.state() instanceof Running running) {
+            store(record.in(new Running(running.startedAt(), running.pid(), paused)));
+        }
+        effects.add(new LifeEffect.Tell(event));
+        answer(request -> request instanceof Pause || request instanceof Unpause, DONE);
+    }
+
+    private void deleted() {
+        isRemoved = true;
+        boolean withVolumes = policy.autoRemoved()
+                || open.values().stream().anyMatch(request -> request instanceof Remove remove && remove.withVolumes());
+        if (withVolumes) {
+            effects.add(new LifeEffect.DeleteVolumes());
+        } else {
+            answerAfterRemoval();
+        }
+    }
+
+    private void answerAfterRemoval() {
+        open.forEach((ticket, request) -> effects.add(new LifeEffect.Answer(ticket, afterRemoval(request, DONE))));
+        open.clear();
+    }
+
+    private void foundRunning(LifeEvent.FoundRunning found) {
+        if (record.state() instanceof Running running) {
+            store(record.in(new Running(running.startedAt(), found.pid(), found.paused())));
+        } else if (record.equals(LifeRecord.NEW)) {
+            // The file with the state was lost or damaged.
+            store(record.begun(new Running(found.at(), found.pid(), found.paused())));
+        } else {
+            // Its start was reported as failed, because containerd ended before it answered.
+            effects.add(new LifeEffect.DeleteTask(true));
+            return;
+        }
+        effects.add(new LifeEffect.Adopt());
+        answer(Check.class::isInstance, DONE);
+    }
+
+    private void foundEnded(LifeEvent.End end, Instant now) {
+        if (record.state() instanceof Running running) {
+            ended(running, end, now);
+        } else {
+            effects.add(new LifeEffect.DeleteTask(false));
+        }
+    }
+
+    /// Cleans up after a start that an earlier daemon did not finish.
+    private void foundUnstarted(Instant at, Instant now) {
+        if (!(record.state() instanceof Running running)) {
+            effects.add(new LifeEffect.DeleteTask(true));
+            return;
+        }
+        int code = CommandExit.NOT_STARTED;
+        var exited = new Exited(running.startedAt(), at, code, false, record.stopAsked(), Optional.of(UNFINISHED));
+        leaveRunning(record.ranBefore() ? exited : new Created(code, UNFINISHED), now);
+        cleanUp(true);
+    }
+
+    private void store(LifeRecord next) {
+        if (!next.equals(record)) {
+            record = next;
+            effects.add(new LifeEffect.Store(next));
+        }
+    }
+
+    private void answer(Predicate<LifeRequest> which, Outcome outcome) {
+        for (var requests = open.entrySet().iterator(); requests.hasNext(); ) {
+            var request = requests.next();
+            if (which.test(request.getValue())) {
+                effects.add(new LifeEffect.Answer(request.getKey(), outcome));
+                requests.remove();
+            }
+        }
+    }
+
+    private boolean has(Class<? extends LifeRequest> kind) {
+        return open.values().stream().anyMatch(kind::isInstance);
+    }
+
+    private boolean isPaused() {
+        return record.state() instanceof Running running && running.paused();
+    }
+
+    private boolean isAutoRemoved() {
+        return isSupervised && policy.autoRemoved();
+    }
+
+    private Outcome exitCode() {
+        return new LifeEffect.Ended(
+                switch (record.state()) {
+                    case Created created -> created.code();
+                    case Exited exited -> exited.code();
+                    case Running running -> throw new IllegalStateException("no exit code yet: " + running);
+                });
+    }
+
+    private static boolean waitsForStart(LifeRequest request) {
+        return request instanceof Start || request instanceof Restart;
+    }
+
+    /// `docker kill` waits for the end only after the signal KILL.
+    private static boolean waitsForSignal(LifeRequest request) {
+        return request instanceof Kill kill && kill.signal() != Signals.KILL;
+    }
+
+    private static boolean waitsForExit(LifeRequest request) {
+        return request instanceof Wait wait && wait.condition() != WaitCondition.REMOVED;
+    }
+
+    private static Optional<Instant> earlier(Optional<Instant> planned, Instant other) {
+        return planned.filter(time -> time.isBefore(other)).or(() -> Optional.of(other));
+    }
+
+    private static boolean hasCome(Optional<Instant> time, Instant now) {
+        return time.isPresent() && !now.isBefore(time.get());
+    }
+
+    private static Optional<Outcome> conflict(String why) {
+        return Optional.of(refused(Reason.CONFLICT, why));
+    }
+
+    private static Outcome refused(Reason reason, String why) {
+        return new Refused(new ContainersException(reason, why));
+    }
+}

@@ -1,0 +1,228 @@
+package io.panal.containers.lifecycle;
+
+import io.panal.containerd.process.Process;
+import io.panal.containerd.snapshots.MountsRequest;
+import io.panal.containerd.snapshots.PrepareSnapshotRequest;
+import io.panal.containerd.tasks.CloseIORequest;
+import io.panal.containerd.tasks.CreateTaskRequest;
+import io.panal.containerd.tasks.DeleteTaskRequest;
+import io.panal.containerd.tasks.GetRequest;
+import io.panal.containerd.tasks.KillRequest;
+import io.panal.containerd.tasks.PauseTaskRequest;
+import io.panal.containerd.tasks.ResumeTaskRequest;
+import io.panal.containerd.tasks.StartRequest;
+import io.panal.containerd.types.Mount;
+import io.panal.containers.plan.ContainersException;
+import io.panal.containers.plan.ContainersException.Reason;
+import io.panal.containers.plan.ContainersSettings;
+import io.panal.containers.store.Containerd;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.locks.LockSupport;
+
+/// The calls to containerd about a container's task, which holds its first process, and the task's streams.
+final class ContainerTasks {
+    private static final System.Logger LOG = System.getLogger(ContainerTasks.class.getName());
+    private static final int DELETE_ATTEMPTS = 10;
+    private static final Duration DELETE_AGAIN = Duration.ofMillis(100);
+
+    private final Containerd containerd;
+    private final ContainersSettings settings;
+    private final ContainerRecords records;
+    private final StreamPump pump;
+
+    ContainerTasks(Containerd containerd, ContainersSettings settings, ContainerRecords records, StreamPump pump) {
+        this.containerd = containerd;
+        this.settings = settings;
+        this.records = records;
+        this.pump = pump;
+    }
+
+    /// Creates the writable layer. The container's record must already exist, otherwise containerd collects the
+    /// layer as garbage.
+    List<Mount> prepare(String id, String parent) throws ContainersException {
+        var request = PrepareSnapshotRequest.newBuilder()
+                .setSnapshotter(Containerd.SNAPSHOTTER)
+                .setKey(id)
+                .setParent(parent)
+                .build();
+        return Containerd.call(() -> containerd.snapshots().prepare(request)).getMountsList();
+    }
+
+    private List<Mount> mounts(TrackedContainer container) throws ContainersException {
+        if (container.mounts().isEmpty()) {
+            var request = MountsRequest.newBuilder()
+                    .setSnapshotter(Containerd.SNAPSHOTTER)
+                    .setKey(container.id())
+                    .build();
+            container.mountedBy(Containerd.call(() -> containerd.snapshots().mounts(request))
+                    .getMountsList());
+        }
+        return container.mounts();
+    }
+
+    /// Creates a task whose process waits for [#start].
+    ///
+    /// @return the process id
+    int create(TrackedContainer container) throws IOException {
+        var streams = streams(container);
+        Files.createDirectories(settings.pipes(container.id()));
+        streams.make();
+        openStreams(container);
+        var options = records.options(container.plan());
+        var create = CreateTaskRequest.newBuilder()
+                .setContainerId(container.id())
+                .addAllRootfs(mounts(container))
+                .setStdin(streams.input())
+                .setStdout(streams.output())
+                .setStderr(streams.error())
+                .setTerminal(container.plan().process().terminal());
+        if (!options.getTypeUrl().isEmpty()) {
+            create.setOptions(options);
+        }
+        try {
+            return Containerd.call(() -> containerd.tasks().create(create.build()))
+                    .getPid();
+        } catch (ContainersException failed) {
+            clear(container);
+            // dockerd's words.
+            throw failed.text().startsWith("failed to create shim task")
+                    ? new ContainersException(failed.reason(), "failed to create task for container: " + failed.text())
+                    : failed;
+        }
+    }
+
+    /// The record is stored before the process runs, so that the next daemon knows of every process.
+    void start(TrackedContainer container, LifeRecord running) throws IOException {
+        var request = StartRequest.newBuilder().setContainerId(container.id()).build();
+        try {
+            container.store(running);
+            var _ = Containerd.call(() -> containerd.tasks().start(request));
+        } catch (IOException failed) {
+            clear(container);
+            throw failed;
+        }
+    }
+
+    /// Removes what a failed start has left. containerd may have stopped after the last step, but before its
+    /// answer.
+    private void clear(TrackedContainer container) {
+        try {
+            delete(container, true);
+        } catch (IOException refused) {
+            LOG.log(Level.WARNING, "cannot remove task of a failed start id=" + container.id(), refused);
+        }
+    }
+
+    void openStreams(TrackedContainer container) throws IOException {
+        var streams = streams(container);
+        container.output.open(streams);
+        if (!streams.input().isEmpty()) {
+            container.takesInput(input(container.id(), streams));
+        }
+    }
+
+    void closeStreams(TrackedContainer container) {
+        container.noInput();
+        container.output.finish();
+    }
+
+    private InputPipe input(String id, ProcessStreams streams) throws IOException {
+        var request =
+                CloseIORequest.newBuilder().setContainerId(id).setStdin(true).build();
+        return new InputPipe(
+                pump,
+                Path.of(streams.input()),
+                () -> Containerd.remove(() -> containerd.tasks().closeIO(request)));
+    }
+
+    private ProcessStreams streams(TrackedContainer container) {
+        var process = container.plan().process();
+        return ProcessStreams.in(settings.pipes(container.id()), "", process.terminal(), process.stdin());
+    }
+
+    /// Deletes the task, if there is one, and its pipes.
+    ///
+    /// Repeats the request for a while: containerd refuses it while it cleans up after a killed shim or while a
+    /// killed process ends, and does not respond while it restarts.
+    void delete(TrackedContainer container, boolean kills) throws IOException {
+        if (kills) {
+            Containerd.remove(() -> containerd.tasks().kill(killRequest(container.id(), Signals.KILL)));
+        }
+        var request =
+                DeleteTaskRequest.newBuilder().setContainerId(container.id()).build();
+        for (int attempt = 1; ; attempt++) {
+            try {
+                Containerd.remove(() -> containerd.tasks().delete(request));
+                streams(container).remove();
+                return;
+            } catch (ContainersException refused) {
+                if (refused.reason() == Reason.INVALID || attempt == DELETE_ATTEMPTS) {
+                    throw refused;
+                }
+                LockSupport.parkNanos(DELETE_AGAIN.toNanos());
+            }
+        }
+    }
+
+    /// Asks containerd what the task does.
+    LifeEvent.Result inspect(TrackedContainer container) throws ContainersException {
+        var request = GetRequest.newBuilder().setContainerId(container.id()).build();
+        Process task;
+        try {
+            task = Containerd.call(() -> containerd.tasks().get(request)).getProcess();
+        } catch (ContainersException refused) {
+            if (refused.reason() != Reason.MISSING) {
+                throw refused;
+            }
+            // The host was switched off, or the shim was killed.
+            return new LifeEvent.FoundEnded(end(container, Lifecycle.UNSEEN, Instant.now()));
+        }
+        return switch (task.getStatus()) {
+            case RUNNING -> new LifeEvent.FoundRunning(task.getPid(), false, Instant.now());
+            case PAUSED, PAUSING -> new LifeEvent.FoundRunning(task.getPid(), true, Instant.now());
+            case STOPPED ->
+                new LifeEvent.FoundEnded(
+                        end(container, task.getExitStatus(), ContainerRecords.instant(task.getExitedAt())));
+            case CREATED -> new LifeEvent.FoundUnstarted(Instant.now());
+            case UNKNOWN, UNRECOGNIZED ->
+                throw new ContainersException(Reason.FAILED, "the task has the state " + task.getStatus());
+        };
+    }
+
+    /// Adds whether memory ran out. containerd's event about that may come after the one about the end.
+    LifeEvent.End end(TrackedContainer container, int code, Instant at) {
+        boolean outOfMemory = container.wasOutOfMemory();
+        try {
+            outOfMemory |=
+                    code == 128 + Signals.KILL && ControlGroups.killedForMemory(settings.cgroup(container.plan()));
+        } catch (IOException gone) {
+            LOG.log(Level.DEBUG, "cannot read whether memory ran out id=" + container.id(), gone);
+        }
+        return new LifeEvent.End(code, at, outOfMemory);
+    }
+
+    /// @throws ContainersException MISSING if there is no process
+    void signal(String id, int signal) throws ContainersException {
+        var _ = Containerd.call(() -> containerd.tasks().kill(killRequest(id, signal)));
+    }
+
+    private static KillRequest killRequest(String id, int signal) {
+        return KillRequest.newBuilder().setContainerId(id).setSignal(signal).build();
+    }
+
+    void pause(String id) throws ContainersException {
+        var request = PauseTaskRequest.newBuilder().setContainerId(id).build();
+        var _ = Containerd.call(() -> containerd.tasks().pause(request));
+    }
+
+    void resume(String id) throws ContainersException {
+        var request = ResumeTaskRequest.newBuilder().setContainerId(id).build();
+        var _ = Containerd.call(() -> containerd.tasks().resume(request));
+    }
+}

@@ -1,0 +1,40 @@
+package io.panal.containers.lifecycle;
+
+import java.lang.System.Logger.Level;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Semaphore;
+
+/// Runs the listener's work on one thread, in order. While the queue is full, those who add to it wait, so a slow
+/// listener slows the containers' changes down and loses none.
+final class EventQueue implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(EventQueue.class.getName());
+    static final int LIMIT = 1024;
+
+    private final Semaphore room = new Semaphore(LIMIT, true);
+    private final ExecutorService thread = Executors.newSingleThreadExecutor(
+            Thread.ofVirtual().name("container-listener").factory());
+
+    /// @param work must not call this method
+    void add(Runnable work) {
+        room.acquireUninterruptibly();
+        try {
+            thread.execute(() -> {
+                try {
+                    work.run();
+                } finally {
+                    room.release();
+                }
+            });
+        } catch (RejectedExecutionException _) {
+            room.release();
+            LOG.log(Level.DEBUG, "an event came after the daemon's stop");
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.shutdown();
+    }
+}

@@ -1,0 +1,167 @@
+package io.panal.containers.lifecycle;
+
+import io.panal.containers.lifecycle.LifeEffect.Outcome;
+import io.panal.containers.plan.ContainersException;
+import io.panal.containers.plan.ContainersException.Reason;
+import io.panal.kernel.time.Stopwatch;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+/// Runs the [ContainerLife] of one container. It is the only writer of the container's state.
+///
+/// Its virtual thread exists only while there is an event or a time to wait for. The mailbox needs no limit of
+/// its own: each request has a caller that waits, each process ends once, and checks are not queued twice.
+final class LifeLoop {
+    private static final Stopwatch STEADY_CLOCK = Stopwatch.started();
+
+    private final TrackedContainer container;
+    private final ContainerLife life;
+    private final Lifecycle lifecycle;
+
+    private final Queue<Supplier<LifeEvent>> mailbox = new ArrayDeque<>();
+    private final Map<Long, Reply> replies = new HashMap<>();
+    private long tickets;
+    private Optional<Reply> queuedCheck = Optional.empty();
+    private boolean hasThread;
+    private boolean isClosed;
+
+    LifeLoop(TrackedContainer container, LifeRecord stored, Lifecycle lifecycle) {
+        this.container = container;
+        this.life = new ContainerLife(container.id(), stored);
+        this.lifecycle = lifecycle;
+    }
+
+    /// Queues a request. It is carried out even if nobody waits for the reply.
+    synchronized Reply ask(LifeRequest request) {
+        long ticket = ++tickets;
+        var reply = new Reply(container.id(), () -> withdraw(ticket));
+        if (isClosed) {
+            reply.give(closed());
+        } else {
+            replies.put(ticket, reply);
+            post(() -> new LifeEvent.Asked(ticket, request, Instant.now()));
+        }
+        return reply;
+    }
+
+    /// Queues a [LifeRequest.Check], unless one waits already.
+    synchronized Reply check() {
+        if (queuedCheck.isEmpty()) {
+            // From the moment at which this runs, the queued check may miss a change.
+            post(() -> {
+                forgetCheck();
+                return new LifeEvent.Due();
+            });
+            queuedCheck = Optional.of(ask(new LifeRequest.Check()));
+        }
+        return queuedCheck.get();
+    }
+
+    private synchronized void forgetCheck() {
+        queuedCheck = Optional.empty();
+    }
+
+    private synchronized void withdraw(long ticket) {
+        if (replies.remove(ticket) != null) {
+            post(() -> new LifeEvent.Withdrawn(ticket));
+        }
+    }
+
+    /// Queues an event. Never blocks.
+    ///
+    /// @param event called on the loop's thread when its turn comes, so it sees the container as it is then
+    synchronized void post(Supplier<LifeEvent> event) {
+        if (isClosed) {
+            return;
+        }
+        mailbox.add(event);
+        if (hasThread) {
+            notifyAll();
+        } else {
+            hasThread = true;
+            Thread.ofVirtual().name("life-" + container.id()).start(this::run);
+        }
+    }
+
+    private void run() {
+        try {
+            for (var event = next(); event.isPresent(); event = next()) {
+                step(event.get());
+            }
+        } catch (InterruptedException | RuntimeException broken) {
+            // No caller may wait for ever. The next daemon manages the container again.
+            close();
+            throw new IllegalStateException("the life of container %s is broken".formatted(container.id()), broken);
+        }
+    }
+
+    /// @return empty if the thread must end
+    private synchronized Optional<Supplier<LifeEvent>> next() throws InterruptedException {
+        while (!isClosed) {
+            Optional<Duration> left = life.wakeAt().map(time -> Duration.between(now(), time));
+            if (left.isPresent() && !left.get().isPositive()) {
+                return Optional.of(LifeEvent.Due::new);
+            }
+            if (!mailbox.isEmpty()) {
+                return Optional.of(mailbox.remove());
+            }
+            if (left.isEmpty()) {
+                break;
+            }
+            TimeUnit.NANOSECONDS.timedWait(this, left.get().toNanos());
+        }
+        hasThread = false;
+        return Optional.empty();
+    }
+
+    /// Handles an event and the results of all actions that follow from it.
+    private void step(Supplier<LifeEvent> first) {
+        container.lock.lock();
+        try {
+            Optional<? extends LifeEvent> event = Optional.of(first.get());
+            while (event.isPresent()) {
+                var effects = life.on(event.get(), now());
+                event = Optional.empty();
+                for (LifeEffect effect : effects) {
+                    if (effect instanceof LifeEffect.Answer(long ticket, Outcome outcome)) {
+                        answer(ticket, outcome);
+                    } else {
+                        event = lifecycle.perform(container, effect);
+                    }
+                }
+            }
+        } finally {
+            container.lock.unlock();
+        }
+    }
+
+    private synchronized void answer(long ticket, Outcome outcome) {
+        Optional.ofNullable(replies.remove(ticket)).ifPresent(reply -> reply.give(outcome));
+    }
+
+    private static Instant now() {
+        return Instant.EPOCH.plus(STEADY_CLOCK.elapsed());
+    }
+
+    /// Refuses all open and later requests. The container stays as it is.
+    synchronized void close() {
+        isClosed = true;
+        mailbox.clear();
+        replies.values().forEach(reply -> reply.give(closed()));
+        replies.clear();
+        notifyAll();
+    }
+
+    private Outcome closed() {
+        return new LifeEffect.Refused(new ContainersException(
+                Reason.UNAVAILABLE,
+                "this daemon no longer manages container %s: try again after its restart".formatted(container.id())));
+    }
+}

@@ -1,0 +1,39 @@
+package io.panal.containers.lifecycle;
+
+import io.panal.containers.plan.Container;
+import java.io.IOException;
+
+/// The steps in a container's life that need the rest of the daemon. See [Containers#supervise].
+///
+/// Each method runs on the container's own thread, while nothing else changes the container. It may change the
+/// container's plan, but must not start, stop or remove the container.
+public interface Supervisor {
+    /// For containers that need nothing but their plan.
+    Supervisor NONE = new Supervisor() {
+        @Override
+        public LifePolicy policy(Container container) {
+            return LifePolicy.NONE;
+        }
+
+        @Override
+        public void connect(Container container) {}
+
+        @Override
+        public void disconnect(Container container) {}
+
+        @Override
+        public void removeVolumes(Container removed) {}
+    };
+
+    /// Read after the container's creation, and after each change of its details.
+    LifePolicy policy(Container container);
+
+    /// Attaches the container to its networks before each start. The start fails with the exception.
+    void connect(Container container) throws IOException;
+
+    /// Undoes [#connect], or the part of it that has succeeded. Must be safe to repeat.
+    void disconnect(Container container) throws IOException;
+
+    /// Removes the anonymous volumes of a removed container.
+    void removeVolumes(Container removed) throws IOException;
+}

@@ -1,0 +1,9 @@
+package io.panal.containers.plan;
+
+/// What a container's restart policy has done since a user or a new daemon last started the container.
+///
+/// @param count number of restarts, including the pending one and those that failed
+/// @param pending whether the container has ended and waits for its next start; Docker shows it as `restarting`
+public record Restarts(int count, boolean pending) {
+    public static final Restarts NONE = new Restarts(0, false);
+}

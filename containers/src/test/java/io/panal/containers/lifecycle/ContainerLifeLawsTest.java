@@ -1,0 +1,293 @@
+package io.panal.containers.lifecycle;
+
+import static io.panal.containers.lifecycle.SimulatedLife.TERM;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.containers.lifecycle.LifeEffect.Done;
+import io.panal.containers.lifecycle.LifeEffect.Ended;
+import io.panal.containers.lifecycle.LifeEffect.Refused;
+import io.panal.containers.plan.ContainerState;
+import io.panal.containers.plan.Restarts;
+import io.panal.core.host.RestartPolicy;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Tests [ContainerLife] in a simulated host, which checks the laws at each step.
+class ContainerLifeLawsTest {
+    private static final int SEEDS = Integer.getInteger("panal.life.seeds", 20_000);
+    private static final Duration GRACE = Duration.ofSeconds(10);
+    private static final LifePolicy REMOVED = new LifePolicy(new RestartPolicy("", 0), true);
+
+    private static LifePolicy policy(String text) {
+        String[] parts = (text + ":0").split(":");
+        return new LifePolicy(new RestartPolicy(parts[0], Integer.parseInt(parts[1])), false);
+    }
+
+    private static SimulatedLife running(LifePolicy policy) {
+        var host = new SimulatedLife(policy);
+        host.ask(new LifeRequest.Start());
+        return host;
+    }
+
+    private static void crash(SimulatedLife host, int code) {
+        host.exit(code);
+        host.deliverReports();
+    }
+
+    @Test
+    void theLawsHoldForAnyOrderOfRequestsEventsAndFaults() {
+        int starts = 0;
+        for (int seed = 0; seed < SEEDS; seed++) {
+            try {
+                starts += live(new SplittableRandom(seed)).starts;
+            } catch (AssertionError | RuntimeException broken) {
+                throw new AssertionError("seed " + seed + ": " + broken.getMessage(), broken);
+            }
+        }
+        assertThat(starts).as("the containers have lived").isGreaterThan(2 * SEEDS);
+    }
+
+    private static SimulatedLife live(RandomGenerator random) {
+        boolean isAutoRemoved = random.nextInt(6) == 0;
+        var host = new SimulatedLife(isAutoRemoved ? REMOVED : anyPolicy(random));
+        int faults = random.nextInt(3) * 10;
+        int deaths = random.nextInt(2) * 2;
+        host.fails = () -> random.nextInt(100) < faults;
+        host.dies = () -> random.nextInt(100) < deaths;
+        for (int step = 0; step < 80 && (host.exists || host.isDaemonAlive); step++) {
+            if (host.isDaemonAlive) {
+                step(host, random);
+            } else {
+                host.newDaemon();
+            }
+        }
+        host.settle();
+        return host;
+    }
+
+    private static void step(SimulatedLife host, RandomGenerator random) {
+        switch (random.nextInt(20)) {
+            case 0, 1, 2, 3 -> host.exit(random.nextInt(2));
+            case 4 -> host.exitIfKilled();
+            case 5, 6 -> host.deliverReports();
+            case 7 -> misdeliver(host, random);
+            case 8, 9 -> host.pass(Duration.ofMillis(random.nextInt(300)));
+            case 10 -> host.pass(Duration.ofSeconds(random.nextInt(20)));
+            case 11 -> rarely(host, random);
+            default -> host.ask(anyRequest(random));
+        }
+    }
+
+    /// A report comes out of order, and perhaps again later; or it is lost.
+    private static void misdeliver(SimulatedLife host, RandomGenerator random) {
+        if (!host.reports.isEmpty()) {
+            int which = random.nextInt(host.reports.size());
+            switch (random.nextInt(3)) {
+                case 0 -> host.hear(host.reports.remove(which));
+                case 1 -> host.hear(host.reports.get(which));
+                default -> host.reports.remove(which);
+            }
+        }
+    }
+
+    private static void rarely(SimulatedLife host, RandomGenerator random) {
+        switch (random.nextInt(7)) {
+            case 0 -> host.isDaemonAlive = false;
+            case 1 -> host.powerCut();
+            case 2 -> {
+                host.hear(new LifeEvent.Unsupervised());
+                host.ask(new LifeRequest.EndWithHost(TERM, GRACE));
+                host.pass(GRACE);
+                host.exitIfKilled();
+                host.deliverReports();
+                host.powerCut();
+            }
+            case 3 -> host.ask(new LifeRequest.Remove(random.nextBoolean(), random.nextBoolean()));
+            case 4 ->
+                host.open.entrySet().stream()
+                        .filter(request -> request.getValue() instanceof LifeRequest.Wait)
+                        .findFirst()
+                        .ifPresent(wait -> host.withdraw(wait.getKey()));
+            default -> host.update(host.policy.autoRemoved() ? REMOVED : anyPolicy(random));
+        }
+    }
+
+    private static LifePolicy anyPolicy(RandomGenerator random) {
+        return policy(List.of("no", "always", "unless-stopped", "on-failure", "on-failure:2")
+                .get(random.nextInt(5)));
+    }
+
+    private static LifeRequest anyRequest(RandomGenerator random) {
+        Duration grace = Duration.ofSeconds(random.nextInt(-1, 5));
+        return switch (random.nextInt(13)) {
+            case 0, 1, 2, 3 -> new LifeRequest.Start();
+            case 4, 5 -> new LifeRequest.Stop(TERM, grace);
+            case 6 -> new LifeRequest.Restart(TERM, grace);
+            case 7 -> new LifeRequest.Kill(Signals.KILL, true);
+            case 8 -> new LifeRequest.Kill(TERM, random.nextBoolean());
+            case 9 -> new LifeRequest.Pause();
+            case 10 -> new LifeRequest.Unpause();
+            case 11 -> new LifeRequest.Wait(WaitCondition.values()[random.nextInt(3)]);
+            default -> new LifeRequest.Check();
+        };
+    }
+
+    @ParameterizedTest(name = "{0}, exit code {1}: {2} starts")
+    @CsvSource(delimiter = '|', textBlock = """
+            no             | 1 | 1
+            always         | 0 | 6
+            unless-stopped | 0 | 6
+            on-failure     | 0 | 1
+            on-failure     | 1 | 6
+            on-failure:2   | 1 | 3
+            """)
+    void thePolicyDecidesAboutFiveEnds(String policy, int code, int starts) {
+        var host = running(policy(policy));
+
+        for (int end = 0; end < 5; end++) {
+            crash(host, code);
+            host.pass(Duration.ofSeconds(5));
+        }
+
+        assertThat(host.starts).isEqualTo(starts);
+        assertThat(host.stored.restarts()).isEqualTo(new Restarts(starts - 1, false));
+    }
+
+    @ParameterizedTest(name = "{0}, {1}: runs {2}")
+    @CsvSource(delimiter = '|', textBlock = """
+            always         | stopped   | true
+            unless-stopped | stopped   | false
+            unless-stopped | power cut | true
+            unless-stopped | shut down | true
+            on-failure     | power cut | true
+            on-failure:1   | used up   | false
+            no             | power cut | false
+            """)
+    void aNewDaemonAppliesThePolicy(String policy, String end, boolean runs) {
+        var host = running(policy(policy));
+        switch (end) {
+            case "stopped" -> host.ask(new LifeRequest.Stop(TERM, GRACE));
+            case "shut down" -> host.ask(new LifeRequest.EndWithHost(TERM, GRACE));
+            case "used up" -> {
+                crash(host, 1);
+                host.pass(GRACE);
+            }
+            default -> host.powerCut();
+        }
+        crash(host, 1);
+
+        host.newDaemon();
+        host.settle();
+
+        assertThat(host.runs()).isEqualTo(runs);
+    }
+
+    @Test
+    void delaysDoubleFrom100MillisecondsToOneMinuteAndBeginAnewAfterTenSeconds() {
+        var host = running(policy("always"));
+        List<Long> delays = new ArrayList<>();
+
+        for (int end = 1; end <= 13; end++) {
+            host.pass(Duration.ofSeconds(end == 13 ? 10 : 9));
+            crash(host, 1);
+            Duration delay = Duration.between(host.now, host.wakeAt().orElseThrow());
+            delays.add(delay.toMillis());
+            host.pass(delay);
+        }
+
+        assertThat(delays)
+                .containsExactly(
+                        100L, 200L, 400L, 800L, 1600L, 3200L, 6400L, 12800L, 25600L, 51200L, 60000L, 60000L, 100L);
+    }
+
+    @Test
+    void aFailedRestartIsRepeated() {
+        var host = running(policy("always"));
+        crash(host, 1);
+
+        host.fails = () -> true;
+        host.pass(Duration.ofMillis(100));
+        assertThat(host.stored.restarts()).isEqualTo(new Restarts(2, true));
+        assertThat(host.isConnected).isFalse();
+        host.settle();
+
+        assertThat(host.runs()).isTrue();
+    }
+
+    @Test
+    void aRestartThatTheDaemonsDeathInterruptsIsMadeByTheNext() {
+        var host = running(policy("unless-stopped"));
+        crash(host, 1);
+
+        host.dies = () -> host.starts == 2;
+        host.pass(GRACE);
+        assertThat(host.runs()).isFalse();
+        host.settle();
+
+        assertThat(host.runs()).isTrue();
+    }
+
+    @Test
+    void aStoppingDaemonStartsNoContainers() {
+        var host = running(policy("always"));
+        crash(host, 1);
+
+        host.hear(new LifeEvent.Unsupervised());
+        host.settle();
+
+        assertThat(host.starts).isEqualTo(1);
+    }
+
+    @Test
+    void aStopKillsAfterItsGraceAndFailsIfTheProcessStillDoesNotEnd() {
+        var host = running(LifePolicy.NONE);
+        long stop = host.ask(new LifeRequest.Stop(TERM, GRACE));
+
+        host.pass(GRACE.minusMillis(1));
+        assertThat(signals(host)).containsExactly(TERM);
+        host.pass(Duration.ofMillis(1));
+        assertThat(signals(host)).containsExactly(TERM, Signals.KILL);
+        host.pass(Duration.ofSeconds(15));
+
+        assertThat(host.answers.get(stop)).isInstanceOf(Refused.class);
+    }
+
+    private static List<Integer> signals(SimulatedLife host) {
+        return host.told.stream()
+                .filter(ContainerEvent.Signalled.class::isInstance)
+                .map(event -> ((ContainerEvent.Signalled) event).signal())
+                .toList();
+    }
+
+    @Test
+    void aStopDuringARestartWinsAndTheRestartSaysSo() {
+        var host = running(policy("always"));
+        long restart = host.ask(new LifeRequest.Restart(TERM, GRACE));
+        long stop = host.ask(new LifeRequest.Stop(TERM, GRACE));
+
+        crash(host, 0);
+        host.settle();
+
+        assertThat(host.answers.get(restart)).isInstanceOf(Refused.class);
+        assertThat(host.answers.get(stop)).isEqualTo(new Done(true));
+        assertThat(host.state()).isInstanceOf(ContainerState.Exited.class);
+        assertThat(host.isConnected).isFalse();
+    }
+
+    @Test
+    void anAutomaticRemovalTakesTheVolumesAndTellsTheExitCode() {
+        var host = running(REMOVED);
+        long wait = host.ask(new LifeRequest.Wait(WaitCondition.REMOVED));
+
+        crash(host, 7);
+
+        assertThat(host.answers.get(wait)).isEqualTo(new Ended(7));
+        assertThat(host.exists || host.hasVolumes).isFalse();
+    }
+}
