@@ -42,7 +42,7 @@ class ManyContainersTest {
                 "$(docker version --format '{{.Server.Arch}}')" 0 $layer >image/config.json
             echo '[{"Config":"config.json","RepoTags":["large:latest"],"Layers":["layer.tar"]}]' >image/manifest.json
             tar -C image -c config.json manifest.json layer.tar | docker load
-            for i in 1 2 3; do docker create --name large$i large /bin/busybox true; done
+            for i in 1 2 3; do docker create --name large$i --network none large /bin/busybox true; done
             """;
 
     @TempDir

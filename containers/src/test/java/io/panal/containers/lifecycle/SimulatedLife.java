@@ -259,7 +259,6 @@ final class SimulatedLife {
         starts++;
         isDaemonAlive &= !dies.getAsBoolean();
         task = isDaemonAlive ? Task.RUNNING : Task.CREATED;
-        // A user's start that fails leaves the stop in force, but the next daemon cannot know that it failed.
         stoppedBy = 0;
     }
 
