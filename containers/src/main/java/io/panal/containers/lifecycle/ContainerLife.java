@@ -39,6 +39,9 @@ import java.util.stream.Stream;
 /// has a rule, this follows Engine 28; `docs/decisions/container-life.md` lists the laws and the differences.
 final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
     private static final Duration KILL_PATIENCE = Duration.ofSeconds(15);
+    /// A grace period this long counts as none; the longest that a client can send overflow a time.
+    private static final Duration FOR_EVER = Duration.ofDays(36_500);
+
     private static final Duration FIRST_DELAY = Duration.ofMillis(100);
     private static final Duration LONGEST_DELAY = Duration.ofMinutes(1);
     /// After a run of this length the delays of restarts begin anew.
@@ -202,7 +205,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         }
         if (signal == Signals.KILL) {
             giveUpAt = earlier(giveUpAt, now.plus(KILL_PATIENCE));
-        } else if (!grace.isNegative()) {
+        } else if (!grace.isNegative() && grace.compareTo(FOR_EVER) < 0) {
             killAt = earlier(killAt, now.plus(grace));
         }
         effects.add(new LifeEffect.Signal(signal, true));

@@ -24,9 +24,10 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Stores containers as containerd's records. Each record contains the container's plan as an extension, so no
@@ -42,6 +43,10 @@ final class ContainerRecords {
     static final String RESOURCES_TYPE = "types.containerd.io/opencontainers/runtime-spec/1/LinuxResources";
 
     private static final String OPTIONS_TYPE = "containerd.runc.v1.Options";
+
+    /// Refuses a record that lacks a part.
+    private static final ObjectReader WHOLE =
+            JsonMapper.shared().readerFor(Kept.class).with(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
 
     /// The content of the extension.
     record Kept(ContainerPlan plan, String image) {}
@@ -216,13 +221,13 @@ final class ContainerRecords {
             return;
         }
         try {
-            var kept = JsonMapper.shared().readValue(extension.getValue().newInput(), Kept.class);
+            Kept kept = WHOLE.readValue(extension.getValue().newInput());
             if (!kept.plan().id().equals(record.getId())) {
                 throw new IOException("the record describes another container");
             }
             receiver.found(new Found(sharingLabels(kept), instant(record.getCreatedAt())));
         } catch (IOException | RuntimeException damaged) {
-            // A record that lacks a part fails with any exception, wherever the part is first used.
+            // A damaged value fails with any exception, wherever it is first used.
             setAside(record.getId(), damaged);
         }
     }
@@ -231,7 +236,7 @@ final class ContainerRecords {
     private static Kept sharingLabels(Kept kept) {
         var labels = new HashMap<String, String>();
         kept.plan().labels().forEach((key, value) -> labels.put(key.intern(), value.intern()));
-        return new Kept(kept.plan().labelled(labels), Objects.requireNonNull(kept.image(), "image"));
+        return new Kept(kept.plan().labelled(labels), kept.image());
     }
 
     private static void setAside(String id, Exception why) {

@@ -86,7 +86,7 @@ public final class Containers implements AutoCloseable {
         this.health = new HealthChecks(tracked, executions, this::tell);
         this.changes = new PlanChanges(containerd, records, tracked, host, settings.defaults());
         var agreement = new Reconciliation(containerd, tasks, tracked, executions, this::tell);
-        agreement.recover(settings, records, creation);
+        agreement.recover(settings, records, creation, volumes);
         health.resume();
         this.feed = new ContainerdEvents(containerd, agreement);
         var rehearsal = new ContainerWarmUp(containerd, settings, pump, host);

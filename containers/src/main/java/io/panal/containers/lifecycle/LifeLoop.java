@@ -39,14 +39,22 @@ final class LifeLoop {
     }
 
     /// Queues a request. It is carried out even if nobody waits for the reply.
-    synchronized Reply ask(LifeRequest request) {
+    Reply ask(LifeRequest request) {
+        return ask(request, () -> {});
+    }
+
+    /// @param begins runs when the request's turn comes
+    private synchronized Reply ask(LifeRequest request, Runnable begins) {
         long ticket = ++tickets;
         var reply = new Reply(container.id(), () -> withdraw(ticket));
         if (isClosed) {
             reply.give(closed());
         } else {
             replies.put(ticket, reply);
-            post(() -> new LifeEvent.Asked(ticket, request, Instant.now()));
+            post(() -> {
+                begins.run();
+                return new LifeEvent.Asked(ticket, request, Instant.now());
+            });
         }
         return reply;
     }
@@ -54,12 +62,7 @@ final class LifeLoop {
     /// Queues a [LifeRequest.Check], unless one waits already.
     synchronized Reply check() {
         if (queuedCheck.isEmpty()) {
-            // From the moment at which this runs, the queued check may miss a change.
-            post(() -> {
-                forgetCheck();
-                return new LifeEvent.Due();
-            });
-            queuedCheck = Optional.of(ask(new LifeRequest.Check()));
+            queuedCheck = Optional.of(ask(new LifeRequest.Check(), this::forgetCheck));
         }
         return queuedCheck.get();
     }

@@ -6,6 +6,7 @@ import io.panal.containerd.tasks.ListTasksRequest;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.ContainersException.Reason;
 import io.panal.containers.plan.ContainersSettings;
+import io.panal.containers.specification.VolumeMounts;
 import io.panal.containers.store.Containerd;
 import io.panal.containers.store.OrphanedShims;
 import java.io.IOException;
@@ -43,10 +44,13 @@ final class Reconciliation implements ContainerdEvents.Heard {
     }
 
     /// Finds the containers of earlier daemons, and returns when their states agree with containerd's tasks.
-    void recover(ContainersSettings settings, ContainerRecords records, Creation creation) throws IOException {
+    void recover(ContainersSettings settings, ContainerRecords records, Creation creation, VolumeMounts volumes)
+            throws IOException {
         Set<String> recorded = records.readAll(entries(settings.data()), found -> {
             var container = creation.track(found);
-            if (!container.state().isRunning()) {
+            if (container.state().isRunning()) {
+                keepMounted(container, volumes);
+            } else {
                 container.output.close();
             }
             tracked.add(container);
@@ -62,6 +66,15 @@ final class Reconciliation implements ContainerdEvents.Heard {
             }
         }
         OrphanedShims.end(containerd.socket(), withTask);
+    }
+
+    /// Must precede all checks: a container that has ended meanwhile would unmount a volume that others use.
+    private static void keepMounted(TrackedContainer container, VolumeMounts volumes) {
+        try {
+            volumes.takeAll(container.plan());
+        } catch (IOException failed) {
+            LOG.log(Level.WARNING, () -> "cannot mount volumes id=%s reason=%s".formatted(container.id(), failed));
+        }
     }
 
     /// The names of the containers' directories.

@@ -258,6 +258,15 @@ class ContainerLifeLawsTest {
         assertThat(host.answers.get(stop)).isInstanceOf(Refused.class);
     }
 
+    @Test
+    void theLongestGraceCountsAsNone() {
+        var host = running(LifePolicy.NONE);
+
+        host.ask(new LifeRequest.Stop(TERM, Duration.ofSeconds(Long.MAX_VALUE)));
+
+        assertThat(host.wakeAt()).isEmpty();
+    }
+
     private static List<Integer> signals(SimulatedLife host) {
         return host.told.stream()
                 .filter(ContainerEvent.Signalled.class::isInstance)

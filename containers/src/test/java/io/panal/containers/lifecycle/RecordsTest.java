@@ -19,6 +19,8 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /// A new daemon starts, whatever the records and files of containers contain.
 class RecordsTest {
@@ -76,6 +78,11 @@ class RecordsTest {
             bad.add(create());
             overwrite(bad.getLast(), ContainerRecords.EXTENSION, content);
         }
+        var lacking = host.containers.create(Host.plan("true"));
+        ObjectNode record = JsonMapper.shared().valueToTree(new ContainerRecords.Kept(lacking.plan(), lacking.image()));
+        record.withObjectProperty("plan").remove("details");
+        overwrite(lacking.id(), ContainerRecords.EXTENSION, record.toString());
+        bad.add(lacking.id());
         // containerd lists by id, so this one ends the list before any other.
         String huge = "0".repeat(64);
         host.containers.create(ContainerPlan.of(huge, "huge", BusyboxImage.NAME));

@@ -17,7 +17,8 @@ public final class ContainerShutdown {
     public static void of(Containers containers) {
         try (ExecutorService each = Executors.newVirtualThreadPerTaskExecutor()) {
             containers.list().stream()
-                    .filter(container -> container.state().isRunning())
+                    .filter(container -> container.state().isRunning()
+                            || container.restarts().pending())
                     .forEach(container -> each.execute(() -> end(containers, container)));
         }
     }
