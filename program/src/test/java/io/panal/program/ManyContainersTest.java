@@ -33,6 +33,7 @@ class ManyContainersTest {
                 docker run -d --name $policy --restart $policy --network none plain /bin/busybox sleep 1000
                 docker stop -t 0 $policy
             done
+            docker inspect --format '{{.Id}}' unless-stopped >stopped.id
             """;
     private static final String LABEL = """
             mkdir image && tar -C root -cf image/layer.tar .
@@ -73,6 +74,19 @@ class ManyContainersTest {
         return daemon;
     }
 
+    /// Gives the containers that never ran the state of a stopped one; a new daemon has more work with those.
+    private void endAll() throws IOException {
+        Path containers = place.resolve("data/containers");
+        String stopped = Files.readString(place.resolve("stopped.id")).strip();
+        try (var all = Files.list(containers)) {
+            for (Path state : all.map(each -> each.resolve("state.json")).toList()) {
+                if (!Files.exists(state)) {
+                    Files.copy(containers.resolve(stopped).resolve("state.json"), state);
+                }
+            }
+        }
+    }
+
     @Test
     void theNextDaemonStartsAndListsEverythingThatIsWhole() throws Exception {
         try (var first = ready()) {
@@ -85,6 +99,7 @@ class ManyContainersTest {
             }
             first.signal("TERM");
             assertThat(first.exitCode()).contains(0);
+            endAll();
             String network = Files.readString(place.resolve("damaged.id")).strip();
             Files.writeString(place.resolve("data/networks").resolve(network + ".json"), "damaged");
             Files.writeString(place.resolve("data/volumes/damaged/about.json"), "{\"dam");
