@@ -101,7 +101,7 @@ final class ContainerCreation {
         ContainerDetails asked = details(body, weights);
         RestartPolicies.check(asked.restartPolicy(), asked.isAutoRemoved());
         ContainerDetails details = asked.publishing(
-                HostPortChoice.chosen(asked, image.configuration().ports(), containers.list()));
+                HostPortChoice.chosen(asked, image.configuration().ports(), containers::list));
         ContainerStarts.refuseUnreadablePorts(details);
         new DefaultLinks(lookup, networks).check(details);
         ContainerPlan plan = new ContainerPlan(

@@ -13,6 +13,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /// Chooses host ports where the user left them open: `-p 80`, `-P`.
@@ -26,10 +27,15 @@ final class HostPortChoice {
     /// @param ofImage exposed ports, `port/protocol`
     /// @param others containers whose ports are reserved even before they run: compose creates all before it
     ///   starts one
-    static Map<String, List<PortBinding>> chosen(ContainerDetails details, List<String> ofImage, List<Container> others)
-            throws IOException {
+    static Map<String, List<PortBinding>> chosen(
+            ContainerDetails details, List<String> ofImage, Supplier<List<Container>> others) throws IOException {
         Set<Integer> taken = new HashSet<>();
-        others.forEach(other -> ContainerDetails.of(other).hostConfig().portBindings().values().stream()
+        // Only a range needs them, and reading thousands of containers would slow each creation down.
+        boolean hasRange = details.hostConfig().portBindings().values().stream()
+                .flatMap(List::stream)
+                .anyMatch(binding -> binding.hostPort().contains("-"));
+        List<Container> rivals = hasRange ? others.get() : List.of();
+        rivals.forEach(other -> ContainerDetails.of(other).hostConfig().portBindings().values().stream()
                 .flatMap(List::stream)
                 .map(PortBinding::hostPort)
                 .filter(port -> port.matches("[0-9]{1,5}"))

@@ -72,12 +72,25 @@ class RestartingTest extends OnOneEngine {
 
     @Test
     void aContainerThatWaitsForItsRestartCountsAsRunning() throws Exception {
+        Path needed = Files.createDirectory(host.directory.resolve("needed"));
+        String script = "until test -e /needed/end; do sleep 0.05; done";
         String id = host.docker
-                .run("run", "-d", "--name", "waits", "--restart=always", "busybox", "sh", "-c", "exit 3")
+                .run(
+                        "run",
+                        "-d",
+                        "--name=waits",
+                        "--restart=always",
+                        "-v",
+                        needed + ":/needed",
+                        "busybox",
+                        "sh",
+                        "-c",
+                        script)
                 .out()
                 .strip();
-        // The seventh delay is 6.4 s.
-        host.await("restarting 7", "inspect", "--format", "{{.State.Status}} {{.RestartCount}}", "waits");
+        // Without its directory each restart fails, so the container waits for as long as the test needs.
+        Files.createFile(Files.move(needed, host.directory.resolve("away")).resolve("end"));
+        host.await("restarting 127", "inspect", "--format", "{{.State.Status}} {{.State.ExitCode}}", "waits");
 
         assertThat(SdkCallsTest.ask("POST", "/containers/waits/start", "")).contains(" 304 ");
         assertThat(SdkCallsTest.ask("POST", "/containers/waits/pause", ""))
@@ -86,8 +99,8 @@ class RestartingTest extends OnOneEngine {
         assertThat(SdkCallsTest.ask("POST", "/containers/prune", "")).doesNotContain(id);
         try (var stops = host.events.listen(Instant.MAX)) {
             assertThat(SdkCallsTest.ask("POST", "/containers/waits/stop", "")).contains(" 204 ");
-            assertThat(inspect("waits", "{{.State.Status}} {{.State.ExitCode}} {{ge .RestartCount 7}}"))
-                    .isEqualTo("exited 3 true");
+            assertThat(inspect("waits", "{{.State.Status}} {{.State.ExitCode}} {{ge .RestartCount 2}}"))
+                    .isEqualTo("exited 127 true");
             EngineEvent event = stops.next(60_000);
             while (!event.action().equals("stop")) {
                 event = stops.next(60_000);
