@@ -74,7 +74,7 @@ final class Creation {
             var kept = new ContainerRecords.Kept(plan, image.digest());
             var createdAt = records.create(kept, specification);
             var mounts = tasks.prepare(plan.id(), top);
-            VolumeCopy.fill(plan, () -> layers.layers(top), volumes);
+            VolumeCopy.fill(plan, () -> top.isEmpty() ? List.of() : layers.layers(top), volumes, directory);
             CollectorFile.write(directory, plan, image.digest(), createdAt);
             var container = track(new ContainerRecords.Found(kept, createdAt));
             container.mountedBy(mounts);

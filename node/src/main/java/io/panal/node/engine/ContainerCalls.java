@@ -9,6 +9,7 @@ import io.panal.core.api.Filters;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
+import io.panal.node.work.OwnContainers;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -140,7 +141,7 @@ final class ContainerCalls {
     private void restart(Call call) throws IOException {
         Container container = lookup.require(call.name("name"));
         Duration grace = grace(call, container);
-        boolean isOfTask = container.plan().labels().containsKey(ContainerFilters.TASK_LABEL);
+        boolean isOfTask = OwnContainers.isOfTask(container);
         if (isOfTask) {
             // A task's container runs once: its service replaces it.
             boolean _ = containers.stop(container.id(), signal(call), grace);
@@ -261,7 +262,7 @@ final class ContainerCalls {
         ArrayNode deleted = node.putArray("ContainersDeleted");
         long reclaimed = 0;
         for (Container container : containers.list()) {
-            boolean ofTask = container.plan().labels().containsKey(ContainerFilters.TASK_LABEL);
+            boolean ofTask = OwnContainers.isOfTask(container);
             // A task's container that has not started yet is about to.
             boolean ended = ofTask
                     ? container.state() instanceof ContainerState.Exited

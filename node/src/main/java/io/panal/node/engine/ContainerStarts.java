@@ -11,6 +11,7 @@ import io.panal.http.HttpRefusal;
 import io.panal.network.dataplane.PortTakenException;
 import io.panal.network.local.InvalidNetworkException;
 import io.panal.network.plan.TaskNetwork;
+import io.panal.node.work.OwnContainers;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -58,7 +59,7 @@ final class ContainerStarts implements Supervisor {
     }
 
     private static void refuseOfTask(Container container) throws HttpRefusal {
-        if (container.plan().labels().containsKey(ContainerFilters.TASK_LABEL)) {
+        if (OwnContainers.isOfTask(container)) {
             throw new HttpRefusal(
                     409,
                     "container %s belongs to a swarm task and cannot be started again: scale or update its service instead"
