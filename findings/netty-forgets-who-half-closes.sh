@@ -4,13 +4,18 @@
 # Docker's client half-closes a connection when its input is over, and `nc -N` does it too. `ALLOW_HALF_CLOSURE` is there for that, and one would
 # guess that it holds for all of Netty's stream sockets, which otherwise can be swapped freely. NIO's unix sockets do not know the option, log a
 # warning and close. The epoll ones know it, but a server that stops reading while it works, and then turns reading on again after the
-# client's end, gets an error from `epoll_ctl` and loses the connection. Look at `isInputShutdown` first.
+# client's end, gets an error from `epoll_ctl` and loses the connection. So does one whose answer is larger than the socket's buffer:
+# a socket that awaits no event is removed from epoll, and the next wish, to read or to write, modifies an entry that is no longer there.
 #
 # Seen, by a client that sends a question, half-closes and reads, while the server pauses for 100 ms:
 #   NIO, TCP     answer
 #   NIO, unix    nothing
 #   epoll, TCP   nothing
 #   epoll, unix  nothing
+# and from a server that does not touch its reading, and answers with 50 MB after the same pause:
+#   NIO, TCP     whole
+#   epoll, TCP   cut
+#   epoll, unix  cut
 #
 # Needs: Linux on x86-64, a JDK 17 or later and Maven.
 set -euo pipefail
@@ -48,12 +53,19 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.TimeUnit;
 
 class Ask {
+    static final int LARGE_BYTES = 50_000_000;
+    static volatile boolean large;
+
     public static void main(String[] none) throws Exception {
         var loopback = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         ask("NIO, TCP", NioIoHandler.newFactory(), NioServerSocketChannel.class, loopback);
         ask("NIO, unix", NioIoHandler.newFactory(), NioServerDomainSocketChannel.class, UnixDomainSocketAddress.of("nio"));
         ask("epoll, TCP", EpollIoHandler.newFactory(), EpollServerSocketChannel.class, loopback);
         ask("epoll, unix", EpollIoHandler.newFactory(), EpollServerDomainSocketChannel.class, new DomainSocketAddress("epoll"));
+        large = true;
+        ask("NIO, TCP", NioIoHandler.newFactory(), NioServerSocketChannel.class, loopback);
+        ask("epoll, TCP", EpollIoHandler.newFactory(), EpollServerSocketChannel.class, loopback);
+        ask("epoll, unix", EpollIoHandler.newFactory(), EpollServerDomainSocketChannel.class, new DomainSocketAddress("large"));
         Runtime.getRuntime().halt(0);
     }
 
@@ -67,13 +79,19 @@ class Ask {
                 .sync()
                 .channel();
         SocketAddress at = address instanceof DomainSocketAddress unix ? UnixDomainSocketAddress.of(unix.path()) : server.localAddress();
-        var answer = ByteBuffer.allocate(100);
+        var answer = ByteBuffer.allocate(LARGE_BYTES + 1);
         try (var client = SocketChannel.open(at)) {
             client.write(ByteBuffer.wrap("question".getBytes()));
             client.shutdownOutput();
+            // The server fills the socket's buffer meanwhile.
+            Thread.sleep(large ? 1000 : 0);
             while (client.read(answer) >= 0) {}
         } catch (IOException reset) {
             System.err.println(reset);
+        }
+        if (large) {
+            System.out.printf("%-12s %s%n", name, answer.position() == LARGE_BYTES ? "whole" : "cut");
+            return;
         }
         System.out.printf("%-12s %s%n", name, answer.position() == 0 ? "nothing" : new String(answer.array(), 0, answer.position()));
     }
@@ -82,6 +100,12 @@ class Ask {
         @Override
         public void channelRead(ChannelHandlerContext context, Object question) {
             ReferenceCountUtil.release(question);
+            if (large) {
+                context.executor().schedule(
+                        () -> context.writeAndFlush(Unpooled.wrappedBuffer(new byte[LARGE_BYTES])).addListener(ChannelFutureListener.CLOSE),
+                        100, TimeUnit.MILLISECONDS);
+                return;
+            }
             context.channel().config().setAutoRead(false);
             context.executor().schedule(() -> answer(context), 100, TimeUnit.MILLISECONDS);
         }
@@ -102,5 +126,8 @@ java=${JAVA_HOME:+$JAVA_HOME/bin/}java
 expected="NIO, TCP     answer
 NIO, unix    nothing
 epoll, TCP   nothing
-epoll, unix  nothing"
+epoll, unix  nothing
+NIO, TCP     whole
+epoll, TCP   cut
+epoll, unix  cut"
 [ "$(cat seen)" = "$expected" ] || { echo "this has changed; expected: $expected"; exit 1; }

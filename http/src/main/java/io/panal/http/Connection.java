@@ -172,7 +172,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
                 .set(HttpHeaderNames.CONTENT_TYPE, Exchange.JSON)
                 .set(HttpHeaderNames.CONTENT_LENGTH, body.length)
                 .set(HttpHeaderNames.CONNECTION, "close");
-        context.channel().writeAndFlush(answer).addListener(_ -> closeSoon(context));
+        context.channel().writeAndFlush(answer).addListener(_ -> closeSoon(context, LINGER));
     }
 
     private void discard(ChannelHandlerContext context, HttpObject part) {
@@ -199,11 +199,13 @@ final class Connection extends ChannelInboundHandlerAdapter {
     private void settle(ChannelHandlerContext context, Exchange exchange) {
         exchange.arriving().fail(new ClientGoneException());
         if (exchange.isUpgraded()) {
-            context.writeAndFlush(Unpooled.EMPTY_BUFFER).addListener(_ -> closeSoon(context));
+            // A slow reader may still send input, and a reset would drop the output that the kernel holds for it.
+            context.writeAndFlush(Unpooled.EMPTY_BUFFER)
+                    .addListener(_ -> closeSoon(context, limits.timeouts().idle()));
         } else if (!exchange.isReusable()) {
             discarding = true;
             context.writeAndFlush(Unpooled.EMPTY_BUFFER)
-                    .addListener(bodyComplete ? ChannelFutureListener.CLOSE : _ -> closeSoon(context));
+                    .addListener(bodyComplete ? ChannelFutureListener.CLOSE : _ -> closeSoon(context, LINGER));
         } else if (bodyComplete) {
             next(context);
         } else {
@@ -234,15 +236,16 @@ final class Connection extends ChannelInboundHandlerAdapter {
     }
 
     /// Closes our side first, so that a client that still sends receives the response instead of a reset.
-    private void closeSoon(ChannelHandlerContext context) {
+    ///
+    /// @param linger how long the client has to close its side
+    private void closeSoon(ChannelHandlerContext context, Duration linger) {
         discarding = true;
         resumeReading(context.channel());
-        if (context.channel() instanceof DuplexChannel duplex
-                && duplex.isActive()
-                && !duplex.isInputShutdown()
-                && context.pipeline().get(SslHandler.class) == null) {
-            duplex.shutdownOutput().addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
-            closeAfter(context, LINGER);
+        if (context.channel() instanceof DuplexChannel duplex && duplex.isActive() && !inputOver) {
+            SslHandler tls = context.pipeline().get(SslHandler.class);
+            (tls == null ? duplex.shutdownOutput() : tls.closeOutbound())
+                    .addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+            closeAfter(context, linger);
         } else {
             close(context.channel());
         }
@@ -262,8 +265,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /// Continues reading from the socket. Epoll reports an error if a socket is read after its end, so this is
-    /// checked first.
+    /// Continues reading from the socket, unless its input has ended. Thread-safe.
     static void resumeReading(Channel channel) {
         channel.eventLoop().execute(() -> {
             if (channel.isActive() && channel instanceof DuplexChannel duplex && !duplex.isInputShutdown()) {
@@ -298,6 +300,10 @@ final class Connection extends ChannelInboundHandlerAdapter {
     /// response or right after it.
     Future<?> turnRaw(Channel channel, Exchange exchange, Optional<HttpResponse> head) {
         return channel.eventLoop().submit(() -> {
+            if (!channel.isActive()) {
+                exchange.abandon();
+                return;
+            }
             head.ifPresent(answer -> channel.writeAndFlush(answer).addListener(ChannelFutureListener.CLOSE_ON_FAILURE));
             channel.pipeline().remove(RequestCodec.class);
             channel.pipeline().remove(HeadWatch.class);
@@ -350,14 +356,18 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelInactive(ChannelHandlerContext context) {
-        cancelDeadline();
+        Exchange exchange = current;
+        current = null;
         waiting.forEach(ReferenceCountUtil::release);
         waiting.clear();
-        if (current != null) {
-            current.arriving().end();
-            current.wakeWriter();
-            current.abandon();
-            current = null;
+        // A client may send a whole request and leave at once; the handler keeps the time that it was given then.
+        if (exchange != null && inputOver && bodyComplete && !discarding && !exchange.isStreaming()) {
+            return;
+        }
+        cancelDeadline();
+        if (exchange != null) {
+            exchange.wakeWriter();
+            exchange.abandon();
         }
     }
 

@@ -10,7 +10,7 @@ import java.io.OutputStream;
 /// @param input ends when the client closes its sending side; the output stays usable
 /// @param output blocks while the client is slow; `flush` sends buffered bytes
 public record Duplex(InputStream input, OutputStream output) implements Closeable {
-    /// Sends buffered bytes and closes the connection.
+    /// Ends the output, and waits until the kernel has all of it. The connection ends when the handler returns.
     @Override
     public void close() throws IOException {
         output.close();

@@ -49,7 +49,7 @@ public final class Exchange {
     private volatile boolean upgraded;
     private volatile boolean reusable;
     private volatile @Nullable OutboundBytes output;
-    private volatile @Nullable Thread thread;
+    private volatile Runnable onLeaving = () -> {};
 
     Exchange(Channel channel, Connection connection, HttpRequest request, InboundBytes body, ClientLimits limits) {
         this.channel = channel;
@@ -136,9 +136,19 @@ public final class Exchange {
         return bytes;
     }
 
-    /// Whether the client has disconnected; the handler's thread is interrupted then too.
+    /// Whether the client has disconnected; see [#whenClientLeaves].
     public boolean isClientGone() {
         return gone;
+    }
+
+    /// Replaces what happens when the client disconnects; at first the handler's thread is interrupted.
+    ///
+    /// @param action must not block, and may run twice; runs at once if the client has already left
+    public void whenClientLeaves(Runnable action) {
+        onLeaving = action;
+        if (gone) {
+            action.run();
+        }
     }
 
     /// Whether a response has begun.
@@ -297,14 +307,13 @@ public final class Exchange {
         return reusable;
     }
 
-    void startedOn(Thread handlerThread) {
-        thread = handlerThread;
-    }
-
     /// Completes the response after the handler has returned, and releases the connection.
     void finish() throws IOException {
         OutboundBytes open = output;
-        if (open != null && !gone) {
+        if (open != null) {
+            if (gone) {
+                throw new ClientGoneException();
+            }
             open.close();
             if (!upgraded) {
                 send(LastHttpContent.EMPTY_LAST_CONTENT);
@@ -330,11 +339,13 @@ public final class Exchange {
     /// Called by the event loop when the client has disconnected.
     void abandon() {
         gone = true;
-        body.fail(new ClientGoneException());
-        Thread running = thread;
-        if (running != null) {
-            running.interrupt();
+        if (upgraded) {
+            // A client may send a process its input and disconnect without waiting for an answer.
+            body.outliveConnection();
+        } else {
+            body.fail(new ClientGoneException());
         }
+        onLeaving.run();
     }
 
     @Override

@@ -8,9 +8,9 @@ import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.ServerChannel;
-import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerDomainSocketChannel;
 import io.netty.channel.epoll.EpollServerSocketChannel;
+import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.channel.group.ChannelGroup;
 import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.unix.DomainSocketAddress;
@@ -47,6 +47,7 @@ import java.util.concurrent.TimeUnit;
 /// Uses epoll, because Netty's NIO channel for unix sockets closes both directions when a client closes one.
 public final class HttpServer implements Closeable {
     private static final Logger LOG = System.getLogger(HttpServer.class.getName());
+    private static final int PROBE_SECONDS = 15;
 
     private final Handler handler;
     private final ClientLimits limits;
@@ -156,7 +157,7 @@ public final class HttpServer implements Closeable {
     }
 
     private ServerBootstrap bootstrap(Listener listener) {
-        EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
+        EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, HalfOpenSockets.factory());
         loops.add(loop);
         return new ServerBootstrap()
                 .group(loop)
@@ -188,6 +189,10 @@ public final class HttpServer implements Closeable {
 
     private void prepare(Channel channel, Listener listener) {
         open.add(channel);
+        if (channel instanceof EpollSocketChannel tcp) {
+            // Only probes find a client that has left a silent stream.
+            tcp.config().setKeepAlive(true).setTcpKeepIdle(PROBE_SECONDS).setTcpKeepIntvl(PROBE_SECONDS);
+        }
         listener.tls().ifPresent(context -> channel.pipeline().addLast(new PlainHttpDetector(context)));
         ConnectionLimits.Entry entry = listener.connections().register(channel);
         var connection = new Connection(this::start, listener.limits(), fixedHeaders, entry);
@@ -199,7 +204,7 @@ public final class HttpServer implements Closeable {
 
     private void start(Exchange exchange) {
         Thread thread = Thread.ofVirtual().name("http " + exchange).unstarted(() -> answer(exchange));
-        exchange.startedOn(thread);
+        exchange.whenClientLeaves(thread::interrupt);
         thread.start();
     }
 

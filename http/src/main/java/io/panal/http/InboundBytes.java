@@ -1,6 +1,8 @@
 package io.panal.http;
 
 import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import java.io.IOException;
 import java.io.InputStream;
@@ -51,6 +53,16 @@ final class InboundBytes extends InputStream {
     synchronized void end() {
         ended = true;
         notifyAll();
+    }
+
+    /// Ends the stream after the waiting bytes, which then need no release: nobody may be left to read them.
+    synchronized void outliveConnection() {
+        for (int left = arrived.size(); left > 0; left--) {
+            ByteBuf pooled = arrived.remove();
+            arrived.add(Unpooled.wrappedBuffer(ByteBufUtil.getBytes(pooled)));
+            pooled.release();
+        }
+        end();
     }
 
     /// The request's body has ended, and raw bytes follow; reading them has no time limit.

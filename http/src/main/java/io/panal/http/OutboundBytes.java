@@ -3,12 +3,15 @@ package io.panal.http;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.util.Objects;
+import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /// Passes bytes from a blocking writer to the event loop. Writing waits while the client does not read.
 final class OutboundBytes extends OutputStream {
@@ -19,6 +22,7 @@ final class OutboundBytes extends OutputStream {
     private byte[] buffer = new byte[0];
     private int filled;
     private boolean closed;
+    private @Nullable ChannelFuture lastWrite;
 
     /// @param framing converts bytes to what is written to the channel
     OutboundBytes(Channel channel, Function<ByteBuf, Object> framing) {
@@ -69,18 +73,21 @@ final class OutboundBytes extends OutputStream {
     private void send(ByteBuf bytes) throws IOException {
         boolean handedOver = false;
         try {
-            awaitRoom();
+            await(channel::isWritable);
+            if (!channel.isActive()) {
+                throw new ClientGoneException();
+            }
             handedOver = true;
         } finally {
             if (!handedOver) {
                 bytes.release();
             }
         }
-        channel.writeAndFlush(framing.apply(bytes)).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+        lastWrite = channel.writeAndFlush(framing.apply(bytes)).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
     }
 
-    private synchronized void awaitRoom() throws IOException {
-        while (channel.isActive() && !channel.isWritable()) {
+    private synchronized void await(BooleanSupplier isReady) throws IOException {
+        while (channel.isActive() && !isReady.getAsBoolean()) {
             try {
                 wait();
             } catch (InterruptedException interrupted) {
@@ -88,19 +95,23 @@ final class OutboundBytes extends OutputStream {
                 throw new InterruptedIOException("interrupted while the client was slow");
             }
         }
-        if (!channel.isActive()) {
-            throw new ClientGoneException();
-        }
     }
 
+    /// Returns when the kernel has the last byte or the client has left; the connection may then be closed.
     @Override
     public synchronized void close() throws IOException {
-        if (!closed) {
-            try {
-                flush();
-            } finally {
-                closed = true;
-            }
+        if (closed) {
+            return;
+        }
+        try {
+            flush();
+        } finally {
+            closed = true;
+        }
+        ChannelFuture last = lastWrite;
+        if (last != null) {
+            last.addListener(_ -> wake());
+            await(last::isDone);
         }
     }
 }

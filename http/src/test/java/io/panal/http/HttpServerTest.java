@@ -88,6 +88,20 @@ class HttpServerTest {
                         throw new IOException("the disk is broken");
                     }
                 })
+                .on("POST", "/print", call -> {
+                    try (Duplex duplex = call.exchange().upgrade("")) {
+                        duplex.input().readAllBytes();
+                        duplex.output().write(new byte[20_000_000]);
+                    }
+                })
+                .on("POST", "/silent", call -> {
+                    try (Duplex duplex = call.exchange().upgrade("")) {
+                        duplex.input().readAllBytes();
+                        duplex.output().write('!');
+                        duplex.output().flush();
+                        awaitInterrupt();
+                    }
+                })
                 .on("GET", "/wait", _ -> awaitInterrupt())
                 .on("POST", "/attach", call -> {
                     try (Duplex duplex = call.exchange().upgrade("application/vnd.docker.raw-stream")) {
@@ -266,6 +280,32 @@ class HttpServerTest {
 
             assertThat(new String(in.readAllBytes(), UTF_8)).isEqualTo("got 5000000 bytes, then the end");
         }
+    }
+
+    @Test
+    void aClientThatHasEndedItsInputGetsMoreOutputThanItsSocketHolds() throws IOException {
+        try (var channel = open()) {
+            Channels.newOutputStream(channel).write(post("/print", "").getBytes(UTF_8));
+            InputStream in = Channels.newInputStream(channel);
+            readHead(in);
+
+            channel.shutdownOutput();
+
+            assertThat(in.transferTo(OutputStream.nullOutputStream())).isEqualTo(20_000_000);
+        }
+    }
+
+    @Test
+    void aClientThatLeavesAfterEndingItsInputInterruptsItsHandler() throws Exception {
+        try (var channel = open()) {
+            Channels.newOutputStream(channel).write(post("/silent", "").getBytes(UTF_8));
+            InputStream in = Channels.newInputStream(channel);
+            readHead(in);
+            channel.shutdownOutput();
+            assertThat(in.read()).isEqualTo('!');
+        }
+
+        assertThat(interrupted.await(10, TimeUnit.SECONDS)).isTrue();
     }
 
     @RepeatedTest(200)

@@ -1,0 +1,140 @@
+package io.panal.http;
+
+import io.netty.channel.IoEvent;
+import io.netty.channel.IoHandle;
+import io.netty.channel.IoHandler;
+import io.netty.channel.IoHandlerContext;
+import io.netty.channel.IoHandlerFactory;
+import io.netty.channel.IoOps;
+import io.netty.channel.IoRegistration;
+import io.netty.channel.epoll.EpollIoEvent;
+import io.netty.channel.epoll.EpollIoHandle;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollIoOps;
+import io.netty.channel.unix.FileDescriptor;
+import io.netty.channel.unix.Socket;
+
+/// Netty's epoll transport, changed so that a connection stays usable after its client has ended its input.
+///
+/// Netty 4.2.15 removes a socket from epoll when it awaits no event, as after the end of the input, and cannot add
+/// it again: the first write that must wait then fails (`findings/netty-forgets-who-half-closes.sh`). Here a
+/// connection stays in epoll until it is closed. So the kernel also reports when such a client has left, even if
+/// nothing is written to it.
+record HalfOpenSockets(IoHandler epoll) implements IoHandler {
+    /// `EPOLLHUP` of epoll_ctl(2): both directions have ended. The kernel repeats it until the socket is closed.
+    private static final EpollIoOps HUNG_UP = EpollIoOps.valueOf(0x10);
+
+    static IoHandlerFactory factory() {
+        IoHandlerFactory plain = EpollIoHandler.newFactory();
+        return executor -> new HalfOpenSockets(plain.newHandler(executor));
+    }
+
+    @Override
+    public IoRegistration register(IoHandle handle) throws Exception {
+        return new Registration(epoll.register(new Handle((EpollIoHandle) handle)));
+    }
+
+    @Override
+    public void initialize() {
+        epoll.initialize();
+    }
+
+    @Override
+    public int run(IoHandlerContext context) {
+        return epoll.run(context);
+    }
+
+    @Override
+    public void prepareToDestroy() {
+        epoll.prepareToDestroy();
+    }
+
+    @Override
+    public void destroy() {
+        epoll.destroy();
+    }
+
+    @Override
+    public void wakeup() {
+        epoll.wakeup();
+    }
+
+    @Override
+    public boolean isCompatible(Class<? extends IoHandle> kind) {
+        return epoll.isCompatible(kind);
+    }
+
+    /// Never lets the set of a connection's awaited events become empty.
+    private static final class Registration implements IoRegistration {
+        private final IoRegistration plain;
+        private boolean isConnection;
+
+        Registration(IoRegistration plain) {
+            this.plain = plain;
+        }
+
+        @Override
+        public long submit(IoOps wanted) {
+            EpollIoOps events = (EpollIoOps) wanted;
+            // Only connections await the end of their input; a listener reports a hang-up until it is bound.
+            isConnection |= events.contains(EpollIoOps.EPOLLRDHUP);
+            return plain.submit(isConnection ? events.with(EpollIoOps.EPOLLERR) : events);
+        }
+
+        @Override
+        @SuppressWarnings("TypeParameterUnusedInFormals")
+        public <T> T attachment() {
+            return plain.attachment();
+        }
+
+        @Override
+        public boolean isValid() {
+            return plain.isValid();
+        }
+
+        @Override
+        public boolean cancel() {
+            return plain.cancel();
+        }
+    }
+
+    /// After a hang-up, reads what the client has sent, even if reading is paused, and then closes the connection.
+    @SuppressWarnings("try")
+    private record Handle(EpollIoHandle plain) implements EpollIoHandle {
+        @Override
+        public void handle(IoRegistration registration, IoEvent event) {
+            EpollIoOps events = ((EpollIoEvent) event).ops();
+            if (!events.contains(HUNG_UP)) {
+                plain.handle(registration, event);
+            } else if (fd() instanceof Socket socket && socket.isInputShutdown()) {
+                close();
+            } else {
+                plain.handle(registration, (EpollIoEvent) () -> events.with(EpollIoOps.EPOLLIN));
+            }
+        }
+
+        @Override
+        public FileDescriptor fd() {
+            return plain.fd();
+        }
+
+        @Override
+        public void registered() {
+            plain.registered();
+        }
+
+        @Override
+        public void unregistered() {
+            plain.unregistered();
+        }
+
+        @Override
+        public void close() {
+            try {
+                plain.close();
+            } catch (Exception impossible) {
+                throw new IllegalStateException("Netty failed to close " + fd(), impossible);
+            }
+        }
+    }
+}
