@@ -14,6 +14,10 @@ sealed interface Frame {
     /// Open a stream with this number. The request is the manager's first message.
     record Open(String stream, String kind) implements Frame {}
 
+    /// The manager has given up this stream. The stream's own end waits behind the messages that the node has not
+    /// read, and gRPC lets only a client cancel a call.
+    record Cancel(String stream) implements Frame {}
+
     /// A message for the node.
     final class Message implements Frame {
         private final byte[] content;
@@ -45,6 +49,10 @@ sealed interface Frame {
                     LinkProtocol.writeText(out, stream);
                     LinkProtocol.writeText(out, kind);
                 }
+                case Cancel(String stream) -> {
+                    out.writeByte(4);
+                    LinkProtocol.writeText(out, stream);
+                }
             }
         });
     }
@@ -57,6 +65,7 @@ sealed interface Frame {
             case 1 -> new Welcome();
             case 2 -> new GoTo(LinkProtocol.readText(in), LinkProtocol.readText(in));
             case 3 -> new Open(LinkProtocol.readText(in), LinkProtocol.readText(in));
+            case 4 -> new Cancel(LinkProtocol.readText(in));
             default -> throw new IOException("a frame of an unknown kind: " + kind);
         };
     }

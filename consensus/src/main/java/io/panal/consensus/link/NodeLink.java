@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ThreadLocalRandom;
@@ -30,6 +31,9 @@ public final class NodeLink implements AutoCloseable {
     private static final Duration NO_MANAGER = Duration.ofMillis(500);
     private static final int REDIRECTIONS_MAX = 3;
 
+    /// How long a cancelled stream may still read its last messages, which the cancellation can overtake.
+    private static final Duration LAST_MESSAGES = Duration.ofSeconds(2);
+
     private final Identity identity;
     private final Supplier<List<String>> managers;
     private final UnaryOperator<String> dialAddress;
@@ -39,6 +43,9 @@ public final class NodeLink implements AutoCloseable {
             Thread.ofVirtual().name("node-link-", 0).factory());
     private final Thread thread;
     private final Map<String, Deadline> unresponsive = new HashMap<>();
+
+    /// The open streams by their numbers.
+    private final Map<String, ClientStream> streams = new ConcurrentHashMap<>();
     /// Why the last attempt failed; logged once, not at every attempt.
     private String refused = "";
     private volatile boolean closed;
@@ -170,6 +177,7 @@ public final class NodeLink implements AutoCloseable {
                     }
                     case Frame.Message message -> services.message(message.content());
                     case Frame.Open open -> threads.execute(() -> answer(channel, open));
+                    case Frame.Cancel(String number) -> threads.execute(() -> cancel(number));
                     case Frame.GoTo goTo -> {
                         why = goTo.why();
                         elsewhere = goTo.address().isEmpty() ? Optional.empty() : Optional.of(goTo.address());
@@ -202,6 +210,7 @@ public final class NodeLink implements AutoCloseable {
 
     private void answer(ManagedChannel channel, Frame.Open open) {
         try (ClientStream stream = LinkClient.stream(channel, LinkProtocol.STREAM)) {
+            streams.put(open.stream(), stream);
             stream.send(LinkProtocol.bytes(out -> LinkProtocol.writeText(out, open.stream())));
             Optional<byte[]> request = stream.receive();
             if (request.isPresent()) {
@@ -214,7 +223,18 @@ public final class NodeLink implements AutoCloseable {
                     () -> "could not open a stream kind=%s why=%s".formatted(open.kind(), e.getMessage()));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
+        } finally {
+            streams.remove(open.stream());
         }
+    }
+
+    private void cancel(String number) {
+        try {
+            Thread.sleep(LAST_MESSAGES);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        Optional.ofNullable(streams.get(number)).ifPresent(stream -> stream.abort("the manager has given it up"));
     }
 
     // Closing a stream before its other side has ended cancels the call and loses data in transit.

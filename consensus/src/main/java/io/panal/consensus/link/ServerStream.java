@@ -28,6 +28,7 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
     private @Nullable String broken;
     private int waitingMessages;
     private long waitingBytes;
+    private volatile Runnable onGivingUp = () -> {};
 
     ServerStream(ServerCallStreamObserver<byte[]> out) {
         this.out = out;
@@ -39,6 +40,11 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
     /// Requests the first message; callbacks may come from now on.
     void begin() {
         out.request(1);
+    }
+
+    /// @param action runs when this side aborts the stream, or closes it before the peer's end
+    void whenGivenUp(Runnable action) {
+        onGivingUp = action;
     }
 
     @Override
@@ -119,17 +125,23 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
     @Override
     public void abort(String why) {
         fail(Status.ABORTED.withDescription(why));
+        onGivingUp.run();
     }
 
     @Override
     public void close() {
+        boolean isEarly;
         lock.lock();
         try {
+            isEarly = !peerEnded && broken == null;
             end();
             peerEnded = true;
             complete();
         } finally {
             lock.unlock();
+        }
+        if (isEarly) {
+            onGivingUp.run();
         }
     }
 

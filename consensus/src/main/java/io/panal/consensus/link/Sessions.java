@@ -25,7 +25,7 @@ final class Sessions {
     private final Map<String, Awaited> awaited = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
-    private record Awaited(String nodeId, CompletableFuture<ByteStream> stream) {}
+    private record Awaited(String nodeId, CompletableFuture<ServerStream> stream) {}
 
     Sessions(ManagerServices services, Executor threads) {
         this.services = services;
@@ -160,13 +160,14 @@ final class Sessions {
         @Override
         public ByteStream open(String kind, byte[] request) throws IOException, InterruptedException {
             String number = UUID.randomUUID().toString();
-            var future = new CompletableFuture<ByteStream>();
+            var future = new CompletableFuture<ServerStream>();
             awaited.put(number, new Awaited(peer.nodeId(), future));
             try {
                 if (!sendOnceWelcome(new Frame.Open(number, kind))) {
                     throw new IOException("node " + peer.nodeId() + " is not connected");
                 }
-                ByteStream answered = future.get(OPEN_SECONDS, TimeUnit.SECONDS);
+                ServerStream answered = future.get(OPEN_SECONDS, TimeUnit.SECONDS);
+                answered.whenGivenUp(() -> sendFrame(new Frame.Cancel(number)));
                 answered.send(request);
                 return answered;
             } catch (TimeoutException _) {

@@ -552,6 +552,19 @@ class LinkTest {
     }
 
     @Test
+    void aClosedStreamEndsOnANodeThatOnlyWrites() throws Exception {
+        var agent = connect(worker(), List.of(first.address()));
+        await("the session", () -> !first.sessions.isEmpty());
+
+        try (ByteStream stream = first.sessions.getFirst().open("lines", bytes("2000000000"))) {
+            // The node never reads this, so the stream's end waits behind it.
+            stream.send(new byte[16 << 20]);
+        }
+
+        await("the node's writer", () -> agent.heard.contains("stream broke"));
+    }
+
+    @Test
     void aWorkerCannotMakeManagersCalls() throws Exception {
         var calls = new ManagerLinks(worker());
         open.add(calls);
