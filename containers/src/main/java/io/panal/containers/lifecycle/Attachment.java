@@ -25,6 +25,11 @@ public final class Attachment implements AutoCloseable {
         return container.input().map(pipe -> pipe);
     }
 
+    /// Whether the run has ended, so that only the rest of its output is left to send.
+    public boolean isOver() {
+        return tap.isEnded();
+    }
+
     /// Detaches. The container continues.
     @Override
     public void close() {

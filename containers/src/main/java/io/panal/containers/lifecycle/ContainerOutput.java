@@ -18,7 +18,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 
 /// The output of one container, over all of its runs: writes it to the log and sends it to attached clients.
 final class ContainerOutput {
@@ -49,16 +48,15 @@ final class ContainerOutput {
     void open(ProcessStreams streams) throws IOException {
         log.begin();
         forwarding = LogForwarding.begin(plan, log);
-        var open = new AtomicInteger(streams.error().isEmpty() ? 1 : 2);
         var opened = new ArrayList<Source>();
-        opened.add(pump.read(Path.of(streams.output()), sink(LogStream.STDOUT, open)));
+        opened.add(pump.read(Path.of(streams.output()), sink(LogStream.STDOUT)));
         if (!streams.error().isEmpty()) {
-            opened.add(pump.read(Path.of(streams.error()), sink(LogStream.STDERR, open)));
+            opened.add(pump.read(Path.of(streams.error()), sink(LogStream.STDERR)));
         }
         sources.addAll(opened);
     }
 
-    private StreamPump.Sink sink(LogStream stream, AtomicInteger open) {
+    private StreamPump.Sink sink(LogStream stream) {
         return new StreamPump.Sink() {
             @Override
             public boolean take(byte[] bytes, int length) throws IOException {
@@ -72,10 +70,7 @@ final class ContainerOutput {
 
             @Override
             public void end() {
-                if (open.decrementAndGet() == 0) {
-                    taps.forEach(OutputBuffer::end);
-                    taps.clear();
-                }
+                // Clients stay attached until the process ends: it may close its outputs and still read its input.
             }
         };
     }
@@ -118,8 +113,14 @@ final class ContainerOutput {
         } catch (IOException full) {
             LOG.log(Level.WARNING, () -> "cannot write the end of a log id=%s reason=%s".formatted(id, full));
         }
-        taps.forEach(OutputBuffer::end);
-        taps.clear();
+        endTaps();
+    }
+
+    private void endTaps() {
+        // A client that attaches in this moment stays for the next run.
+        var present = List.copyOf(taps);
+        taps.removeAll(present);
+        present.forEach(OutputBuffer::end);
     }
 
     /// Attaches a client, which receives the output from now on, until the process ends or [#detach].
@@ -131,12 +132,12 @@ final class ContainerOutput {
 
     void detach(OutputBuffer tap) {
         taps.remove(tap);
-        tap.end();
-        sources.forEach(Source::resume);
+        tap.discard();
     }
 
-    /// Closes the log of a container that does not run; the log may be deleted afterwards.
+    /// Closes the log of a container that does not run, and detaches its clients. The log may then be deleted.
     void close() throws IOException {
+        endTaps();
         log.close();
         try {
             if (forwarding.isPresent()) {

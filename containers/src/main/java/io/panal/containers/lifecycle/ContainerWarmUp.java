@@ -23,6 +23,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -64,7 +65,8 @@ final class ContainerWarmUp {
                 Capabilities.of(SecurityPlan.standard(), host.capabilities()),
                 List.of(),
                 false,
-                false);
+                false,
+                Optional.empty());
         var specification =
                 new RuntimeSpecification(plan, process, host, settings.directory(NOBODY), settings.cgroup(plan)).json();
         var kept = JsonMapper.shared().writeValueAsBytes(new ContainerRecords.Kept(plan, NOBODY));

@@ -416,8 +416,8 @@ public final class Containers implements AutoCloseable {
         changes.name(id, names);
     }
 
-    /// Reads a container's log. Returns at its end, or with [LogQuery#follow] when the container ends or the
-    /// thread is interrupted.
+    /// Reads a container's log. Returns at its end, or with [LogQuery#follow] when the container does not
+    /// run. An interrupt ends it with an exception.
     public void logs(String id, LogQuery query, LogReceiver receiver) throws IOException {
         tracked.known(id).output.read(query, receiver);
     }

@@ -114,7 +114,8 @@ final class Creation {
                 Capabilities.of(security, host.capabilities()),
                 plan.host().limits().ulimits(),
                 wanted.terminal(),
-                security.noNewPrivileges());
+                security.noNewPrivileges(),
+                wanted.terminalSize());
     }
 
     private static List<String> arguments(ContainerPlan plan, ImageConfiguration.ImageProcess image)

@@ -1,8 +1,10 @@
 package io.panal.containers.lifecycle;
 
+import io.panal.containerd.process.Status;
 import io.panal.containerd.tasks.CloseIORequest;
 import io.panal.containerd.tasks.DeleteProcessRequest;
 import io.panal.containerd.tasks.ExecProcessRequest;
+import io.panal.containerd.tasks.GetRequest;
 import io.panal.containerd.tasks.KillRequest;
 import io.panal.containerd.tasks.ResizePtyRequest;
 import io.panal.containerd.tasks.StartRequest;
@@ -14,10 +16,10 @@ import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -31,7 +33,7 @@ public final class Execution {
     private final String container;
     private final String id;
     private final ProcessStreams streams;
-    private final List<Source> sources = new ArrayList<>();
+    private final List<Source> sources = new CopyOnWriteArrayList<>();
     private final OutputBuffer tap = new OutputBuffer(() -> sources().forEach(Source::resume));
     private final CountDownLatch begun = new CountDownLatch(1);
     private final CountDownLatch ended = new CountDownLatch(1);
@@ -176,13 +178,39 @@ public final class Execution {
         code = OptionalInt.of(exitCode);
         input.ifPresent(InputPipe::end);
         ended.countDown();
+        // The shim drops what it cannot pass on within two seconds of the deletion, so the pump must read on.
+        tap.drain();
         awaitBeginning();
         var request = DeleteProcessRequest.newBuilder()
                 .setContainerId(container)
                 .setExecId(id)
                 .build();
-        Containerd.remove(() -> containerd.tasks().deleteProcess(request));
-        release();
+        try {
+            Containerd.remove(() -> containerd.tasks().deleteProcess(request));
+        } finally {
+            release();
+        }
+    }
+
+    /// Asks containerd for the exit code, if the outputs have ended and no event has told it.
+    ///
+    /// @return empty if the process still runs, or containerd does not respond
+    OptionalInt unreportedCode() {
+        if (!tap.isEnded()) {
+            return OptionalInt.empty();
+        }
+        var request =
+                GetRequest.newBuilder().setContainerId(container).setExecId(id).build();
+        try {
+            var process = Containerd.call(() -> containerd.tasks().get(request)).getProcess();
+            return process.getStatus() == Status.STOPPED
+                    ? OptionalInt.of(process.getExitStatus())
+                    : OptionalInt.empty();
+        } catch (ContainersException refused) {
+            return refused.reason() == ContainersException.Reason.MISSING
+                    ? OptionalInt.of(Lifecycle.UNSEEN)
+                    : OptionalInt.empty();
+        }
     }
 
     /// Waits for containerd's answer to the start. A short process may end before that, and if it were deleted
@@ -206,6 +234,7 @@ public final class Execution {
                 // A child of the process may keep its outputs open, so this wait is limited.
                 if (!source.ended().await(DRAIN_MILLIS, TimeUnit.MILLISECONDS)) {
                     source.finish();
+                    boolean _ = source.ended().await(DRAIN_MILLIS, TimeUnit.MILLISECONDS);
                 }
             }
         } catch (InterruptedException _) {

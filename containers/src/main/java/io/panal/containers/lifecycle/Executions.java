@@ -10,12 +10,15 @@ import io.panal.containers.specification.RuntimeProcess;
 import io.panal.containers.store.Accounts;
 import io.panal.containers.store.Containerd;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -23,6 +26,8 @@ import tools.jackson.databind.json.JsonMapper;
 /// Starts and tracks the additional processes of all containers.
 final class Executions {
     private static final SecureRandom RANDOM = new SecureRandom();
+    private static final System.Logger LOG = System.getLogger(Executions.class.getName());
+    private static final Duration LOOK_AGAIN = Duration.ofSeconds(2);
 
     private final Containerd containerd;
     private final ContainersSettings settings;
@@ -62,11 +67,28 @@ final class Executions {
                 json.put("apparmorProfile", IsolationPlan.UNCONFINED);
             }
             execution.start(JsonMapper.shared().writeValueAsBytes(json), plan.terminal());
+            Thread.ofVirtual().name("exec-watch " + id).start(() -> watch(execution));
             return execution;
         } catch (IOException failed) {
             running.remove(id);
             execution.release();
             throw failed;
+        }
+    }
+
+    /// No event tells of a process that ends while containerd restarts, or whose shim is killed.
+    private void watch(Execution execution) {
+        try {
+            while (execution.await(LOOK_AGAIN).isEmpty()) {
+                OptionalInt code = execution.unreportedCode();
+                if (code.isPresent()) {
+                    exited(execution.id(), code.getAsInt());
+                }
+            }
+        } catch (IOException failed) {
+            LOG.log(Level.WARNING, "cannot clean up after a process's end id=" + execution.id(), failed);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
         }
     }
 
@@ -88,7 +110,8 @@ final class Executions {
                 capabilities,
                 RuntimeProcess.ulimits(first),
                 plan.terminal(),
-                first.path("noNewPrivileges").asBoolean(false));
+                first.path("noNewPrivileges").asBoolean(false),
+                plan.terminalSize());
     }
 
     private static SecurityPlan allowingAll() {

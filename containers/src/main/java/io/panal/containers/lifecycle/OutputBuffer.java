@@ -13,6 +13,10 @@ import java.util.concurrent.locks.ReentrantLock;
 final class OutputBuffer {
     private static final int MOST_BYTES = 1 << 20;
 
+    /// More than the pipes of an ended process hold: each of its two has at most 1 MiB (`fs.pipe-max-size`).
+    /// A child that keeps writing must not fill the memory.
+    private static final int MOST_DRAINED_BYTES = 4 * MOST_BYTES;
+
     private static final class Piece {
         final LogStream stream;
         final byte[] bytes;
@@ -29,7 +33,7 @@ final class OutputBuffer {
     private final Runnable drained;
     private int waitingBytes;
     private boolean full;
-    private boolean draining;
+    private int mostBytes = MOST_BYTES;
     private boolean ended;
 
     /// @param drained called when a full buffer has room again
@@ -46,7 +50,8 @@ final class OutputBuffer {
             }
             pieces.add(new Piece(stream, Arrays.copyOf(bytes, length)));
             waitingBytes += length;
-            full = !draining && waitingBytes >= MOST_BYTES;
+            // It stays full until `drained` is called: the other stream may be paused.
+            full |= waitingBytes >= mostBytes;
             changed.signalAll();
             return !full;
         } finally {
@@ -59,7 +64,7 @@ final class OutputBuffer {
     void drain() {
         lock.lock();
         try {
-            draining = true;
+            mostBytes = MOST_DRAINED_BYTES;
             full = false;
         } finally {
             lock.unlock();
@@ -78,6 +83,15 @@ final class OutputBuffer {
         }
     }
 
+    boolean isEnded() {
+        lock.lock();
+        try {
+            return ended;
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /// Sends all output to a receiver, until its end or until the thread is interrupted.
     void forward(OutputReceiver receiver) throws IOException {
         try {
@@ -87,9 +101,20 @@ final class OutputBuffer {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {
-            end();
-            drained.run();
+            discard();
         }
+    }
+
+    /// Drops waiting and future output, so that the process does not wait for a client that has left.
+    void discard() {
+        lock.lock();
+        try {
+            pieces.clear();
+            end();
+        } finally {
+            lock.unlock();
+        }
+        drained.run();
     }
 
     /// The next piece; an empty one marks the end.

@@ -25,6 +25,9 @@ final class StreamPump implements AutoCloseable {
     private static final int PIECE_BYTES = 64 << 10;
     private static final int PIECES_AT_A_TIME = 4;
 
+    /// A pipe holds at most 1 MiB (`fs.pipe-max-size`).
+    private static final int PIECES_OF_A_PIPE = (1 << 20) / PIECE_BYTES;
+
     /// Receives bytes on the pump's thread, so it must not wait.
     interface Sink {
         /// @param bytes only valid during the call
@@ -52,7 +55,7 @@ final class StreamPump implements AutoCloseable {
         /// Continues after the sink has paused.
         void resume() {
             perform(() -> {
-                if (paused && sources.containsKey(descriptor)) {
+                if (paused && sources.get(descriptor) == this) {
                     paused = false;
                     epoll.add(descriptor, Epoll.READABLE);
                 }
@@ -73,7 +76,7 @@ final class StreamPump implements AutoCloseable {
         void finish() {
             perform(() -> {
                 if (sources.get(descriptor) == this) {
-                    while (move(this)) {}
+                    for (int i = 0; i < PIECES_OF_A_PIPE && move(this); i++) {}
                     end(this);
                 }
             });

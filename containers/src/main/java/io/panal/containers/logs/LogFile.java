@@ -56,7 +56,7 @@ public final class LogFile implements Closeable {
     private @Nullable FileChannel channel;
     private long size;
     private long generation;
-    private boolean ended;
+    private boolean ended = true;
 
     /// @param lines buffer of the appending thread, which may also use it for other logs
     public LogFile(Path path, LogPlan plan, LogLines lines) {
@@ -69,7 +69,7 @@ public final class LogFile implements Closeable {
         }
     }
 
-    /// Call this when the container starts. Readers then wait for new lines again.
+    /// Call this when the container starts. Only then do readers wait for new lines.
     public void begin() {
         lock.lock();
         try {

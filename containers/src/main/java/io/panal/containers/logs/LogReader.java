@@ -2,6 +2,7 @@ package io.panal.containers.logs;
 
 import io.panal.containers.logs.LogFile.Part;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.time.Instant;
@@ -31,7 +32,10 @@ public final class LogReader {
         this.receiver = receiver;
     }
 
-    /// Returns at the log's end, or when the thread is interrupted.
+    /// Returns at the log's end.
+    ///
+    /// @throws InterruptedIOException if the thread is interrupted
+    /// @throws IOException also at the end of a followed log, if rotation deleted files before they were read
     public void read() throws IOException {
         var parts = file.parts();
         try {
@@ -47,6 +51,7 @@ public final class LogReader {
             return;
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while following a log");
         } finally {
             for (var part : parts) {
                 part.channel().close();
@@ -95,20 +100,32 @@ public final class LogReader {
     private void follow(Optional<Part> from, long reached) throws IOException, InterruptedException {
         var part = from;
         long position = reached;
-        while (true) {
-            var next = file.next(part, position);
-            if (next.isEmpty()) {
-                return;
-            }
-            if (part.isEmpty() || next.get().generation() != part.get().generation()) {
-                filled = 0;
-                position = 0;
-                if (part.isPresent()) {
-                    part.get().channel().close();
+        long missedFiles = 0;
+        try {
+            for (var next = file.next(part, position); next.isPresent(); next = file.next(part, position)) {
+                long step = next.get().generation() - part.map(Part::generation).orElse(-1L);
+                if (step > 0) {
+                    missedFiles += step - 1;
+                    filled = 0;
+                    position = 0;
+                    close(part);
                 }
+                part = next;
+                position = read(part.get().channel(), position);
             }
-            part = next;
-            position = read(part.get().channel(), position);
+        } finally {
+            close(part);
+        }
+        if (missedFiles > 0) {
+            throw new IOException(
+                    "lines are missing, because %d files of the log were deleted before they were read: read faster, or raise the log options max-size and max-file"
+                            .formatted(missedFiles));
+        }
+    }
+
+    private static void close(Optional<Part> part) throws IOException {
+        if (part.isPresent()) {
+            part.get().channel().close();
         }
     }
 

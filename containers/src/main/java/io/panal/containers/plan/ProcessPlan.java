@@ -11,6 +11,7 @@ import java.util.Optional;
 /// @param user        `user[:group]`, names or numbers
 /// @param terminal    give it a pseudo terminal: one stream instead of two
 /// @param stdin       keep its input open for clients that attach; without, it reads an empty input
+/// @param terminalSize the size that its terminal has from the start
 public record ProcessPlan(
         Optional<List<String>> entrypoint,
         Optional<List<String>> command,
@@ -19,7 +20,8 @@ public record ProcessPlan(
         Optional<String> user,
         Optional<String> stopSignal,
         boolean terminal,
-        boolean stdin) {
+        boolean stdin,
+        Optional<TerminalSize> terminalSize) {
     public ProcessPlan {
         entrypoint = entrypoint.map(List::copyOf);
         command = command.map(List::copyOf);
@@ -36,7 +38,8 @@ public record ProcessPlan(
                 Optional.empty(),
                 Optional.empty(),
                 false,
-                false);
+                false,
+                Optional.empty());
     }
 
     /// As the image says but for its command.
@@ -46,7 +49,15 @@ public record ProcessPlan(
 
     ProcessPlan running(List<String> other) {
         return new ProcessPlan(
-                entrypoint, Optional.of(other), environment, directory, user, stopSignal, terminal, stdin);
+                entrypoint,
+                Optional.of(other),
+                environment,
+                directory,
+                user,
+                stopSignal,
+                terminal,
+                stdin,
+                terminalSize);
     }
 
     /// Reads a command as the Engine API has it: an empty list asks for the image's own command, a list with one

@@ -3,6 +3,7 @@ package io.panal.containers.specification;
 import io.panal.containers.plan.ContainerLimits;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.ProcessPlan;
+import io.panal.containers.plan.TerminalSize;
 import io.panal.containers.store.Accounts;
 import io.panal.containers.store.ImageConfiguration;
 import java.util.ArrayList;
@@ -10,6 +11,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -27,7 +29,8 @@ public record RuntimeProcess(
         List<String> capabilities,
         List<ContainerLimits.Ulimit> ulimits,
         boolean terminal,
-        boolean noNewPrivileges) {
+        boolean noNewPrivileges,
+        Optional<TerminalSize> terminalSize) {
     private static final String PATH = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
 
     /// Combines the commands of plan and image: the program and its arguments.
@@ -79,6 +82,11 @@ public record RuntimeProcess(
     public ObjectNode json() {
         var process = JsonMapper.shared().createObjectNode();
         process.put("terminal", terminal);
+        terminalSize
+                .filter(_ -> terminal)
+                .ifPresent(size -> process.putObject("consoleSize")
+                        .put("height", size.rows())
+                        .put("width", size.columns()));
         var user = process.putObject("user");
         user.put("uid", identity.uid()).put("gid", identity.gid());
         var groups = user.putArray("additionalGids");

@@ -74,7 +74,8 @@ class ContainersTest {
                         Optional.of("worker"),
                         Optional.empty(),
                         false,
-                        false))
+                        false,
+                        Optional.empty()))
                 .on(plan.host()
                         .named(new NamesPlan("bee", "hive.example", List.of(), List.of(), List.of(), List.of())
                                 .knowing(List.of("10.0.0.7\tqueen"))
@@ -283,7 +284,8 @@ class ContainersTest {
                 Optional.empty(),
                 false,
                 true,
-                false);
+                false,
+                Optional.empty());
 
         var execution = host.containers.exec(id, plan);
         var writer = Thread.ofVirtual().start(() -> feed(execution));
@@ -308,10 +310,12 @@ class ContainersTest {
                 Optional.of("/tmp"),
                 false,
                 false,
-                false);
+                false,
+                Optional.empty());
         assertThat(printed(host.containers.exec(id, plan))).contains("uid=0(root)");
 
-        var late = new ExecPlan(List.of("id"), List.of(), Optional.of("late"), Optional.empty(), false, false, false);
+        var late = new ExecPlan(
+                List.of("id"), List.of(), Optional.of("late"), Optional.empty(), false, false, false, Optional.empty());
 
         assertThat(printed(host.containers.exec(id, late))).contains("uid=77(late) gid=78");
         assertThatThrownBy(() -> host.containers.exec(id, ExecPlan.of("/no/such")))
@@ -349,7 +353,8 @@ class ContainersTest {
                 Optional.empty(),
                 true,
                 true,
-                false);
+                false,
+                Optional.empty());
 
         var execution = host.containers.exec(id, plan);
         execution.resize(123, 45);
@@ -372,7 +377,8 @@ class ContainersTest {
                 Optional.empty(),
                 Optional.empty(),
                 false,
-                true));
+                true,
+                Optional.empty()));
         host.containers.create(plan);
 
         try (var attachment = host.containers.attach(plan.id())) {

@@ -56,7 +56,8 @@ class PlansTest {
         List<ContainerLimits.Ulimit> limits = List.of(
                 new ContainerLimits.Ulimit("nofile", 1000, 2000), new ContainerLimits.Ulimit("memlock", -1, -1));
         var identity = new Accounts.Identity(0, 0, List.of());
-        var first = new RuntimeProcess(List.of("sh"), List.of(), "/", identity, List.of(), limits, false, false);
+        var first = new RuntimeProcess(
+                List.of("sh"), List.of(), "/", identity, List.of(), limits, false, false, Optional.empty());
 
         assertThat(RuntimeProcess.ulimits(first.json())).isEqualTo(limits);
     }
@@ -111,7 +112,8 @@ class PlansTest {
                 java.util.Optional.empty(),
                 java.util.Optional.empty(),
                 false,
-                false);
+                false,
+                Optional.empty());
 
         assertThat(String.join(" ", RuntimeProcess.arguments(plan, image))).isEqualTo(expected);
     }

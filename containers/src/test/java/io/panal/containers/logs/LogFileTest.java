@@ -28,7 +28,9 @@ class LogFileTest {
     private Path directory;
 
     private LogFile log(LogPlan plan) {
-        return new LogFile(directory.resolve("a.log"), plan, new LogLines());
+        var log = new LogFile(directory.resolve("a.log"), plan, new LogLines());
+        log.begin();
+        return log;
     }
 
     private static void print(LogFile log, String text) throws IOException {

@@ -15,9 +15,9 @@ import java.util.Optional;
 /// A container's settings for its host (Engine API, HostConfig).
 ///
 /// @param portBindings the host's ports by the container's port, `number/protocol`
+/// @param consoleSize rows and columns of its terminal at the start
 @JsonInclude(Include.NON_DEFAULT)
 @Ignored(fields = "ContainerIDFile", because = "the client writes this file itself")
-@Ignored(fields = "ConsoleSize", because = "the client sends it again when the terminal exists")
 @Refused(field = "Cgroup", option = "Cgroup", instead = Resources.WITHOUT)
 @Refused(field = "Capabilities", option = "Capabilities", instead = "use --cap-add and --cap-drop")
 @Refused(field = "DiskQuota", option = "DiskQuota", instead = Resources.WITHOUT)
@@ -39,7 +39,8 @@ public record HostConfig(
         int oomScoreAdj,
         Optional<Boolean> oomKillDisable,
         Optional<Long> memorySwappiness,
-        Map<String, String> annotations) {
+        Map<String, String> annotations,
+        List<Integer> consoleSize) {
     /// A container's rights.
     ///
     /// @param maskedPaths   hidden paths; empty for the defaults, an empty list for none
@@ -131,7 +132,8 @@ public record HostConfig(
                 oomScoreAdj,
                 oomKillDisable,
                 memorySwappiness,
-                annotations);
+                annotations,
+                consoleSize);
     }
 
     /// Its file systems besides its image.
@@ -221,7 +223,8 @@ public record HostConfig(
                 oomScoreAdj,
                 oomKillDisable,
                 memorySwappiness,
-                annotations);
+                annotations,
+                consoleSize);
     }
 
     /// The same container with these ports of the host.
@@ -242,7 +245,8 @@ public record HostConfig(
                 oomScoreAdj,
                 oomKillDisable,
                 memorySwappiness,
-                annotations);
+                annotations,
+                consoleSize);
     }
 
     /// The same container with another restart policy, and with its processor limit as a quota. Empty fields
@@ -264,6 +268,7 @@ public record HostConfig(
                 oomScoreAdj,
                 oomKillDisable,
                 memorySwappiness,
-                annotations);
+                annotations,
+                consoleSize);
     }
 }

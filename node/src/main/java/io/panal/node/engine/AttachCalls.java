@@ -14,22 +14,24 @@ import io.panal.http.Router;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
+import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 
 /// A container's streams: attach, logs, and waiting for its end.
 final class AttachCalls {
+    private static final System.Logger LOG = System.getLogger(AttachCalls.class.getName());
     private static final List<String> CONDITIONS = List.of("", "not-running", "next-exit", "removed");
-    private static final long INPUT_LOOK_MILLIS = 20;
     private static final long EVENT_LOOK_MILLIS = 1000;
 
     private final Containers containers;
     private final ContainerLookup lookup;
     private final ContainerWatch watch;
     private final EventFeed events;
+    private final Deliveries deliveries = new Deliveries();
 
     AttachCalls(ContainerServices host, EventFeed events) {
         this.containers = host.containers();
@@ -52,76 +54,61 @@ final class AttachCalls {
         }
         boolean terminal = container.plan().process().terminal();
         byte[] keys = terminal ? DetachKeys.parse(call.query().text("detachKeys")) : new byte[0];
-        watch.publishLater(container, "attach", Map.of(), Instant.now());
+        String media = LogFrames.mediaType(terminal, call.version().isAtLeast(42));
         try (Attachment attachment = containers.attach(container.id());
-                Duplex duplex = call.exchange()
-                        .upgrade(LogFrames.mediaType(terminal, call.version().isAtLeast(42)))) {
-            var frames = new LogFrames(duplex.output(), terminal);
-            if (call.query().isSet("logs")) {
-                containers.logs(container.id(), LogQuery.all(), (stream, _, text) -> {
-                    byte[] bytes = new byte[text.remaining()];
-                    text.get(bytes);
-                    frames.send(stream, bytes);
-                });
-            }
-            if (call.query().isSet("stream")) {
-                forward(call, container, attachment, new DetachKeys(duplex.input(), keys), frames);
+                var _ = deliveries.begin(container.id(), attachment)) {
+            watch.publishLater(container, "attach", Map.of(), Instant.now());
+            call.exchange().whenClientLeaves(attachment::close);
+            try (Duplex duplex = call.exchange().upgrade(media)) {
+                var frames = new LogFrames(duplex.output(), terminal);
+                if (call.query().isSet("logs")) {
+                    replay(container, frames);
+                }
+                if (call.query().isSet("stream")) {
+                    var from = new DetachKeys(duplex.input(), keys);
+                    Thread.ofVirtual().name("attach input").start(() -> feed(call, container, attachment, from));
+                    forward(call, attachment, frames);
+                }
             }
         }
     }
 
-    private void forward(Call call, Container container, Attachment attachment, DetachKeys from, LogFrames frames)
-            throws IOException {
+    private void replay(Container container, LogFrames frames) throws IOException {
+        frames.report(() -> containers.logs(container.id(), LogQuery.all(), (stream, _, text) -> {
+            byte[] bytes = new byte[text.remaining()];
+            text.get(bytes);
+            frames.send(stream, bytes);
+        }));
+    }
+
+    private static void forward(Call call, Attachment attachment, LogFrames frames) throws IOException {
         boolean stdout = call.query().isSet("stdout");
         boolean stderr = call.query().isSet("stderr");
+        attachment.forward((stream, bytes) -> {
+            if (stream == LogStream.STDOUT ? stdout : stderr) {
+                frames.send(stream, bytes);
+            }
+        });
+    }
+
+    /// Ends with the client's input or with the container: what a client sent before it left still counts.
+    private void feed(Call call, Container container, Attachment attachment, DetachKeys from) {
+        OutputStream into = call.query().isSet("stdin")
+                ? new AttachedInput(containers, container, attachment)
+                : OutputStream.nullOutputStream();
         // When the client of a terminal disconnects, the input stays open for the next client.
         boolean once = ContainerDetails.of(container).isStdinOnce()
                 && !container.plan().process().terminal();
-        Thread handler = Thread.currentThread();
-        Thread input = Thread.ofVirtual().name("attach input").start(() -> {
-            if (feed(container, attachment, from, call.query().isSet("stdin"), once)) {
-                handler.interrupt();
-            }
-        });
         try {
-            attachment.forward((stream, bytes) -> {
-                if (stream == LogStream.STDOUT ? stdout : stderr) {
-                    frames.send(stream, bytes);
-                }
-            });
-        } finally {
-            input.interrupt();
+            StreamCopies.copy(from, into);
+            if (from.isDetached()) {
+                attachment.close();
+            } else if (once) {
+                into.close();
+            }
+        } catch (IOException ended) {
+            LOG.log(Level.DEBUG, () -> "input ended reason=" + ended.getMessage());
         }
-    }
-
-    /// @return whether the client asked to detach
-    private boolean feed(Container container, Attachment attachment, DetachKeys from, boolean wanted, boolean closing) {
-        try {
-            if (!wanted) {
-                from.transferTo(OutputStream.nullOutputStream());
-                return false;
-            }
-            Optional<OutputStream> input = attachment.input();
-            while (input.isEmpty() && !(state(container) instanceof ContainerState.Exited)) {
-                Thread.sleep(INPUT_LOOK_MILLIS);
-                input = attachment.input();
-            }
-            if (input.isEmpty()) {
-                return false;
-            }
-            StreamCopies.copy(from, input.get());
-            if (closing && !from.isDetached()) {
-                input.get().close();
-            }
-            return from.isDetached();
-        } catch (InterruptedException | IOException over) {
-            Thread.currentThread().interrupt();
-            return false;
-        }
-    }
-
-    private ContainerState state(Container container) {
-        return containers.find(container.id()).map(Container::state).orElseGet(container::state);
     }
 
     private void logs(Call call) throws IOException {
@@ -135,14 +122,14 @@ final class AttachCalls {
         try (OutputStream out = call.exchange().stream(
                 200, LogFrames.mediaType(terminal, call.version().isAtLeast(42)))) {
             var frames = new LogFrames(out, terminal);
-            containers.logs(container.id(), options.query(), (stream, time, text) -> {
+            frames.report(() -> containers.logs(container.id(), options.query(), (stream, time, text) -> {
                 byte[] line = options.shown(time, attributes, text);
                 if (options.query().follow()) {
                     frames.send(stream, line);
                 } else {
                     frames.write(stream, line);
                 }
-            });
+            }));
         }
     }
 
@@ -153,11 +140,16 @@ final class AttachCalls {
         if (!CONDITIONS.contains(condition)) {
             throw new HttpRefusal(400, "invalid condition: \"%s\"".formatted(condition));
         }
+        boolean isNextExit = condition.equals("next-exit") || condition.equals("removed");
+        // `docker run` attaches before it waits for the next exit, and `docker attach` waits before it attaches; a
+        // plain `docker wait` need not wait for the slow readers that it finds.
+        Set<Deliveries.Delivery> others = isNextExit ? Set.of() : deliveries.present();
         try (EventFeed.Listener listener = events.listen(Instant.MAX);
                 OutputStream out = call.exchange().stream(200, Exchange.JSON)) {
-            int code = condition.equals("next-exit") || condition.equals("removed")
+            int code = isNextExit
                     ? nextExit(container, listener, condition.equals("removed"))
                     : code(containers.await(container.id()));
+            deliveries.await(container.id(), others);
             out.write("{\"StatusCode\":%d}\n".formatted(code).getBytes(StandardCharsets.UTF_8));
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
@@ -185,7 +177,8 @@ final class AttachCalls {
                 code = Integer.parseInt(event.attributes().getOrDefault("exitCode", "0"));
             }
             boolean over = own && event != null && event.action().equals(removed ? "destroy" : "die");
-            if (over || containers.find(container.id()).isEmpty()) {
+            // The events that wait may contain the exit code of a container that is already removed.
+            if (over || (event == null && containers.find(container.id()).isEmpty())) {
                 return code;
             }
         }

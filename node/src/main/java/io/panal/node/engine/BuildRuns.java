@@ -123,7 +123,8 @@ final class BuildRuns implements Build.Runs {
                 Optional.of(command.user()),
                 Optional.empty(),
                 false,
-                false);
+                false,
+                Optional.empty());
         NetworkPlan network = switch (command.network().isEmpty() ? mode : command.network()) {
             case "none" -> new NetworkPlan.Isolated();
             case "host" -> {

@@ -13,6 +13,7 @@ import io.panal.containers.plan.NamesPlan;
 import io.panal.containers.plan.NetworkPlan;
 import io.panal.containers.plan.ProcessPlan;
 import io.panal.containers.plan.SecurityPlan;
+import io.panal.containers.plan.TerminalSize;
 import io.panal.containers.store.ImageConfiguration;
 import io.panal.containers.store.StoredImage;
 import io.panal.core.api.HostRequests;
@@ -101,7 +102,7 @@ final class ContainerCreation {
                 id,
                 name,
                 image.names().isEmpty() ? image.digest() : image.names().getFirst(),
-                process(body.config()),
+                process(body.config(), details.hostConfig()),
                 host(subject(id, name, details, image), details),
                 mounts.of(details, image.configuration()),
                 labels(body.config(), image.configuration()),
@@ -194,7 +195,7 @@ final class ContainerCreation {
                 environment);
     }
 
-    private static ProcessPlan process(ContainerConfig config) {
+    private static ProcessPlan process(ContainerConfig config, HostConfig host) {
         ContainerConfig.Command process = config.command();
         return new ProcessPlan(
                 ProcessPlan.command(process.entrypoint()),
@@ -204,7 +205,8 @@ final class ContainerCreation {
                 text(process.user()),
                 text(process.stopSignal()),
                 config.streams().tty(),
-                config.streams().openStdin());
+                config.streams().openStdin(),
+                TerminalSize.of(host.consoleSize()));
     }
 
     static List<String> texts(JsonNode list) {

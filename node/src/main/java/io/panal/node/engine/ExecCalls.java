@@ -8,6 +8,7 @@ import io.panal.containers.logs.LogStream;
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.ContainersException;
+import io.panal.containers.plan.TerminalSize;
 import io.panal.core.codec.Codec;
 import io.panal.core.host.CreateExecution;
 import io.panal.core.host.StartExecution;
@@ -131,7 +132,8 @@ final class ExecCalls {
                 text(body.workingDir()),
                 body.tty(),
                 body.attachStdin(),
-                body.privileged());
+                body.privileged(),
+                TerminalSize.of(body.consoleSize()));
         byte[] bytes = new byte[32];
         random.nextBytes(bytes);
         String id = HexFormat.of().formatHex(bytes);
@@ -160,7 +162,7 @@ final class ExecCalls {
             throw new HttpRefusal(409, "Error: Exec command %s is already running".formatted(exec.id()));
         }
         if (body.detach()) {
-            Execution execution = begin(exec);
+            Execution execution = begin(exec, body);
             Thread.ofVirtual().name("exec " + exec.id()).start(() -> drop(execution));
             JsonBodies.empty(call, 200);
             return;
@@ -170,14 +172,13 @@ final class ExecCalls {
         byte[] keys =
                 exec.plan().terminal() ? DetachKeys.parse(body.detachKeys().orElse(exec.detachKeys())) : new byte[0];
         String media = LogFrames.mediaType(terminal, call.version().isAtLeast(42));
+        // The process starts even if its client leaves at once.
+        call.exchange().whenClientLeaves(() -> {});
         try (Duplex duplex = call.exchange().upgrade(media)) {
             var frames = new LogFrames(duplex.output(), terminal);
             try {
-                Execution execution = begin(exec);
-                List<Integer> size = body.consoleSize();
-                if (terminal && size.size() == 2 && size.getFirst() > 0) {
-                    execution.resize(size.getLast(), size.getFirst());
-                }
+                Execution execution = begin(exec, body);
+                call.exchange().whenClientLeaves(Thread.currentThread()::interrupt);
                 pump(execution, new DetachKeys(duplex.input(), keys), frames);
             } catch (ContainersException failure) {
                 // The response has already begun: like dockerd, write the reason into it; the exit code tells that
@@ -205,10 +206,12 @@ final class ExecCalls {
         }
     }
 
-    private Execution begin(Asked exec) throws IOException {
+    private Execution begin(Asked exec, StartExecution how) throws IOException {
+        ExecPlan plan =
+                TerminalSize.of(how.consoleSize()).map(exec.plan()::sized).orElse(exec.plan());
         try {
             publish(exec, "exec_start: " + commandLine(exec.plan()), Map.of());
-            Execution execution = containers.exec(exec.container(), exec.plan());
+            Execution execution = containers.exec(exec.container(), plan);
             keep(exec.startedAs(execution));
             Thread.ofVirtual().name("exec-end " + exec.id()).start(() -> follow(exec, execution));
             return execution;
@@ -228,22 +231,18 @@ final class ExecCalls {
 
     private static void pump(Execution execution, DetachKeys from, LogFrames frames) throws IOException {
         Thread handler = Thread.currentThread();
-        Thread input = Thread.ofVirtual().name("exec input").unstarted(() -> {
-            if (execution.input().filter(into -> isDetached(from, into)).isPresent()) {
+        // Nobody interrupts this thread: what a client sent before it left must still arrive.
+        Thread.ofVirtual().name("exec input").start(() -> {
+            if (isDetached(from, execution.input().orElseGet(OutputStream::nullOutputStream))) {
                 handler.interrupt();
             }
         });
-        if (execution.input().isPresent()) {
-            input.start();
-        }
         try {
             execution.forward(frames::send);
             execution.await();
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the client has left");
-        } finally {
-            input.interrupt();
         }
     }
 

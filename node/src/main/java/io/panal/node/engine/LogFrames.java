@@ -1,7 +1,9 @@
 package io.panal.node.engine;
 
 import io.panal.containers.logs.LogStream;
+import io.panal.http.ClientGoneException;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 
@@ -33,10 +35,31 @@ final class LogFrames {
         out.flush();
     }
 
+    /// Writes a stream's content.
+    interface Source {
+        void send() throws IOException;
+    }
+
+    /// Runs a source. If it fails, the client learns why, and fails too.
+    void report(Source source) throws IOException {
+        try {
+            source.send();
+        } catch (ClientGoneException | InterruptedIOException gone) {
+            throw gone;
+        } catch (IOException failed) {
+            fail("Error grabbing logs: " + failed.getMessage());
+        }
+    }
+
     /// Ends the output with an error, which the client prints before it fails.
+    ///
+    /// @throws IOException for a terminal, whose stream has no frame for errors: the response must break off
     synchronized void fail(String why) throws IOException {
         write(OF_DAEMON, (why + "\n").getBytes(StandardCharsets.UTF_8));
         out.flush();
+        if (raw) {
+            throw new IOException(why);
+        }
     }
 
     /// Buffers a piece until [#flush] or until the buffer is full.

@@ -10,7 +10,7 @@ import java.io.IOException;
 public interface NodeEngines {
     /// Opens a connection to a node's engine for one request: HTTP/1.1 in both directions.
     ///
-    /// The engine answers only requests about containers of tasks.
+    /// The engine answers only requests about containers of tasks. Empty messages in its answer mean nothing.
     ///
     /// @throws IOException if the node does not answer
     ByteStream connect(Id<Node> node) throws IOException, InterruptedException;

@@ -5,13 +5,14 @@ import io.panal.core.api.Query;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.store.View;
+import io.panal.http.ClientGoneException;
 import io.panal.http.Duplex;
 import io.panal.http.Exchange;
 import io.panal.http.HttpRefusal;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
-import java.io.OutputStream;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -40,10 +41,10 @@ final class RemoteTasks {
     private final ContainerLookup containers;
     private final Swarm swarm;
     private final NodeEngines engines;
-    /// The nodes of commands that were created through this manager.
-    private final Map<String, Id<Node>> commands = new LinkedHashMap<>() {
+    /// The commands that were created through this manager.
+    private final Map<String, Command> commands = new LinkedHashMap<>() {
         @Override
-        protected boolean removeEldestEntry(Map.Entry<String, Id<Node>> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<String, Command> eldest) {
             return size() > COMMANDS_KEPT;
         }
     };
@@ -55,6 +56,9 @@ final class RemoteTasks {
     }
 
     private record Destination(Id<Node> node, String target) {}
+
+    /// @param breakage why its streams were cut, if they were
+    private record Command(Id<Node> node, Optional<String> breakage) {}
 
     /// Whether another node's request is about a task's container on this node; other requests are refused.
     boolean isAboutTask(Exchange exchange) {
@@ -80,9 +84,7 @@ final class RemoteTasks {
         try (ByteStream stream = connect(there.node(), isInspection(exchange))) {
             send(exchange, there.target(), stream);
             try (Duplex client = exchange.takeOver()) {
-                Optional<Id<Node>> executor =
-                        exchange.path().endsWith("/exec") ? Optional.of(there.node()) : Optional.empty();
-                relay(client, stream, executor, exchange.header("Upgrade").isPresent());
+                relay(exchange, client, stream, there.node());
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -109,10 +111,16 @@ final class RemoteTasks {
     private Optional<Destination> destination(Exchange exchange) throws HttpRefusal {
         Matcher command = ABOUT_COMMAND.matcher(exchange.path());
         if (command.matches()) {
+            Optional<Command> known;
             synchronized (commands) {
-                return Optional.ofNullable(commands.get(command.group(1)))
-                        .map(node -> new Destination(node, exchange.target()));
+                known = Optional.ofNullable(commands.get(command.group(1)));
             }
+            // The client takes its status from this answer, and takes a command that still runs for a success.
+            Optional<String> breakage = known.flatMap(Command::breakage);
+            if (breakage.isPresent()) {
+                throw new HttpRefusal(503, breakage.get());
+            }
+            return known.map(own -> new Destination(own.node(), exchange.target()));
         }
         Matcher container = ABOUT_CONTAINER.matcher(exchange.path());
         Optional<View> view = container.matches() ? swarm.copy() : Optional.empty();
@@ -159,13 +167,13 @@ final class RemoteTasks {
         stream.send(ascii(head.toString()));
         if (hasBody) {
             InputStream body = exchange.body();
-            byte[] piece = new byte[PIECE_BYTES];
-            for (int read = body.read(piece); read >= 0; read = body.read(piece)) {
-                if (read > 0) {
-                    stream.send(ascii(Integer.toHexString(read) + "\r\n"));
-                    stream.send(Arrays.copyOf(piece, read));
-                    stream.send(ascii("\r\n"));
-                }
+            for (byte[] piece = body.readNBytes(PIECE_BYTES); piece.length > 0; piece = body.readNBytes(PIECE_BYTES)) {
+                // One message for each chunk, because each message on a link has its own cost.
+                var chunk = new ByteArrayOutputStream();
+                chunk.writeBytes(ascii(Integer.toHexString(piece.length) + "\r\n"));
+                chunk.writeBytes(piece);
+                chunk.writeBytes(ascii("\r\n"));
+                stream.send(chunk.toByteArray());
             }
             stream.send(ascii("0\r\n\r\n"));
         }
@@ -175,30 +183,68 @@ final class RemoteTasks {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
-    /// @param executor node whose answer contains the id of a new command
-    private void relay(Duplex client, ByteStream stream, Optional<Id<Node>> executor, boolean isUpgrade)
+    private void relay(Exchange exchange, Duplex client, ByteStream stream, Id<Node> node)
             throws IOException, InterruptedException {
-        // Input waits for the answer: a client may reuse the connection if the node refuses the upgrade.
-        Optional<byte[]> first = isUpgrade ? stream.receive() : Optional.empty();
-        boolean isUpgraded = first.filter(RemoteTasks::acceptsUpgrade).isPresent();
-        Thread input =
-                Thread.ofVirtual().name("remote-input").start(() -> sendInput(client.input(), stream, isUpgraded));
+        var answer = new RelayedAnswer(client.output());
         try {
-            OutputStream output = client.output();
-            var beginning = new StringBuilder();
-            boolean isAwaited = executor.isPresent();
-            for (Optional<byte[]> piece = isUpgrade ? first : stream.receive();
-                    piece.isPresent();
-                    piece = stream.receive()) {
-                if (isAwaited) {
-                    beginning.append(new String(piece.get(), StandardCharsets.ISO_8859_1));
-                    isAwaited = !remember(beginning, executor.get()) && beginning.length() < ANSWER_CHARACTERS;
+            // Input waits for the answer: a client may reuse the connection if the node refuses the upgrade.
+            Optional<byte[]> first = exchange.header("Upgrade").isPresent() ? receive(stream) : Optional.empty();
+            Thread input = startInput(
+                    exchange,
+                    client,
+                    stream,
+                    first.filter(RemoteTasks::acceptsUpgrade).isPresent());
+            try {
+                var beginning = new StringBuilder();
+                boolean isAwaited = exchange.path().endsWith("/exec");
+                for (Optional<byte[]> piece = first.isPresent() ? first : receive(stream);
+                        piece.isPresent();
+                        piece = receive(stream)) {
+                    if (isAwaited) {
+                        beginning.append(new String(piece.get(), StandardCharsets.ISO_8859_1));
+                        isAwaited = !remember(beginning, node) && beginning.length() < ANSWER_CHARACTERS;
+                    }
+                    answer.pass(piece.get());
                 }
-                output.write(piece.get());
-                output.flush();
+                answer.end();
+            } finally {
+                input.interrupt();
             }
-        } finally {
-            input.interrupt();
+        } catch (ClientGoneException | InterruptedIOException gone) {
+            throw gone;
+        } catch (IOException broken) {
+            String why = "the output is incomplete, because the connection to node %s broke: %s; see `docker node ls`"
+                    .formatted(node, broken.getMessage());
+            LOG.log(Level.INFO, () -> "relayed request broke request=\"%s\" reason=%s".formatted(exchange, why));
+            rememberBreak(exchange, new Command(node, Optional.of(why)));
+            answer.fail(why);
+        }
+    }
+
+    private static Optional<byte[]> receive(ByteStream stream) throws IOException, InterruptedException {
+        Optional<byte[]> piece = stream.receive();
+        while (piece.isPresent() && piece.get().length == 0) {
+            piece = stream.receive();
+        }
+        return piece;
+    }
+
+    /// If the client leaves, the relay ends when the node has the input that the client sent before.
+    private static Thread startInput(Exchange exchange, Duplex client, ByteStream stream, boolean isUpgraded) {
+        Thread handler = Thread.currentThread();
+        exchange.whenClientLeaves(() -> {});
+        return Thread.ofVirtual().name("remote-input").start(() -> {
+            sendInput(client.input(), stream, isUpgraded);
+            exchange.whenClientLeaves(handler::interrupt);
+        });
+    }
+
+    private void rememberBreak(Exchange exchange, Command broken) {
+        Matcher command = ABOUT_COMMAND.matcher(exchange.path());
+        if (command.matches() && exchange.path().endsWith("/start")) {
+            synchronized (commands) {
+                commands.put(command.group(1), broken);
+            }
         }
     }
 
@@ -214,7 +260,7 @@ final class RemoteTasks {
             return false;
         }
         synchronized (commands) {
-            commands.put(command.group(1), node);
+            commands.put(command.group(1), new Command(node, Optional.empty()));
         }
         return true;
     }

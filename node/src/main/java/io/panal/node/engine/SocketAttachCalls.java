@@ -5,7 +5,6 @@ import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.logs.LogQuery;
 import io.panal.containers.logs.LogStream;
 import io.panal.containers.plan.Container;
-import io.panal.containers.plan.ContainerState;
 import io.panal.http.ApiVersion;
 import io.panal.http.Call;
 import io.panal.http.Router;
@@ -22,7 +21,6 @@ import java.util.Optional;
 /// A container's streams over a WebSocket, for programs in browsers: stdout and stderr come as one stream.
 final class SocketAttachCalls {
     private static final Logger LOG = System.getLogger(SocketAttachCalls.class.getName());
-    private static final long INPUT_LOOK_MILLIS = 20;
 
     private final Containers containers;
     private final ContainerLookup lookup;
@@ -82,41 +80,30 @@ final class SocketAttachCalls {
         }
     }
 
-    /// Copies input until the client closes the socket or the container closes its input.
+    /// Copies input until the client closes the socket.
     private void feed(Container container, Attachment attachment, WebSocket socket, boolean wanted) {
+        OutputStream input =
+                wanted ? new AttachedInput(containers, container, attachment) : OutputStream.nullOutputStream();
         try {
             for (Optional<WebSocket.Message> next = socket.receive(); next.isPresent(); next = socket.receive()) {
-                Optional<OutputStream> input = wanted ? input(container, attachment) : Optional.empty();
-                if (input.isPresent()) {
-                    input.get()
-                            .write(
-                                    switch (next.get()) {
-                                        case WebSocket.Message.Text(String text) ->
-                                            text.getBytes(StandardCharsets.UTF_8);
-                                        case WebSocket.Message.Binary(byte[] bytes) -> bytes;
-                                    });
-                    input.get().flush();
-                }
+                pass(next.get(), input);
             }
-            attachment.close();
-        } catch (InterruptedException | IOException over) {
+        } catch (IOException over) {
             LOG.log(Level.DEBUG, () -> "websocket ended reason=" + over.getMessage());
-            attachment.close();
         }
+        attachment.close();
     }
 
-    /// A client may attach before the container starts. Empty if the container accepts no input.
-    private Optional<OutputStream> input(Container container, Attachment attachment) throws InterruptedException {
-        Optional<OutputStream> input = attachment.input();
-        while (input.isEmpty()
-                && container.plan().process().stdin()
-                && containers
-                        .find(container.id())
-                        .filter(now -> now.state() instanceof ContainerState.Created)
-                        .isPresent()) {
-            Thread.sleep(INPUT_LOOK_MILLIS);
-            input = attachment.input();
+    /// Drops input that comes too late: the container's last output may still be on its way.
+    private static void pass(WebSocket.Message message, OutputStream input) {
+        try {
+            input.write(
+                    switch (message) {
+                        case WebSocket.Message.Text(String text) -> text.getBytes(StandardCharsets.UTF_8);
+                        case WebSocket.Message.Binary(byte[] bytes) -> bytes;
+                    });
+        } catch (IOException closed) {
+            LOG.log(Level.DEBUG, () -> "input dropped reason=" + closed.getMessage());
         }
-        return input;
     }
 }

@@ -10,6 +10,7 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 
 /// Connects to other nodes' engines over the links that these nodes opened: each stream is one connection to a unix
@@ -18,6 +19,7 @@ public final class SwarmEngines implements NodeEngines {
     static final String KIND = "engine";
     private static final System.Logger LOG = System.getLogger(SwarmEngines.class.getName());
     private static final int PIECE_BYTES = 32 << 10;
+    private static final Duration PROBE = Duration.ofSeconds(2);
 
     private final SwarmNode swarm;
     private final Path own;
@@ -38,20 +40,23 @@ public final class SwarmEngines implements NodeEngines {
     /// Serves a manager: connects its stream to the socket until the engine closes the connection.
     static void answer(Path socket, ByteStream stream) throws IOException, InterruptedException {
         try (SocketChannel engine = SocketChannel.open(UnixDomainSocketAddress.of(socket))) {
-            Thread requests = Thread.ofVirtual().name("remote-requests").start(() -> sendRequests(stream, engine));
+            var probes = new Probes(stream);
+            Thread requests =
+                    Thread.ofVirtual().name("remote-requests").start(() -> sendRequests(stream, engine, probes));
             ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
             while (engine.read(piece) >= 0) {
                 byte[] bytes = new byte[piece.flip().remaining()];
                 piece.get(bytes).clear();
                 stream.send(bytes);
             }
+            probes.stop();
             stream.end();
             // The stream may only be closed after the manager has read its end.
             requests.join();
         }
     }
 
-    private static void sendRequests(ByteStream stream, SocketChannel engine) {
+    private static void sendRequests(ByteStream stream, SocketChannel engine, Probes probes) {
         try {
             boolean isRead = true;
             for (Optional<byte[]> piece = stream.receive(); piece.isPresent(); piece = stream.receive()) {
@@ -60,11 +65,37 @@ public final class SwarmEngines implements NodeEngines {
             if (isRead) {
                 engine.shutdownOutput();
             }
+            probes.send();
         } catch (IOException gone) {
             LOG.log(Level.DEBUG, () -> "a manager's connection ended reason=" + gone.getMessage());
             close(engine);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /// Empty messages to the manager. After its input has ended, only a failed message shows that it has left.
+    private static final class Probes {
+        private final ByteStream stream;
+        private boolean isStopped;
+
+        Probes(ByteStream stream) {
+            this.stream = stream;
+        }
+
+        /// Returns after [#stop].
+        synchronized void send() throws IOException, InterruptedException {
+            while (!isStopped) {
+                wait(PROBE.toMillis());
+                if (!isStopped) {
+                    stream.send(new byte[0]);
+                }
+            }
+        }
+
+        synchronized void stop() {
+            isStopped = true;
+            notifyAll();
         }
     }
 

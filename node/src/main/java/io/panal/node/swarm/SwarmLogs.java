@@ -5,6 +5,8 @@ import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.logs.LogQuery;
 import io.panal.containers.logs.LogReceiver;
 import io.panal.containers.logs.LogStream;
+import io.panal.containers.plan.Container;
+import io.panal.containers.plan.ContainerState;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
@@ -14,6 +16,7 @@ import io.panal.node.engine.TaskLogs;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -24,6 +27,7 @@ public final class SwarmLogs implements TaskLogs {
     static final String KIND = "log";
     private static final System.Logger LOG = System.getLogger(SwarmLogs.class.getName());
     private static final int HEAD_BYTES = 1 + Long.BYTES + Integer.BYTES;
+    private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
 
     private final SwarmNode swarm;
     private final Containers containers;
@@ -44,9 +48,7 @@ public final class SwarmLogs implements TaskLogs {
         }
         Id<Node> node = task.nodeId().get();
         if (swarm.nodeId().filter(node::equals).isPresent()) {
-            if (containers.find(container.get()).isPresent()) {
-                containers.logs(container.get(), query, receiver);
-            }
+            read(containers, new Wanted(container.get(), query), receiver);
             return;
         }
         byte[] request = Codec.BINARY.write(new Wanted(container.get(), query));
@@ -54,6 +56,22 @@ public final class SwarmLogs implements TaskLogs {
             for (Optional<byte[]> line = stream.receive(); line.isPresent(); line = stream.receive()) {
                 pass(ByteBuffer.wrap(line.get()), receiver);
             }
+        }
+    }
+
+    /// A task has a container before it starts, and whoever follows its service wants its lines too.
+    private static void read(Containers containers, Wanted wanted, LogReceiver receiver)
+            throws IOException, InterruptedException {
+        Optional<Container> container = containers.find(wanted.container());
+        while (wanted.query().follow()
+                && container
+                        .filter(own -> own.state() instanceof ContainerState.Created)
+                        .isPresent()) {
+            Thread.sleep(LOOK_AGAIN);
+            container = containers.find(wanted.container());
+        }
+        if (container.isPresent()) {
+            containers.logs(wanted.container(), wanted.query(), receiver);
         }
     }
 
@@ -67,16 +85,13 @@ public final class SwarmLogs implements TaskLogs {
     static void answer(Containers containers, byte[] request, ByteStream stream)
             throws IOException, InterruptedException {
         Wanted wanted = Codec.BINARY.read(request, Wanted.class);
-        if (containers.find(wanted.container()).isPresent()) {
-            Thread reader = Thread.currentThread();
-            // A log may stay silent for ever, so a thread of its own notices that the reader is gone.
-            Thread watch = Thread.ofVirtual().name("log-reader").start(() -> awaitBreak(stream, reader));
-            try {
-                containers.logs(
-                        wanted.container(), wanted.query(), (from, time, text) -> send(stream, from, time, text));
-            } finally {
-                watch.interrupt();
-            }
+        Thread reader = Thread.currentThread();
+        // A log may stay silent for ever, so a thread of its own notices that the reader is gone.
+        Thread watch = Thread.ofVirtual().name("log-reader").start(() -> awaitBreak(stream, reader));
+        try {
+            read(containers, wanted, (from, time, text) -> send(stream, from, time, text));
+        } finally {
+            watch.interrupt();
         }
         stream.end();
     }

@@ -188,6 +188,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
         } catch (IOException failed) {
             stream.abort(String.valueOf(failed.getMessage()));
         } catch (InterruptedException _) {
+            stream.abort("the node was interrupted");
             Thread.currentThread().interrupt();
         }
     }

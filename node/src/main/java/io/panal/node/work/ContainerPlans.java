@@ -133,7 +133,8 @@ final class ContainerPlans {
                 nonEmpty(spec.user()),
                 nonEmpty(spec.stopSignal()),
                 spec.tty(),
-                spec.openStdin());
+                spec.openStdin(),
+                Optional.empty());
     }
 
     private static Optional<String> nonEmpty(String text) {

@@ -135,7 +135,8 @@ final class TaskHooks {
                         hook.user().isEmpty() ? own.user() : Optional.of(hook.user()),
                         Optional.empty(),
                         false,
-                        false))
+                        false,
+                        Optional.empty()))
                 .on(hook.privileged() ? host.secured(TaskHostOptions.privileged(host.security())) : host)
                 .mounting(task.mounts())
                 .labelled(Map.of(LABEL, task.id()));
@@ -206,7 +207,8 @@ final class TaskHooks {
                 hook.workingDirectory().isEmpty() ? Optional.empty() : Optional.of(hook.workingDirectory()),
                 false,
                 false,
-                hook.privileged());
+                hook.privileged(),
+                Optional.empty());
     }
 
     /// Runs all `pre_stop` hooks at once in the task's container, for at most the grace period. The task is

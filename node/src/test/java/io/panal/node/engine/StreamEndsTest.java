@@ -1,0 +1,188 @@
+package io.panal.node.engine;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.management.HotSpotDiagnosticMXBean;
+import java.io.IOException;
+import java.io.InputStream;
+import java.lang.management.ManagementFactory;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// How the streams of containers begin and end. `StreamsIT` checks that they carry every byte.
+@Timeout(60)
+class StreamEndsTest extends OnOneEngine {
+    private static final String ALL = "/attach?stream=1&stdin=1&stdout=1&stderr=1";
+
+    /// Opens an upgraded stream, and reads the head of its answer.
+    private static SocketChannel upgrade(String path, String body) throws IOException {
+        SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(host.socket()));
+        String request = "POST %s HTTP/1.1\r\nHost: docker\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n".formatted(path)
+                + "Content-Type: application/json\r\nContent-Length: %d\r\n\r\n%s".formatted(body.length(), body);
+        Channels.newOutputStream(channel).write(request.getBytes(UTF_8));
+        InputStream in = Channels.newInputStream(channel);
+        var head = new StringBuilder();
+        while (!head.toString().endsWith("\r\n\r\n")) {
+            head.append((char) in.readNBytes(1)[0]);
+        }
+        assertThat(head).contains(" 101 ");
+        return channel;
+    }
+
+    private static SocketChannel exec(String container, String creation, String start) throws IOException {
+        String id = SdkCallsTest.json(SdkCallsTest.ask("POST", "/containers/%s/exec".formatted(container), creation))
+                .path("Id")
+                .asString();
+        return upgrade("/exec/%s/start".formatted(id), start);
+    }
+
+    private static byte[] rest(SocketChannel channel) throws IOException {
+        try (channel) {
+            return Channels.newInputStream(channel).readAllBytes();
+        }
+    }
+
+    @Test
+    void followingTheLogOfAContainerThatNeverStartedEndsAtOnce() throws Exception {
+        host.docker.run("create", "--name", "unborn", "busybox", "true");
+
+        assertThat(host.docker.run("logs", "-f", "unborn")).isEqualTo(new StockDocker.Outcome(0, "", ""));
+    }
+
+    @Test
+    void removingAContainerThatNeverStartedDetachesItsClients() throws Exception {
+        host.docker.run("create", "-i", "--name", "unused", "busybox", "cat");
+        SocketChannel client = upgrade("/containers/unused" + ALL, "");
+
+        host.docker.run("rm", "unused");
+
+        assertThat(rest(client)).isEmpty();
+    }
+
+    @Test
+    void aContainersTerminalHasItsSizeFromTheStart() throws Exception {
+        SdkCallsTest.ask("POST", "/containers/create?name=sized", """
+                {"Image":"busybox","Cmd":["stty","size"],"Tty":true,"HostConfig":{"ConsoleSize":[33,77]}}""");
+
+        assertThat(host.docker.run("start", "-a", "sized").out()).isEqualTo("33 77\r\n");
+    }
+
+    @ParameterizedTest(name = "created with {0}, started with {1}")
+    @CsvSource(delimiter = '|', textBlock = """
+            [33,77] | null    | 33 77
+            null    | [21,99] | 21 99
+            [33,77] | [21,99] | 21 99
+            """)
+    void aCommandsTerminalHasItsSizeFromTheStart(String created, String started, String size) throws Exception {
+        String id = host.docker.run("run", "-d", "busybox").out().strip();
+
+        SocketChannel client = exec(
+                id,
+                "{\"Cmd\":[\"stty\",\"size\"],\"Tty\":true,\"ConsoleSize\":%s}".formatted(created),
+                "{\"Tty\":true,\"ConsoleSize\":%s}".formatted(started));
+
+        assertThat(rest(client)).asString(UTF_8).isEqualTo(size + "\r\n");
+    }
+
+    @Test
+    void aContainerThatClosesItsOutputsStillGetsItsInput() throws Exception {
+        String script = "exec >/dev/null 2>&1; test $(wc -c) = 20000000";
+
+        assertThat(host.docker
+                        .runWith(new byte[20_000_000], "run", "-i", "--rm", "busybox", "sh", "-c", script)
+                        .code())
+                .isZero();
+    }
+
+    @Test
+    void aContainerGetsInputInItsSecondRunToo() throws Exception {
+        host.docker.runWith("first".getBytes(UTF_8), "run", "-i", "--name", "twice", "busybox", "cat");
+
+        assertThat(host.docker.runWith("second".getBytes(UTF_8), "start", "-ai", "twice"))
+                .isEqualTo(new StockDocker.Outcome(0, "second", ""));
+    }
+
+    @Test
+    void inputOfAClientThatLeavesAtOnceArrives() throws Exception {
+        host.docker.run("create", "-i", "--name", "fed", "busybox", "wc", "-c");
+        host.docker.run("run", "-d", "--name", "shell", "busybox");
+        String command = "{\"Cmd\":[\"sh\",\"-c\",\"wc -c >/count\"],\"AttachStdin\":true}";
+
+        for (SocketChannel client : List.of(upgrade("/containers/fed" + ALL, ""), exec("shell", command, "{}"))) {
+            try (client) {
+                // More than the daemon reads ahead, so that the rest waits in the socket.
+                Channels.newOutputStream(client).write(new byte[1_150_000]);
+            }
+        }
+        host.docker.run("start", "fed");
+
+        host.await("1150000", "logs", "fed");
+        host.await("1150000", "exec", "shell", "cat", "/count");
+    }
+
+    @Test
+    void theStatusOfARunFollowsItsOutput() throws Exception {
+        // More than a socket holds, and less than the daemon does.
+        host.docker.run("create", "--name", "brief", "busybox", "head", "-c", "900000", "/dev/zero");
+        SocketChannel client = upgrade("/containers/brief" + ALL, "");
+        int listeners = host.events.listening();
+        var status = new FutureTask<>(() -> SdkCallsTest.ask("POST", "/containers/brief/wait?condition=next-exit", ""));
+        Thread.startVirtualThread(status);
+        while (host.events.listening() == listeners) {
+            Thread.sleep(10);
+        }
+
+        host.docker.run("start", "brief");
+        host.await("die", "events", "--since", "0", "--until", "0s", "--filter", "container=brief");
+
+        assertThat(host.docker.run("wait", "brief").out())
+                .as("for another client")
+                .isEqualTo("0\n");
+        assertThat(status).isNotDone();
+        assertThat(rest(client)).hasSizeGreaterThan(900_000);
+        assertThat(status.get()).contains("\"StatusCode\":0");
+    }
+
+    @Test
+    void clientsThatLeaveSilentStreamsLeaveNoThread(@TempDir Path directory) throws Exception {
+        host.docker.run("run", "-d", "--name", "silent", "busybox");
+        host.docker.run("create", "--name", "never", "busybox");
+        List<SocketChannel> clients = List.of(
+                upgrade("/containers/silent" + ALL, ""),
+                upgrade("/containers/never" + ALL, ""),
+                exec("silent", "{\"Cmd\":[\"sleep\",\"1000\"]}", "{}"));
+        assertThat(threadsOfClients(directory)).hasSizeGreaterThanOrEqualTo(clients.size());
+
+        for (SocketChannel client : clients) {
+            client.shutdownOutput().close();
+        }
+
+        // The test's time limit ends this.
+        while (!threadsOfClients(directory).isEmpty()) {
+            Thread.sleep(50);
+        }
+    }
+
+    private static List<String> threadsOfClients(Path directory) throws IOException {
+        Path dump = directory.resolve("threads-" + System.nanoTime());
+        ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class)
+                .dumpThreads(dump.toString(), HotSpotDiagnosticMXBean.ThreadDumpFormat.TEXT_PLAIN);
+        try (Stream<String> lines = Files.lines(dump)) {
+            return lines.filter(
+                            line -> line.matches("#\\d+ \"(http POST /(exec|containers)/|attach input|exec input).*"))
+                    .toList();
+        }
+    }
+}
