@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /// A daemon built from these classes, with its own process, directory and network. Its mounts end with it.
-final class DaemonProcess implements AutoCloseable {
+public final class DaemonProcess implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofMinutes(3);
 
     /// The shell is replaced by the daemon, so that signals reach it, even those that the tests' caller ignores.
@@ -35,7 +35,7 @@ final class DaemonProcess implements AutoCloseable {
 
     /// @param before words before the daemon's command
     /// @param options of the daemon
-    DaemonProcess(Path place, Map<String, String> environment, List<String> before, List<String> options)
+    public DaemonProcess(Path place, Map<String, String> environment, List<String> before, List<String> options)
             throws IOException {
         this.place = place;
         List<String> line = new ArrayList<>(List.of("unshare", "--net", "--mount", "--", "sh", "-c", IN_NETWORK, "sh"));
@@ -101,7 +101,12 @@ final class DaemonProcess implements AutoCloseable {
         }
     }
 
-    void signal(String name) throws IOException, InterruptedException {
+    /// Words before a command that shall run in the daemon's network.
+    public List<String> inItsNetwork() {
+        return List.of("nsenter", "--net=/proc/%d/ns/net".formatted(process.pid()));
+    }
+
+    public void signal(String name) throws IOException, InterruptedException {
         int _ = new ProcessBuilder("kill", "-" + name, Long.toString(process.pid()))
                 .inheritIO()
                 .start()
@@ -122,6 +127,18 @@ final class DaemonProcess implements AutoCloseable {
             Thread.sleep(50);
         }
         return condition.getAsBoolean();
+    }
+
+    /// As [#close], and also kills the containers that still run, with their shims.
+    public void closeWithContainers() throws IOException {
+        close();
+        String socket = place.resolve("run/containerd").toString();
+        for (ProcessHandle shim : ProcessHandle.allProcesses()
+                .filter(other -> other.info().commandLine().orElse("").contains(socket))
+                .toList()) {
+            shim.descendants().forEach(ProcessHandle::destroyForcibly);
+            boolean _ = shim.destroyForcibly();
+        }
     }
 
     /// Also ends its containerd, which would keep running.

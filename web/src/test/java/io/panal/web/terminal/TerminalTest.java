@@ -12,12 +12,16 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
 import java.time.Duration;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -130,6 +134,48 @@ class TerminalTest {
 
         assertThat(over.await(30, TimeUnit.SECONDS)).isTrue();
         assertThat(idle.bytes()).isLessThanOrEqualTo(1 << 18);
+    }
+
+    @Test
+    void fiftyMegabytesOfInputArrive() throws Exception {
+        var browser = new Browser();
+        java.net.http.WebSocket socket = open(browser);
+        type(socket, "stty raw -echo; echo $((40 + 2)).; head -c 50000000 | sha256sum\n");
+        browser.awaitText("42.");
+        var digest = MessageDigest.getInstance("SHA-256");
+        var random = new Random(1);
+
+        for (int i = 0; i < 500; i++) {
+            byte[] piece = new byte[100_000];
+            random.nextBytes(piece);
+            digest.update(piece);
+            socket.sendBinary(ByteBuffer.wrap(piece), true).join();
+        }
+
+        browser.awaitText(HexFormat.of().formatHex(digest.digest()));
+    }
+
+    @Test
+    void aBrowserThatFallsBehindIsToldSoAndGetsTheEndWhole() throws Exception {
+        var browser = new Browser();
+        java.net.http.WebSocket socket = open(browser);
+        type(socket, "stty raw; seq 10000000 15555555; exit 7\n");
+        assertThat(over.await(60, TimeUnit.SECONDS)).isTrue();
+
+        socket.sendText("{\"seen\":%d}".formatted(1L << 30), true).join();
+
+        String seen = browser.awaitText("{\"ended\":7}");
+        String reset = "{\"reset\":true}";
+        assertThat(seen).contains(reset);
+        List<String> lines = seen.substring(seen.lastIndexOf(reset) + reset.length(), seen.indexOf("{\"ended"))
+                .lines()
+                .filter(line -> line.matches("[0-9]+"))
+                .toList();
+        assertThat(lines)
+                .hasSizeGreaterThan(50_000)
+                .isEqualTo(IntStream.rangeClosed(15_555_556 - lines.size(), 15_555_555)
+                        .mapToObj(String::valueOf)
+                        .toList());
     }
 
     @Test

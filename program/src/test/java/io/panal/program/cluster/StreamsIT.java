@@ -1,0 +1,295 @@
+package io.panal.program.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.program.DaemonProcess;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Every stream of the stock client carries 50 MB whole, or the client ends with a status other than 0.
+///
+/// `docs/streams.md` describes the table; `streams.sh` has the functions and variables that its scripts use. The
+/// tests that kill daemons come last, because they leave containers behind.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class StreamsIT {
+    /// Streams that a manager also relays to a task's node. Each prints the checksum of what has arrived.
+    private static final String OF_TASKS = """
+            exec, input closed      : tested exec $TASK cat /data | pace | md5sum
+            exec, input open        : tested exec -i $TASK cat /data <>$SILENT | pace | md5sum
+            exec, input never read  : tested exec -i $TASK cat /data </dev/zero | pace | md5sum
+            exec, both directions   : tested exec -i $TASK cat <$DATA | pace | md5sum
+            exec, errors            : tested exec $TASK sh -c 'cat /data >&2' 2>&1 | pace | md5sum
+            exec, terminal          : tested exec -t $TASK sh -c 'stty raw; cat /data' | pace | md5sum
+            attach                  : waiting_task; tested attach $WAITING | begin_task | pace | md5sum
+            logs                    : tested logs $TASK | pace | md5sum
+            service logs            : tested service logs --raw $SERVICE | pace | md5sum
+            cp from a container     : tested cp $TASK:/data - | pace | tar -xO | md5sum
+            cp to a container       : pace <$WORK/context.tar | tested cp - $TASK:$(inbox) && take_from_inbox
+            export                  : tested export $TASK | pace | tar -xO data | md5sum
+            """;
+
+    /// Streams that only a client's own daemon serves.
+    private static final String OF_HOSTS = """
+            run, input closed       : tested run $ONCE streams cat /data | pace | md5sum
+            run, input open         : tested run $ONCE -i streams cat /data <>$SILENT | pace | md5sum
+            run, both directions    : tested run $ONCE -i streams cat <$DATA | pace | md5sum
+            run, terminal           : tested run $ONCE -t streams sh -c 'stty raw; cat /data' | pace | md5sum
+            attach, both directions : tested start -ai $(docker create $ONCE -i streams cat) <$DATA | pace | md5sum
+            logs, followed          : printer; tested logs -f $ID | pace | md5sum; docker rm -f $ID >&2
+            save                    : tested save streams | pace | data_of_image | md5sum
+            load                    : pace <$WORK/$PACE.tar | tested load -q >&2 && take_from_image $PACE
+            build                   : pace <$WORK/context.tar | tested build -q -t $ID - >&2 && take_from_image $ID
+            events                  : large_events; tested events "${EVENTS[@]}" | pace | sum_of_events
+            """;
+
+    private enum Route {
+        UNIX("manager-1"),
+        TLS("manager-1"),
+        TCP("alone"),
+        /// From the leader to the task's node.
+        LEADER("worker-1"),
+        /// From another manager through the leader to the task's node.
+        FOLLOWER("worker-1");
+
+        /// Where the containers run.
+        final String host;
+
+        Route(String host) {
+            this.host = host;
+        }
+
+        Stream<Row> rows() {
+            return (host.equals("worker-1") ? OF_TASKS : OF_TASKS + OF_HOSTS)
+                    .lines()
+                    .map(line -> line.split(" : ", 2))
+                    .map(parts -> new Row(parts[0].strip(), parts[1]));
+        }
+    }
+
+    private record Row(String name, String script) {
+        @Override
+        public String toString() {
+            return name;
+        }
+    }
+
+    /// A script that runs.
+    ///
+    /// @param directory has the client's `status` when it has ended, and `stalled` while its reader stalls
+    private record Transfer(String name, Path directory, CompletableFuture<Ran> ran) {
+        String status() {
+            Ran ended = ran.join();
+            assertThat(directory.resolve("status"))
+                    .as("%s: %s", name, ended.err())
+                    .exists();
+            try {
+                return Files.readString(directory.resolve("status")).strip();
+            } catch (IOException failed) {
+                throw new UncheckedIOException(failed);
+            }
+        }
+
+        void awaitStall() {
+            Eventually.holds(name, () -> Files.exists(directory.resolve("stalled")) || ran.isDone(), is -> is);
+            assertThat(ran.getNow(null)).as("%s has ended early", name).isNull();
+        }
+
+        void proceed() throws IOException {
+            Files.createFile(directory.resolve("proceed"));
+        }
+    }
+
+    private final Map<Route, Map<String, String>> clients = new EnumMap<>(Route.class);
+    private final Map<String, String> idle = new HashMap<>();
+    private Place place;
+    private Path work;
+    private DaemonProcess alone;
+    private String checksum;
+
+    @BeforeAll
+    void start() throws IOException {
+        place = Place.in("192.168.189.1/24");
+        work = Files.createDirectory(place.storage().resolve("streams"));
+        try (var script = StreamsIT.class.getResourceAsStream("streams.sh")) {
+            Files.copy(script, work.resolve("streams.sh"));
+        }
+        // Machines serve TCP only with TLS.
+        alone = new DaemonProcess(work, Map.of(), List.of(), List.of("--host", "tcp://127.0.0.1:2375", "--tls=false"));
+        place.create("manager-1", "manager-2", "worker-1");
+        clients.put(Route.UNIX, place.surroundings("manager-1"));
+        clients.put(Route.TLS, place.byNetwork("manager-1"));
+        clients.put(Route.TCP, Map.of("DOCKER_HOST", "tcp://127.0.0.1:2375"));
+        clients.put(Route.LEADER, place.surroundings("manager-1"));
+        clients.put(Route.FOLLOWER, place.surroundings("manager-2"));
+        checksum = shell(Route.UNIX, "make_files; md5sum <$DATA");
+        join();
+        Stream.of(Route.UNIX, Route.TCP, Route.LEADER)
+                .map(route -> begin(route, "quick", new Row("service", "printing_service")))
+                .toList()
+                .forEach(transfer -> transfer.ran().join().must());
+        List.of("manager-1", "manager-2", "worker-1").forEach(machine -> idle.put(machine, held(machine)));
+    }
+
+    private void join() {
+        String leader = place.address("manager-1");
+        place.docker("manager-1", "swarm", "init", "--advertise-addr", leader).must();
+        for (String role : List.of("manager", "worker")) {
+            String token = shell(Route.UNIX, "docker swarm join-token -q " + role);
+            String machine = role.equals("manager") ? "manager-2" : "worker-1";
+            place.docker(machine, "swarm", "join", "--token", token, leader + ":2377")
+                    .must();
+        }
+        Eventually.asserted(() -> shell(Route.TCP, "docker version"));
+        shell(Route.TCP, "docker swarm init --advertise-addr 127.0.0.1; import_image");
+        shell(Route.UNIX, "import_image; make_archives");
+        shell(Route.UNIX, "DOCKER_HOST=unix://%s import_image".formatted(place.socket("worker-1")));
+    }
+
+    @AfterAll
+    void stop() throws IOException {
+        try {
+            alone.closeWithContainers();
+        } finally {
+            place.close();
+        }
+    }
+
+    static Stream<Arguments> table() {
+        return Stream.of(Route.values()).flatMap(route -> route.rows().map(row -> Arguments.of(row, route)));
+    }
+
+    @Order(1)
+    @ParameterizedTest(name = "{0} by {1}")
+    @MethodSource("table")
+    void quickAndSlowClientsGetEveryByteWhileAnotherLeaves(Row row, Route route) {
+        List<Transfer> staying = List.of(begin(route, "quick", row), begin(route, "slow", row));
+        Transfer leaving = begin(route, "gone", row);
+
+        for (Transfer transfer : staying) {
+            Ran ran = transfer.ran().join();
+            assertThat(transfer.status() + " " + ran.out().strip())
+                    .as("%s: %s", transfer.name(), ran.err())
+                    .isEqualTo("0 " + checksum);
+        }
+        assertThat(leaving.status()).as(leaving.name()).isNotEqualTo("0");
+    }
+
+    @Order(2)
+    @Test
+    void clientsThatLeaveSilentStreamsLeaveNothingBehind() {
+        for (Route route : List.of(Route.UNIX, Route.LEADER, Route.FOLLOWER)) {
+            shell(route, "leave_silent_streams");
+        }
+
+        // This also finds what the clients of the table have left.
+        idle.forEach((machine, before) -> Eventually.is("what " + machine + " holds", before, () -> held(machine)));
+    }
+
+    /// The pipes and logs that a machine's daemon has open, its clients, and the processes that still print.
+    private String held(String machine) {
+        return place.inside(machine, """
+                        ls -l /proc/[0-9]*/fd 2>/dev/null | grep -oE 'std(in|out|err)|json.log' | sort | uniq -c
+                        find /run/panal/containers -type p | wc -l
+                        grep -cE '/run/panal/[a-z]+.sock' /proc/net/unix
+                        grep -lx cat /proc/[0-9]*/comm | wc -l
+                        """).out();
+    }
+
+    @Order(3)
+    @ParameterizedTest(name = "{0} by {1}")
+    @CsvSource(delimiter = '!', quoteCharacter = '`', textBlock = """
+            cp           ! UNIX     ! spare; tested cp $TASK:/a-spare - | pace        ! docker exec $TASK sh -c ': >/a-spare'
+            cp           ! FOLLOWER ! spare; tested cp $TASK:/a-spare - | pace        ! docker exec $TASK sh -c ': >/a-spare'
+            export       ! TLS      ! spare; tested export $TASK | pace             ! docker exec $TASK sh -c ': >/a-spare'
+            save         ! TCP      ! doomed_image; tested save doomed | pace       ! truncate_newest_blob
+            logs         ! UNIX     ! rotating; tested logs -f rotating | pace      ! rotate_and_end
+            logs of tty  ! TLS      ! rotating -t; tested logs -f rotating | pace   ! rotate_and_end
+            """)
+    void aSourceThatFailsHalfwayFailsItsClient(String name, Route route, String script, String damage)
+            throws IOException {
+        Transfer transfer = begin(route, "stalled", new Row(name, script + " >/dev/null"));
+        transfer.awaitStall();
+
+        shell(route, damage);
+        transfer.proceed();
+
+        assertThat(transfer.status()).isNotEqualTo("0");
+    }
+
+    @Order(4)
+    @ParameterizedTest(name = "{0} is killed under {1}")
+    @CsvSource({"alone, TCP", "worker-1, LEADER FOLLOWER", "manager-1, UNIX TLS FOLLOWER"})
+    void aKilledDaemonFailsEveryClient(String victim, String routes) throws Exception {
+        if (victim.equals("manager-1")) {
+            // The swarm may have stopped the worker's task while its daemon was away.
+            shell(Route.LEADER, "printing_service");
+        }
+        List<Transfer> transfers = new ArrayList<>();
+        for (String name : routes.split(" ")) {
+            Route route = Route.valueOf(name);
+            route.rows().forEach(row -> transfers.add(begin(route, "stalled", row)));
+            transfers.forEach(Transfer::awaitStall);
+        }
+
+        if (victim.equals("alone")) {
+            alone.signal("KILL");
+        } else {
+            place.inside(victim, FaultIT.toDaemon("KILL")).must();
+            // The clients ask for their status when everything answers again.
+            Eventually.asserted(() -> shell(Route.FOLLOWER, "docker logs --tail 1 $TASK"));
+        }
+        for (Transfer transfer : transfers) {
+            transfer.proceed();
+        }
+
+        SoftAssertions.assertSoftly(softly -> transfers.forEach(transfer ->
+                softly.assertThat(transfer.status()).as(transfer.name()).isNotEqualTo("0")));
+    }
+
+    private String shell(Route route, String script) {
+        return begin(route, "quick", new Row(script, "set -e; " + script))
+                .ran()
+                .join()
+                .must();
+    }
+
+    private Transfer begin(Route route, String pace, Row row) {
+        Path directory;
+        try {
+            directory = Files.createTempDirectory(work, "t");
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+        Map<String, String> environment = new HashMap<>(clients.get(route));
+        environment.putAll(Map.of("WORK", work.toString(), "OWN", directory.toString(), "PACE", pace));
+        environment.put("HOST", route.host);
+        List<String> line = new ArrayList<>(route == Route.TCP ? alone.inItsNetwork() : List.of());
+        line.addAll(List.of("bash", "-c", ". $WORK/streams.sh; " + row.script()));
+        return new Transfer(
+                "%s by %s, %s".formatted(row, route, pace),
+                directory,
+                CompletableFuture.supplyAsync(() -> Commands.run(environment, line), Thread::startVirtualThread));
+    }
+}
