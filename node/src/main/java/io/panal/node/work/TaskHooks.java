@@ -132,7 +132,8 @@ final class TaskHooks {
                         hook.user().isEmpty() ? own.user() : Optional.of(hook.user()),
                         Optional.empty(),
                         false,
-                        false))
+                        false,
+                        Optional.empty()))
                 .on(hook.privileged() ? host.secured(TaskHostOptions.privileged(host.security())) : host)
                 .mounting(task.mounts())
                 .labelled(Map.of(OwnContainers.HOOK_LABEL, task.id()));
@@ -203,7 +204,8 @@ final class TaskHooks {
                 hook.workingDirectory().isEmpty() ? Optional.empty() : Optional.of(hook.workingDirectory()),
                 false,
                 false,
-                hook.privileged());
+                hook.privileged(),
+                Optional.empty());
     }
 
     /// Runs all `pre_stop` hooks at once in the task's container, for at most the grace period. The task is
