@@ -24,7 +24,6 @@ import java.nio.file.attribute.FileTime;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 /// Writes files to tar archives and unpacks them. The kernel follows links, so call it where the container's root
 /// is the root.
@@ -33,11 +32,12 @@ public final class FileArchive {
 
     private FileArchive() {}
 
-    private static final AtomicBoolean REHEARSED = new AtomicBoolean();
+    private static boolean isRehearsed;
 
     /// Uses all needed classes once, because Java cannot load classes where a container's root is the root.
-    static void rehearse() throws IOException {
-        if (REHEARSED.getAndSet(true)) {
+    /// A second caller waits for the first.
+    static synchronized void rehearse() throws IOException {
+        if (isRehearsed) {
             return;
         }
         Path directory = Files.createTempDirectory("panal-rehearsal-");
@@ -58,6 +58,7 @@ public final class FileArchive {
                 true,
                 Optional.of(TarEntry.Owner.ROOT));
         Directories.delete(directory);
+        isRehearsed = true;
     }
 
     /// The archive entry that describes a file.

@@ -176,16 +176,18 @@ final class ExecCalls {
         call.exchange().whenClientLeaves(() -> {});
         try (Duplex duplex = call.exchange().upgrade(media)) {
             var frames = new LogFrames(duplex.output(), terminal);
+            Execution execution;
             try {
-                Execution execution = begin(exec, body);
-                call.exchange().whenClientLeaves(Thread.currentThread()::interrupt);
-                pump(execution, new DetachKeys(duplex.input(), keys), frames);
-            } catch (ContainersException failure) {
+                execution = begin(exec, body);
+            } catch (IOException failure) {
                 // The response has already begun: like dockerd, write the reason into it; the exit code tells that
                 // it failed.
                 String line = failure.getMessage() + "\r\n";
                 frames.send(LogStream.STDOUT, line.getBytes(StandardCharsets.UTF_8));
+                return;
             }
+            call.exchange().whenClientLeaves(Thread.currentThread()::interrupt);
+            pump(execution, new DetachKeys(duplex.input(), keys), frames);
         }
     }
 
@@ -218,6 +220,9 @@ final class ExecCalls {
         } catch (ContainersException failure) {
             keep(exec.failedWith(CommandExit.of(failure, CommandExit.CANNOT_RUN)));
             throw failure;
+        } catch (IOException failure) {
+            keep(exec.failedWith(CommandExit.CANNOT_RUN));
+            throw new HttpRefusal(500, "cannot prepare the command, check the daemon's exec-root: " + failure);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.panal.node.engine;
 
+import io.panal.http.ClientGoneException;
 import io.panal.containers.logs.LogStream;
 import io.panal.core.api.Lookup;
 import io.panal.core.api.Standing;
@@ -151,6 +152,8 @@ final class ServiceLogCalls {
                     task,
                     options.query(),
                     (stream, time, text) -> frames.send(stream, options.shown(time, attributes, text)));
+        } catch (ClientGoneException | InterruptedIOException gone) {
+            LOG.log(Level.DEBUG, () -> "the log's reader has left reason=" + gone);
         } catch (IOException failure) {
             LOG.log(Level.INFO, () -> "task log not read task=%s reason=%s".formatted(task.id(), failure.getMessage()));
             String node = String.valueOf(task.nodeId().orElseThrow());

@@ -97,6 +97,21 @@ class StreamEndsTest extends OnOneEngine {
     }
 
     @Test
+    void aCommandWhosePipesCannotBeMadeFails() throws Exception {
+        String id = host.docker.run("run", "-d", "busybox").out().strip();
+        Path pipes = host.directory.resolve("run/containers").resolve(id);
+        Path aside = Files.move(pipes, host.directory.resolve("aside"));
+        Files.createFile(pipes);
+
+        StockDocker.Outcome outcome = host.docker.run("exec", id, "true");
+
+        Files.delete(pipes);
+        Files.move(aside, pipes);
+        assertThat(outcome.code()).isEqualTo(126);
+        assertThat(outcome.out()).contains("cannot prepare the command");
+    }
+
+    @Test
     void aContainerThatClosesItsOutputsStillGetsItsInput() throws Exception {
         String script = "exec >/dev/null 2>&1; test $(wc -c) = 20000000";
 
