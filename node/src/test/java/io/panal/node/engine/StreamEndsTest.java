@@ -28,16 +28,21 @@ class StreamEndsTest extends OnOneEngine {
 
     /// Opens an upgraded stream, and reads the head of its answer.
     private static SocketChannel upgrade(String path, String body) throws IOException {
-        SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(host.socket()));
         String request = "POST %s HTTP/1.1\r\nHost: docker\r\nConnection: Upgrade\r\nUpgrade: tcp\r\n".formatted(path)
                 + "Content-Type: application/json\r\nContent-Length: %d\r\n\r\n%s".formatted(body.length(), body);
+        return send(request, " 101 ");
+    }
+
+    /// Sends a request, and reads the head of its answer.
+    private static SocketChannel send(String request, String status) throws IOException {
+        SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(host.socket()));
         Channels.newOutputStream(channel).write(request.getBytes(UTF_8));
         InputStream in = Channels.newInputStream(channel);
         var head = new StringBuilder();
         while (!head.toString().endsWith("\r\n\r\n")) {
             head.append((char) in.readNBytes(1)[0]);
         }
-        assertThat(head).contains(" 101 ");
+        assertThat(head).contains(status);
         return channel;
     }
 
@@ -152,12 +157,11 @@ class StreamEndsTest extends OnOneEngine {
         // More than a socket holds, and less than the daemon does.
         host.docker.run("create", "--name", "brief", "busybox", "head", "-c", "900000", "/dev/zero");
         SocketChannel client = upgrade("/containers/brief" + ALL, "");
-        int listeners = host.events.listening();
-        var status = new FutureTask<>(() -> SdkCallsTest.ask("POST", "/containers/brief/wait?condition=next-exit", ""));
+        SocketChannel wait = send(
+                "POST /containers/brief/wait?condition=next-exit HTTP/1.1\r\nHost: docker\r\nConnection: close\r\n\r\n",
+                " 200 ");
+        var status = new FutureTask<>(() -> new String(rest(wait), UTF_8));
         Thread.startVirtualThread(status);
-        while (host.events.listening() == listeners) {
-            Thread.sleep(10);
-        }
 
         host.docker.run("start", "brief");
         host.await("die", "events", "--since", "0", "--until", "0s", "--filter", "container=brief");
