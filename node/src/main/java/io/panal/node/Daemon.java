@@ -361,9 +361,9 @@ public final class Daemon {
                     options.directories().data(), options.directories().run());
             Containerd client = Containerd.connect(process.socket());
             start.awaits("this host's containers and networks");
-            Containers containers = Containers.open(client, containerSettings(), event -> {
+            Containers containers = Containers.open(client, containerSettings(), (event, container) -> {
                 swarm.get().ifPresent(node -> node.handleEvent(event));
-                watch.happened(event);
+                watch.happened(event, container);
             });
             return new Opened(process, client, containers, dataplane.get(), runc.get());
         } catch (ExecutionException failed) {

@@ -13,6 +13,7 @@ import io.panal.containers.plan.NamesPlan;
 import io.panal.containers.plan.NetworkPlan;
 import io.panal.containers.plan.ProcessPlan;
 import io.panal.containers.plan.SecurityPlan;
+import io.panal.containers.plan.TerminalSize;
 import io.panal.containers.store.ImageConfiguration;
 import io.panal.containers.store.StoredImage;
 import io.panal.core.api.HostRequests;
@@ -74,14 +75,21 @@ final class ContainerCreation {
     private void create(Call call) throws IOException {
         HostRequests.Read<CreateContainer> read =
                 HostRequests.creation(JsonBodies.text(call), call.version().minor());
-        CreateContainer body = read.body();
         byte[] bytes = new byte[32];
         random.nextBytes(bytes);
         String id = HexFormat.of().formatHex(bytes);
         String name = call.query().text("name").replaceFirst("^/", "");
-        if (name.isEmpty()) {
-            name = ContainerNames.fresh(random, taken -> containers.named(taken).isPresent());
+        if (!name.isEmpty()) {
+            create(call, read, id, name);
+            return;
         }
+        try (var generated = containers.reserveName(id, ContainerNames.candidates(random))) {
+            create(call, read, id, generated.name());
+        }
+    }
+
+    private void create(Call call, HostRequests.Read<CreateContainer> read, String id, String name) throws IOException {
+        CreateContainer body = read.body();
         refuseNoName(name);
         if (body.config().image().isEmpty()) {
             throw new HttpRefusal(400, "config cannot be empty in order to create a container");
@@ -92,16 +100,16 @@ final class ContainerCreation {
         StoredImage image = names.require(body.config().image());
         Platforms.check(call, image, body.config().image());
         ContainerDetails asked = details(body, weights);
-        ContainerRestarts.check(asked.restartPolicy(), asked.isAutoRemoved());
+        RestartPolicies.check(asked.restartPolicy(), asked.isAutoRemoved());
         ContainerDetails details = asked.publishing(
-                HostPortChoice.chosen(asked, image.configuration().ports(), containers.list()));
+                HostPortChoice.chosen(asked, image.configuration().ports(), containers::list));
         ContainerStarts.refuseUnreadablePorts(details);
         new DefaultLinks(lookup, networks).check(details);
         ContainerPlan plan = new ContainerPlan(
                 id,
                 name,
                 image.names().isEmpty() ? image.digest() : image.names().getFirst(),
-                process(body.config()),
+                process(body.config(), details.hostConfig()),
                 host(subject(id, name, details, image), details),
                 mounts.of(details, image.configuration()),
                 labels(body.config(), image.configuration()),
@@ -194,7 +202,7 @@ final class ContainerCreation {
                 environment);
     }
 
-    private static ProcessPlan process(ContainerConfig config) {
+    private static ProcessPlan process(ContainerConfig config, HostConfig host) {
         ContainerConfig.Command process = config.command();
         return new ProcessPlan(
                 ProcessPlan.command(process.entrypoint()),
@@ -204,7 +212,8 @@ final class ContainerCreation {
                 text(process.user()),
                 text(process.stopSignal()),
                 config.streams().tty(),
-                config.streams().openStdin());
+                config.streams().openStdin(),
+                TerminalSize.of(host.consoleSize()));
     }
 
     static List<String> texts(JsonNode list) {

@@ -8,6 +8,7 @@ import io.panal.core.model.Service;
 import io.panal.core.model.Task;
 import io.panal.core.store.View;
 import io.panal.http.Call;
+import io.panal.http.ClientGoneException;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
 import java.io.IOException;
@@ -151,6 +152,8 @@ final class ServiceLogCalls {
                     task,
                     options.query(),
                     (stream, time, text) -> frames.send(stream, options.shown(time, attributes, text)));
+        } catch (ClientGoneException | InterruptedIOException gone) {
+            LOG.log(Level.DEBUG, () -> "the log's reader has left reason=" + gone);
         } catch (IOException failure) {
             LOG.log(Level.INFO, () -> "task log not read task=%s reason=%s".formatted(task.id(), failure.getMessage()));
             String node = String.valueOf(task.nodeId().orElseThrow());

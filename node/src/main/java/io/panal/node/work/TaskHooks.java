@@ -8,7 +8,6 @@ import io.panal.containers.lifecycle.Execution;
 import io.panal.containers.logs.LogQuery;
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerPlan;
-import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.HostPlan;
 import io.panal.containers.plan.ProcessPlan;
@@ -77,8 +76,9 @@ final class TaskHooks {
             boolean _ = containers.start(plan.id());
             // It may have been created after the others were killed.
             refuseAbandoned(task.id());
-            if (containers.await(plan.id()) instanceof ContainerState.Exited exited && exited.code() != 0) {
-                throw failed("pre_start", hook, exited.code(), plan.host().log().kept() ? lastLine(plan.id()) : "");
+            int code = containers.await(plan.id());
+            if (code != 0) {
+                throw failed("pre_start", hook, code, plan.host().log().kept() ? lastLine(plan.id()) : "");
             }
         } finally {
             containers.remove(plan.id(), true);
@@ -132,7 +132,8 @@ final class TaskHooks {
                         hook.user().isEmpty() ? own.user() : Optional.of(hook.user()),
                         Optional.empty(),
                         false,
-                        false))
+                        false,
+                        Optional.empty()))
                 .on(hook.privileged() ? host.secured(TaskHostOptions.privileged(host.security())) : host)
                 .mounting(task.mounts())
                 .labelled(Map.of(OwnContainers.HOOK_LABEL, task.id()));
@@ -203,7 +204,8 @@ final class TaskHooks {
                 hook.workingDirectory().isEmpty() ? Optional.empty() : Optional.of(hook.workingDirectory()),
                 false,
                 false,
-                hook.privileged());
+                hook.privileged(),
+                Optional.empty());
     }
 
     /// Runs all `pre_stop` hooks at once in the task's container, for at most the grace period. The task is
