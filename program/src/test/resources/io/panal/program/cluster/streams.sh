@@ -23,7 +23,7 @@ pace() {
     slow) while dd bs=4M count=1 iflag=fullblock 2>&1 >&3 | grep -q '^1+0 records in'; do sleep 0.05; done 3>&1 ;;
     gone) head -c 1000000 ;;
     stalled)
-        dd bs=1M count=1 iflag=fullblock status=none
+        { dd bs=1M count=1 iflag=fullblock 2>&1 >&3 | grep -q '^1+0 records out'; } 3>&1 || return
         touch "$OWN/stalled"
         until [ -e "$OWN/proceed" ] || [ ! -e "$OWN" ]; do sleep 0.5; done
         cat
