@@ -1,6 +1,5 @@
 package io.panal.node.engine;
 
-import io.panal.http.ClientGoneException;
 import io.panal.containers.logs.LogStream;
 import io.panal.core.api.Lookup;
 import io.panal.core.api.Standing;
@@ -9,6 +8,7 @@ import io.panal.core.model.Service;
 import io.panal.core.model.Task;
 import io.panal.core.store.View;
 import io.panal.http.Call;
+import io.panal.http.ClientGoneException;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
 import java.io.IOException;
