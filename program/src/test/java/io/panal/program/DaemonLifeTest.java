@@ -95,7 +95,7 @@ class DaemonLifeTest {
             while time.monotonic() < end:
                 sum(range(200000))
                 time.sleep(0.05)
-            os.environ["PATH"] = os.environ["PATH"].split(":", 1)[1]
+            os.environ["PATH"] = os.environ["PATH"].replace(os.path.dirname(sys.argv[0]) + ":", "")
             os.execvp("containerd", ["containerd"] + sys.argv[1:])
             """;
 

@@ -112,7 +112,8 @@ class ConsensusTest {
             MemberUnderTest one = cluster.bootstrap("a");
             cluster.write("x");
             Path other = disk.resolve("other");
-            Files.write(other, new byte[70 << 20]);
+            // The disk stays too full when the member has released its reserve of 8 MiB.
+            Files.write(other, new byte[76 << 20]);
 
             Cluster.await(
                     "its stop",
