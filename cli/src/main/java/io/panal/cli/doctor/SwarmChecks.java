@@ -55,7 +55,12 @@ final class SwarmChecks {
                                         node.text("Status.Message").isEmpty()
                                                 ? ""
                                                 : ": " + node.text("Status.Message")),
-                        "start it; if it is lost for good: docker node rm --force " + node.text("ID")))
+                        "start it; if it is lost for good: %sdocker node rm --force %s"
+                                .formatted(
+                                        node.has("ManagerStatus")
+                                                ? "docker node demote %s && ".formatted(node.text("ID"))
+                                                : "",
+                                        node.text("ID"))))
                 .toList();
     }
 

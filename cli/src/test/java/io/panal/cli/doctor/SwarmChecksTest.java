@@ -66,6 +66,10 @@ class SwarmChecksTest {
         assertThat(SwarmChecks.nodes(List.of(node(1, "ready", "reachable"), node(2, "down", ""))))
                 .containsExactly(new Finding(
                         "node host-2 is down", "start it; if it is lost for good: docker node rm --force n2"));
+        assertThat(SwarmChecks.nodes(List.of(node(1, "down", "unreachable"))))
+                .extracting(Finding::cure)
+                .containsExactly(
+                        "start it; if it is lost for good: docker node demote n1 && docker node rm --force n1");
     }
 
     @Test

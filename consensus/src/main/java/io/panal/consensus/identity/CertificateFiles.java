@@ -3,11 +3,15 @@ package io.panal.consensus.identity;
 import io.panal.kernel.crypto.Pem;
 import io.panal.kernel.disk.DurableFile;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /// Stores a node's credentials: `swarm-root-ca.crt`, `swarm-node.crt`, `swarm-node.key`, each with mode 0600.
@@ -17,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 public final class CertificateFiles {
     private static final String DISK_KEY = "DISK KEY";
     private static final String SEALED = "SEALED KEYS";
+    private static final String CHECKSUM = "CRC32C";
     private static final byte[] BOUND = SEALED.getBytes(StandardCharsets.US_ASCII);
 
     private final Path directory;
@@ -32,8 +37,51 @@ public final class CertificateFiles {
     /// rename changes both.
     public synchronized void save(Credentials credentials) throws IOException {
         write(roots(), credentials.rootsText());
-        write(key(), kept(credentials.keyText() + Pem.text(DISK_KEY, diskKey().encoded())) + credentials.chainText());
+        String keys = kept(credentials.keyText() + Pem.text(DISK_KEY, diskKey().encoded())) + credentials.chainText();
+        write(key(), keys + checksum(keys));
         write(certificate(), credentials.chainText());
+    }
+
+    private static String checksum(String text) {
+        var sum = new CRC32C();
+        sum.update(text.getBytes(StandardCharsets.US_ASCII));
+        return Pem.text(
+                CHECKSUM,
+                ByteBuffer.allocate(Integer.BYTES).putInt((int) sum.getValue()).array());
+    }
+
+    /// A damaged certificate can often still be read, and would only make every other node refuse this one.
+    private Optional<String> readKey() throws IOException {
+        Optional<String> text = read(key());
+        int end = text.map(all -> all.indexOf("-----BEGIN " + CHECKSUM)).orElse(-1);
+        if (end < 0) {
+            return text;
+        }
+        String content = text.get().substring(0, end);
+        if (!text.get().equals(content + checksum(content))) {
+            throw new IOException(key().path() + " is damaged: its checksum is wrong");
+        }
+        return Optional.of(content);
+    }
+
+    /// A root signs itself, unless it is an external CA's intermediate one; other programs read that file, so it has no
+    /// checksum.
+    private static boolean areIntact(List<X509Certificate> roots, List<X509Certificate> chain) {
+        Predicate<X509Certificate> claimsRoot =
+                root -> root.getSubjectX500Principal().equals(root.getIssuerX500Principal());
+        return roots.stream().filter(claimsRoot).allMatch(root -> isSigned(root, root))
+                && roots.stream()
+                        .anyMatch(
+                                root -> claimsRoot.test(root) || chain.stream().anyMatch(own -> isSigned(own, root)));
+    }
+
+    private static boolean isSigned(X509Certificate certificate, X509Certificate by) {
+        try {
+            certificate.verify(by.getPublicKey());
+            return certificate.getIssuerX500Principal().equals(by.getSubjectX500Principal());
+        } catch (GeneralSecurityException _) {
+            return false;
+        }
     }
 
     private String kept(String keys) {
@@ -75,7 +123,7 @@ public final class CertificateFiles {
 
     /// Whether [#unlock] must be called before [#load].
     public synchronized boolean isLocked() throws IOException {
-        Optional<String> text = read(key());
+        Optional<String> text = readKey();
         return unlockKey.isEmpty()
                 && text.isPresent()
                 && !parsed(key(), () -> Pem.blocks(text.get(), SEALED)).isEmpty();
@@ -85,7 +133,7 @@ public final class CertificateFiles {
     ///
     /// @return false if it is wrong
     public synchronized boolean unlock(EncryptionKey key) throws IOException {
-        String text = read(key()).orElse("");
+        String text = readKey().orElse("");
         for (byte[] sealed : Pem.blocks(text, SEALED)) {
             try {
                 byte[] _ = key.open(sealed, BOUND);
@@ -102,7 +150,7 @@ public final class CertificateFiles {
     /// @throws IOException if the files are damaged, do not belong together, or are locked
     public synchronized Optional<Credentials> load() throws IOException {
         Optional<String> rootsText = read(roots());
-        Optional<String> text = read(key());
+        Optional<String> text = readKey();
         if (rootsText.isEmpty() || text.isEmpty()) {
             return Optional.empty();
         }
@@ -115,8 +163,8 @@ public final class CertificateFiles {
             }
             return new Credentials(Pem.key(keys), Pem.certificates(text.get()), roots);
         });
-        if (roots.isEmpty()) {
-            throw new IOException(roots().path() + " is damaged: it contains no certificate");
+        if (!areIntact(roots, credentials.chain())) {
+            throw new IOException(roots().path() + " is damaged: it contains no certificate with a valid signature");
         }
         if (credentials.chain().isEmpty() || !credentials.keyFits()) {
             throw new IOException(key().path() + " is damaged: its key and certificate do not belong together");

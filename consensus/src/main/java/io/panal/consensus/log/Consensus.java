@@ -5,7 +5,6 @@ import io.panal.core.member.LogAdmission;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import java.io.IOException;
-import java.net.BindException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -27,6 +26,7 @@ import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
+import org.apache.ratis.util.ExitUtils;
 
 /// This node as a member of the swarm's replicated log.
 public final class Consensus implements AutoCloseable {
@@ -222,21 +222,25 @@ public final class Consensus implements AutoCloseable {
             throw startFailure(e);
         }
         PauseMonitor.stop(server);
+        division().ifPresent(own -> forEachAddress(List.copyOf(own.getRaftConf().getCurrentPeers())));
         watch.begin();
         elections.begin();
     }
 
     private IOException startFailure(Exception thrown) {
         Throwable first = thrown;
+        // Ratis 3.3.0 wants to end the process only when its server cannot listen.
+        boolean isPort = false;
         for (Throwable cause = thrown; cause != null; cause = cause.getCause()) {
             if (cause instanceof DamagedLogException damaged) {
                 return damaged;
             }
-            if (cause instanceof BindException) {
-                return new IOException(
-                        "the port %s cannot be opened: %s".formatted(settings.listen(), cause.getMessage()), thrown);
-            }
+            isPort |= cause instanceof ExitUtils.ExitException;
             first = cause;
+        }
+        if (isPort) {
+            return new IOException(
+                    "the port %s cannot be opened: %s".formatted(settings.listen(), first.getMessage()), thrown);
         }
         return new IOException("the log in %s cannot be opened: %s".formatted(settings.directory(), first), thrown);
     }
@@ -378,8 +382,9 @@ public final class Consensus implements AutoCloseable {
         return new JoiningInformation(generation.number(), keys.keys(), addressBook.all(), members);
     }
 
+    /// Returns when the files are free, also if another thread has begun to close them.
     @Override
-    public void close() {
+    public synchronized void close() {
         watch.end();
         elections.close();
         try {

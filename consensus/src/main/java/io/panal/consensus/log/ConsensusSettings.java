@@ -45,6 +45,10 @@ public record ConsensusSettings(
         return directory.resolve("member");
     }
 
+    Path extent() {
+        return directory.resolve("last-entry");
+    }
+
     Path generation() {
         return directory.resolve("generation");
     }

@@ -1,5 +1,7 @@
 package io.panal.consensus.log;
 
+import static java.lang.System.Logger.Level.WARNING;
+
 import io.panal.kernel.disk.DurableFile;
 import java.io.IOException;
 import java.io.StringReader;
@@ -22,19 +24,26 @@ import org.apache.ratis.util.MD5FileUtil;
 /// Checks a member's files before Ratis opens them, because Ratis passes over some kinds of damage and does not name
 /// the file for others. A snapshot's content is checked while it is loaded.
 final class LogCheck {
+    private static final System.Logger LOG = System.getLogger(LogCheck.class.getName());
+
     private LogCheck() {}
 
     /// @throws DamagedLogException for the first file that is damaged or missing
     static void verify(ConsensusSettings settings) throws IOException {
-        for (Path own : List.of(settings.keys(), settings.memberName(), settings.addresses(), settings.generation())) {
+        for (Path own : List.of(settings.keys(), settings.memberName(), settings.generation())) {
             if (load(own).isEmpty() && (own.equals(settings.keys()) || own.equals(settings.memberName()))) {
                 throw new DamagedLogException(own, "it is missing");
             }
         }
+        dropIfUnreadable(settings.addresses());
+        if (list(settings.log()).stream().filter(Files::isDirectory).count() > 1) {
+            throw new DamagedLogException(
+                    settings.log(), "it contains two logs, as when a backup is unpacked over the directory swarm");
+        }
         Path group = Generation.of(settings).directory(settings);
         Path current = group.resolve("current");
         long snapshot = newestSnapshot(group.resolve("sm"));
-        long term = verifySegments(current, snapshot);
+        long term = verifySegments(current, snapshot, settings.extent());
         verifyVote(current.resolve("raft-meta"), term);
         Path members = current.resolve("raft-meta.conf");
         verifyMembers(members, snapshot >= 0);
@@ -49,6 +58,16 @@ final class LogCheck {
             return new DurableFile(file).load();
         } catch (IOException unreadable) {
             throw new DamagedLogException(unreadable);
+        }
+    }
+
+    /// The list of members has their first addresses, and they announce later ones.
+    private static void dropIfUnreadable(Path addresses) throws IOException {
+        try {
+            var _ = load(addresses);
+        } catch (DamagedLogException damaged) {
+            LOG.log(WARNING, () -> "learning the managers' addresses again reason=" + damaged.getMessage());
+            Files.delete(addresses);
         }
     }
 
@@ -92,7 +111,7 @@ final class LogCheck {
     }
 
     /// @return the term of the last entry; -1 if there is none
-    private static long verifySegments(Path directory, long snapshot) throws IOException {
+    private static long verifySegments(Path directory, long snapshot, Path extent) throws IOException {
         List<SegmentFile> segments = list(directory).stream()
                 .flatMap(file -> SegmentFile.of(file).stream())
                 .sorted(Comparator.comparingLong(SegmentFile::first))
@@ -110,6 +129,12 @@ final class LogCheck {
                 term = last.get().getTerm();
                 next = Math.max(next, last.get().getIndex() + 1);
             }
+        }
+        long noted = LogExtent.read(extent);
+        if (next <= noted) {
+            throw new DamagedLogException(
+                    directory,
+                    "the entries %d to %d are missing, which it had according to %s".formatted(next, noted, extent));
         }
         return term;
     }

@@ -29,6 +29,7 @@ final class MemberWatch implements MemberEvents {
     private final ConsensusSettings settings;
     private final ConsensusListener listener;
     private final DiskRoom room;
+    private final LogExtent extent;
     private final Thread watch;
     private volatile boolean ended;
     private long checks;
@@ -50,6 +51,7 @@ final class MemberWatch implements MemberEvents {
         this.settings = settings;
         this.listener = listener;
         this.room = new DiskRoom(settings.directory());
+        extent = new LogExtent(settings.extent());
         watch = Thread.ofPlatform().daemon().name("consensus-watch").unstarted(this::check);
     }
 
@@ -59,6 +61,12 @@ final class MemberWatch implements MemberEvents {
     }
 
     void end() {
+        if (!ended) {
+            consensus
+                    .division()
+                    .filter(own -> own.getInfo().getLifeCycleState() == LifeCycle.State.RUNNING)
+                    .ifPresent(own -> extent.note(own.getRaftLog()));
+        }
         ended = true;
         LockSupport.unpark(watch);
     }
@@ -212,6 +220,7 @@ final class MemberWatch implements MemberEvents {
                 // Before that, there is no applied index.
                 if (state == LifeCycle.State.RUNNING) {
                     checkProgress(division);
+                    extent.note(division.getRaftLog());
                 }
             }
         });

@@ -343,7 +343,7 @@ class ConsensusTest {
             socket.bind(new InetSocketAddress(InetAddress.getByName("127.0.0.1"), node.port));
             assertThatThrownBy(() -> Consensus.bootstrap(node.settings(), node.hosted(), node.securePort()))
                     .isInstanceOf(IOException.class)
-                    .hasMessageContaining("cannot be opened");
+                    .hasMessageContaining(node.port + " cannot be opened");
         }
     }
 

@@ -129,8 +129,12 @@ class DamageTest {
     @ValueSource(ints = {0, 1 << 20})
     void aWriteThatAPowerFailureCutShortIsNoDamage(int zeros) throws Exception {
         cluster.write("acknowledged");
+        cluster.stop(first);
+        byte[] noted = Files.readAllBytes(file("last-entry"));
+        first.restart();
         write(1, 5000);
         cluster.stop(first);
+        Files.write(file("last-entry"), noted);
         Path file = file(OPEN_SEGMENT);
         Files.write(file, Arrays.copyOf(Arrays.copyOf(Files.readAllBytes(file), 4096), 4096 + zeros));
 
@@ -141,7 +145,7 @@ class DamageTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {OPEN_SEGMENT, SNAPSHOT, "raft-meta\\.conf", "member", "data-keys", "addresses"})
+    @ValueSource(strings = {OPEN_SEGMENT, SNAPSHOT, "raft-meta\\.conf", "member", "data-keys"})
     void aMemberDoesNotStartWithADamagedFileAndNamesIt(String name) throws Exception {
         write(3, 100);
         takeSnapshot();
@@ -183,6 +187,44 @@ class DamageTest {
         assertThatThrownBy(first::restart)
                 .isInstanceOf(DamagedLogException.class)
                 .hasMessageContaining("raft-meta");
+    }
+
+    @Test
+    void aLogThatHasLostItsEndIsDamaged() throws Exception {
+        write(10, 1000);
+        cluster.stop(first);
+        Path file = file(OPEN_SEGMENT);
+        Files.write(file, Arrays.copyOf(Files.readAllBytes(file), 4096));
+
+        assertThatThrownBy(first::restart)
+                .isInstanceOf(DamagedLogException.class)
+                .hasMessageContaining("are missing");
+
+        Files.delete(file("last-entry"));
+        first.restart();
+        Cluster.await("the rest", () -> first.state.all().size() == 3);
+    }
+
+    @Test
+    void twoLogsInOneDirectoryAreDamage() throws Exception {
+        cluster.stop(first);
+        Files.createDirectory(first.directory.resolve("log").resolve("727dfd99-0000-3b9a-9b49-e23e74148c3c"));
+
+        assertThatThrownBy(first::restart)
+                .isInstanceOf(DamagedLogException.class)
+                .hasMessageContaining("backup");
+    }
+
+    @Test
+    void damagedAddressesAreLearnedAgain() throws Exception {
+        MemberUnderTest second = cluster.join("b");
+        cluster.write("before");
+        cluster.stop(first);
+        damage(file("addresses"));
+
+        first.restart();
+
+        assertThat(first.consensus.addresses()).containsEntry(second.nodeId, "127.0.0.1:" + second.port);
     }
 
     @Test

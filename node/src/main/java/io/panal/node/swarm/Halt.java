@@ -30,7 +30,7 @@ record Halt(Cause cause, String why, boolean alone) {
         return """
             This manager's copy of the swarm is unusable: %s. Containers keep running. If the other managers have a \
             quorum, this one fetches the state from them by itself. If they have none, run "docker swarm init \
-            --force-new-cluster" on an undamaged manager. If there is no other manager, run "docker swarm leave \
-            --force" here, which removes the swarm and its tasks, and restore a backup.""".formatted(damage);
+            --force-new-cluster" on an undamaged manager. If there is no other manager, restore a backup; \
+            without one, run "docker swarm leave --force" here, which removes the swarm and its tasks.""".formatted(damage);
     }
 }

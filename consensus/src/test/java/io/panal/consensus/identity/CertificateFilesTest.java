@@ -1,0 +1,51 @@
+package io.panal.consensus.identity;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.KeyPair;
+import java.time.Instant;
+import java.util.List;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class CertificateFilesTest {
+    @TempDir
+    private Path directory;
+
+    /// Of a trusted root, TLS uses only the name and the key.
+    private static List<Object> used(Credentials credentials) {
+        var root = credentials.roots().getFirst();
+        return List.of(
+                credentials.keyText(), credentials.chainText(), root.getSubjectX500Principal(), root.getPublicKey());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"swarm-node.key", "swarm-root-ca.crt"})
+    void fourWrongBytesAreFoundOrChangeNothing(String name) throws IOException {
+        Authority authority = Authority.create(Instant.now());
+        KeyPair key = SigningRequest.newKey();
+        var certificate = authority.issue(
+                new SigningRequest(key.getPublic()),
+                new NodeName("node", NodeRole.WORKER, "cluster"),
+                Instant.now(),
+                Authority.NODE_VALIDITY);
+        var saved = new Credentials(key.getPrivate(), List.of(certificate), List.of(authority.certificate()));
+        new CertificateFiles(directory).save(saved);
+        Path file = directory.resolve(name);
+        String intact = Files.readString(file);
+
+        for (int at = 0; at < intact.length() - 4; at += 3) {
+            Files.writeString(file, intact.substring(0, at) + "XXXX" + intact.substring(at + 4));
+            try {
+                Credentials loaded = new CertificateFiles(directory).load().orElseThrow();
+                assertThat(used(loaded)).as("damage at %d", at).isEqualTo(used(saved));
+            } catch (IOException found) {
+                assertThat(found).hasMessageContaining(file + " is damaged");
+            }
+        }
+    }
+}
