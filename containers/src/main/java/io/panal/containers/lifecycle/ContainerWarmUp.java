@@ -94,6 +94,8 @@ final class ContainerWarmUp {
     /// Sends a line through a pipe.
     private void print() throws IOException, InterruptedException {
         var directory = settings.pipes(NOBODY);
+        // A daemon may have died during its rehearsal.
+        Directories.delete(directory);
         Files.createDirectories(directory);
         var streams = ProcessStreams.in(directory, "", true, false);
         streams.make();

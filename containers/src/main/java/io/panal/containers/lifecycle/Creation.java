@@ -67,8 +67,10 @@ final class Creation {
         var top = chain.isEmpty() ? "" : chain.getLast();
         var directory = settings.directory(plan.id());
         var process = process(plan, image.configuration().process(), layers.accounts(top));
-        Files.createDirectories(directory);
+        var leftovers = new Leftovers(settings);
+        leftovers.mark(plan.id());
         try {
+            Files.createDirectories(directory);
             HostFiles.write(directory, plan.host(), settings.defaults().resolvers());
             var specification = new RuntimeSpecification(plan, process, host, directory, settings.cgroup(plan)).json();
             var kept = new ContainerRecords.Kept(plan, image.digest());
@@ -76,12 +78,13 @@ final class Creation {
             var mounts = tasks.prepare(plan.id(), top);
             VolumeCopy.fill(plan, () -> top.isEmpty() ? List.of() : layers.layers(top), volumes, directory);
             CollectorFile.write(directory, plan, image.digest(), createdAt);
+            leftovers.unmark(plan.id());
             var container = track(new ContainerRecords.Found(kept, createdAt));
             container.mountedBy(mounts);
             return container;
         } catch (IOException failed) {
             records.delete(plan.id());
-            Directories.delete(directory);
+            leftovers.delete(plan.id());
             throw failed;
         }
     }

@@ -176,6 +176,8 @@ final class Lifecycle {
     private void delete(TrackedContainer container) throws IOException {
         String id = container.id();
         supervisor.disconnect(container.view());
+        var leftovers = new Leftovers(settings);
+        leftovers.mark(id);
         records.delete(id);
         var request = RemoveSnapshotRequest.newBuilder()
                 .setSnapshotter(Containerd.SNAPSHOTTER)
@@ -184,8 +186,7 @@ final class Lifecycle {
         Containerd.remove(() -> containerd.snapshots().remove(request));
         container.output.close();
         volumes.leave(container.plan());
-        Directories.delete(settings.directory(id));
-        Directories.delete(settings.pipes(id));
+        leftovers.delete(id);
         // The runtime removes the control group with the task, but not if it was killed while it created the
         // container.
         ControlGroups.removeEmpty(settings.cgroup(container.plan()));

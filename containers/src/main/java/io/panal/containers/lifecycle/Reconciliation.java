@@ -10,10 +10,7 @@ import io.panal.containers.specification.VolumeMounts;
 import io.panal.containers.store.Containerd;
 import io.panal.containers.store.OrphanedShims;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Set;
@@ -46,7 +43,8 @@ final class Reconciliation implements ContainerdEvents.Heard {
     /// Finds the containers of earlier daemons, and returns when their states agree with containerd's tasks.
     void recover(ContainersSettings settings, ContainerRecords records, Creation creation, VolumeMounts volumes)
             throws IOException {
-        Set<String> recorded = records.readAll(entries(settings.data()), found -> {
+        var leftovers = new Leftovers(settings);
+        Set<String> recorded = records.readAll(leftovers.directories(), found -> {
             var container = creation.track(found);
             if (container.state().isRunning()) {
                 keepMounted(container, volumes);
@@ -55,8 +53,7 @@ final class Reconciliation implements ContainerdEvents.Heard {
             }
             tracked.add(container);
         });
-        sweep(settings.data(), recorded);
-        sweep(settings.run(), recorded);
+        leftovers.sweep(recorded);
         Set<String> withTask = listTasks();
         for (var container : suspects(withTask)) {
             try {
@@ -74,31 +71,6 @@ final class Reconciliation implements ContainerdEvents.Heard {
             volumes.takeAll(container.plan());
         } catch (IOException failed) {
             LOG.log(Level.WARNING, () -> "cannot mount volumes id=%s reason=%s".formatted(container.id(), failed));
-        }
-    }
-
-    /// The names of the containers' directories.
-    private static Set<String> entries(Path parent) throws IOException {
-        var directory = parent.resolve("containers");
-        if (!Files.isDirectory(directory)) {
-            return Set.of();
-        }
-        try (var entries = Files.list(directory)) {
-            return entries.map(entry -> entry.getFileName().toString()).collect(Collectors.toSet());
-        }
-    }
-
-    /// Deletes directories of containers that do not exist. A daemon may have died while it removed a container.
-    private static void sweep(Path parent, Set<String> recorded) throws IOException {
-        for (String name : entries(parent)) {
-            Path left = parent.resolve("containers").resolve(name);
-            try {
-                if (!recorded.contains(name)) {
-                    Directories.delete(left);
-                }
-            } catch (IOException | UncheckedIOException failed) {
-                LOG.log(Level.WARNING, () -> "cannot delete a leftover path=%s reason=%s".formatted(left, failed));
-            }
         }
     }
 

@@ -2,6 +2,7 @@ package io.panal.containers.lifecycle;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.panal.containerd.containers.DeleteContainerRequest;
 import io.panal.containerd.process.Process;
 import io.panal.containerd.tasks.ListTasksRequest;
 import io.panal.containers.plan.ContainerPlan;
@@ -197,10 +198,28 @@ class CrashTest {
         host.killDaemon();
         Files.createDirectories(orphan.resolve("below"));
         Files.writeString(orphan.resolve("below/file"), "x");
+        var marks = Files.createDirectories(host.directory.resolve("data/unfinished"));
+        Files.createFile(marks.resolve(orphan.getFileName()));
 
         host.startDaemon();
 
         assertThat(orphan).doesNotExist();
+        assertThat(marks).isEmptyDirectory();
+    }
+
+    @Test
+    void aDirectoryWithoutARecordStaysUnlessItsRemovalHadBegun() throws Exception {
+        var dockers = Files.createDirectories(host.directory.resolve("data/containers/" + Host.id()));
+        Files.writeString(dockers.resolve("config.v2.json"), "{}");
+        var lost = host.containers.create(Host.plan("true")).id();
+        var request = DeleteContainerRequest.newBuilder().setId(lost).build();
+        var _ = host.containerd.containers().delete(request);
+        host.killDaemon();
+
+        host.startDaemon();
+
+        assertThat(dockers.resolve("config.v2.json")).hasContent("{}");
+        assertThat(host.directory.resolve("data/containers/" + lost)).isNotEmptyDirectory();
     }
 
     @Test

@@ -1,0 +1,91 @@
+package io.panal.containers.lifecycle;
+
+import io.panal.containers.plan.ContainersSettings;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Deletes the directories that an unfinished creation or removal of a container has left, and no others.
+///
+/// A missing record proves nothing: the directory may be Docker's, or containerd may have lost its database. So an
+/// empty file `unfinished/ID` in the data root marks the time in which a directory may have no record.
+final class Leftovers {
+    private static final System.Logger LOG = System.getLogger(Leftovers.class.getName());
+
+    private final ContainersSettings settings;
+    private final Path marks;
+
+    Leftovers(ContainersSettings settings) {
+        this.settings = settings;
+        this.marks = settings.data().resolve("unfinished");
+    }
+
+    /// Allows the next daemon to delete a container's directories if it has no record. Never fails, because a
+    /// removal must work on a full disk.
+    void mark(String id) {
+        try {
+            Files.write(Files.createDirectories(marks).resolve(id), new byte[0]);
+        } catch (IOException failed) {
+            LOG.log(
+                    Level.WARNING,
+                    () -> "cannot mark a container; a crash now would leave its files id=%s reason=%s"
+                            .formatted(id, failed));
+        }
+    }
+
+    void unmark(String id) throws IOException {
+        Files.deleteIfExists(marks.resolve(id));
+    }
+
+    /// Deletes a container's directories, and then its mark.
+    void delete(String id) throws IOException {
+        Directories.delete(settings.directory(id));
+        Directories.delete(settings.pipes(id));
+        unmark(id);
+    }
+
+    /// The names of the containers' directories in the data root.
+    Set<String> directories() throws IOException {
+        return names(settings.data().resolve("containers"));
+    }
+
+    /// Deletes the marked directories without a record, and reports the unmarked ones in one line.
+    ///
+    /// @param recorded ids of all records in containerd
+    void sweep(Set<String> recorded) throws IOException {
+        for (String id : names(marks)) {
+            try {
+                if (recorded.contains(id)) {
+                    unmark(id);
+                } else {
+                    delete(id);
+                }
+            } catch (IOException | UncheckedIOException failed) {
+                LOG.log(Level.WARNING, () -> "cannot delete a leftover id=%s reason=%s".formatted(id, failed));
+            }
+        }
+        List<String> unknown = directories().stream()
+                .filter(id -> !recorded.contains(id))
+                .sorted()
+                .toList();
+        if (!unknown.isEmpty()) {
+            LOG.log(Level.WARNING, () -> """
+                    set aside directories of unknown containers; they are Docker's, or containerd has lost its \
+                    database. They stay until you delete them count=%d first=%s""".formatted(unknown.size(), settings.directory(unknown.getFirst())));
+        }
+    }
+
+    private static Set<String> names(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return Set.of();
+        }
+        try (var entries = Files.list(directory)) {
+            return entries.map(entry -> entry.getFileName().toString()).collect(Collectors.toSet());
+        }
+    }
+}
