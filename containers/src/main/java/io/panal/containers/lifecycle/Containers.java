@@ -257,7 +257,7 @@ public final class Containers implements AutoCloseable {
         if (plan.process().stopSignal().isPresent()) {
             return plan.process().stopSignal();
         }
-        return images.find(plan.image())
+        return images.findWhole(plan.image())
                 .map(image -> image.configuration().process().stopSignal())
                 .filter(name -> !name.isEmpty());
     }

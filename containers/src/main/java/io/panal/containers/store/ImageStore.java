@@ -30,6 +30,7 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
 
 /// The images on this host: names, blobs and unpacked layers, which containerd stores. Start at [#find], and at
 /// [#begin] to add an image.
@@ -145,9 +146,59 @@ public final class ImageStore {
     }
 
     /// Finds an image by name.
+    ///
+    /// @throws ContainersException FAILED if the image is damaged; the message says what to do
     public Optional<StoredImage> find(String name) throws ContainersException {
         var target = names.get(name);
-        return target == null ? Optional.empty() : Optional.of(describe(target.getDigest()));
+        if (target == null) {
+            return Optional.empty();
+        }
+        var damage = damage(target.getDigest());
+        if (damage.isPresent()) {
+            throw new ContainersException(
+                    ContainersException.Reason.FAILED,
+                    "image %s is damaged (%s): remove it with \"docker rmi -f %s\", then pull or build it again"
+                            .formatted(name, damage.get(), isInternal(name) ? target.getDigest() : name));
+        }
+        return Optional.of(describe(target.getDigest()));
+    }
+
+    /// As [#find], but a damaged image counts as absent. For callers that also work after an image's removal.
+    public Optional<StoredImage> findWhole(String name) throws ContainersException {
+        return isDamaged(name) ? Optional.empty() : find(name);
+    }
+
+    /// Whether the name belongs to an image whose documents or layers cannot be read.
+    public boolean isDamaged(String name) throws ContainersException {
+        var target = names.get(name);
+        return target != null && damage(target.getDigest()).isPresent();
+    }
+
+    /// The names of all damaged images, by the digest of their manifest or index.
+    public Map<String, List<String>> damaged() throws ContainersException {
+        var damaged = new TreeMap<String, List<String>>();
+        for (var image : namesByDigest().entrySet()) {
+            if (damage(image.getKey()).isPresent()) {
+                damaged.put(image.getKey(), image.getValue());
+            }
+        }
+        return damaged;
+    }
+
+    /// Why an image cannot be read; empty if it can, or if it has been removed meanwhile.
+    private Optional<String> damage(String digest) throws ContainersException {
+        try {
+            if (!described.containsKey(digest)) {
+                described.put(digest, load(digest));
+            }
+            return Optional.empty();
+        } catch (ContainersException | JacksonException failed) {
+            if (failed instanceof ContainersException refused
+                    && refused.reason() == ContainersException.Reason.UNAVAILABLE) {
+                throw refused;
+            }
+            return nameOf(digest).map(_ -> DamagedData.reason(failed));
+        }
     }
 
     /// All images, ordered by digest. One that cannot be read is left out, with a line in the log.
@@ -162,8 +213,8 @@ public final class ImageStore {
                 }
                 LOG.log(
                         Level.WARNING,
-                        () -> "set aside an image names=%s reason=%s"
-                                .formatted(image.getValue(), DamagedData.reason(damaged)));
+                        () -> "set aside an image names=%s digest=%s reason=%s"
+                                .formatted(image.getValue(), image.getKey(), DamagedData.reason(damaged)));
             }
         }
         return List.copyOf(images);
@@ -338,7 +389,7 @@ public final class ImageStore {
     }
 
     private Described load(String digest) throws ContainersException {
-        var document = readAll(digest);
+        var document = readChecked(digest);
         var manifest = ImageDocuments.manifest(document);
         if (manifest.isEmpty()) {
             for (var blob : ImageDocuments.indexed(document)) {
@@ -349,9 +400,18 @@ public final class ImageStore {
             throw new ContainersException(ContainersException.Reason.MISSING, "missing manifest of index " + digest);
         }
         var id = manifest.get().configuration().digest();
-        var configuration = ImageDocuments.configuration(id, readAll(id));
+        var configuration = ImageDocuments.configuration(id, readChecked(id));
         var itself = new ImageManifest(ImageDocuments.mediaType(document), digest, document.length);
         return new Described(itself, manifest.get(), configuration, measured(configuration), createdAt(configuration));
+    }
+
+    private byte[] readChecked(String digest) throws ContainersException {
+        var document = readAll(digest);
+        if (digest.startsWith("sha256:") && !digest.equals(ImageDocuments.digest(document))) {
+            throw new ContainersException(
+                    ContainersException.Reason.FAILED, "blob %s does not match its digest".formatted(digest));
+        }
+        return document;
     }
 
     /// Some builders omit the time, or write an invalid one.

@@ -96,7 +96,7 @@ final class ContainerJson {
                 .images()
                 .nameOf(container.image())
                 .orElse(container.plan().image());
-        return containers.images().find(made);
+        return containers.images().findWhole(made);
     }
 
     /// The container's command, beginning with the program.
@@ -155,10 +155,11 @@ final class ContainerJson {
     private String called(Container container, ContainerDetails details) throws ContainersException {
         String asked = ContainerDetails.image(container);
         String id = imageId(container);
-        boolean isSame = new ImageNames(containers.images())
-                .find(asked)
-                .filter(image -> image.configuration().id().equals(id))
-                .isPresent();
+        ImageNames names = new ImageNames(containers.images());
+        boolean isSame = !names.isDamaged(asked)
+                && names.find(asked)
+                        .filter(image -> image.configuration().id().equals(id))
+                        .isPresent();
         return isSame || !details.isOfUser() ? asked : id;
     }
 
@@ -170,9 +171,18 @@ final class ContainerJson {
         }
     }
 
-    /// Adds the size of the files that the container has written, and of these with its image.
+    /// Adds the size of the files that the container has written, and of these with its image. Adds nothing if
+    /// containerd has lost the container's layer, so that the other containers are still listed.
     void measure(ObjectNode node, Container container) throws IOException {
-        long written = containers.writtenBytes(container.id());
+        long written;
+        try {
+            written = containers.writtenBytes(container.id());
+        } catch (ContainersException failed) {
+            if (failed.reason() == ContainersException.Reason.MISSING) {
+                return;
+            }
+            throw failed;
+        }
         Optional<StoredImage> image = image(container);
         node.put("SizeRw", written);
         node.put("SizeRootFs", written + image.map(StoredImage::sizeBytes).orElse(0L));

@@ -274,12 +274,20 @@ final class ImageCalls {
     /// Given a name, removes only this name, and the image with its last one; given an id, removes all names.
     private void remove(Call call) throws IOException {
         String asked = call.name("name");
+        ImageParameters.Removal order = call.read(ImageParameters.Removal.class);
+        boolean force = order.force();
+        Optional<Map.Entry<String, List<String>>> damaged = force ? names.findDamaged(asked) : Optional.empty();
+        if (damaged.isPresent()) {
+            JsonBodies.json(
+                    call,
+                    200,
+                    deleteDamaged(damaged.get().getKey(), damaged.get().getValue()));
+            return;
+        }
         StoredImage image = requirePlainly(asked);
         ImageJson.Shown shown = imageJson.shown(image);
         boolean byName = names.isName(asked);
         boolean last = !byName || shown.tags().size() <= 1;
-        ImageParameters.Removal order = call.read(ImageParameters.Removal.class);
-        boolean force = order.force();
         RequestedPlatforms.require(image, ImageNames.familiar(asked), order.platforms());
         if (!force && !order.platforms().isEmpty()) {
             throw new HttpRefusal(
@@ -310,6 +318,17 @@ final class ImageCalls {
         JsonBodies.json(call, 200, deleted);
     }
 
+    /// Removes all names, because any of them would keep the damaged blobs, and a pull would use these again.
+    private ArrayNode deleteDamaged(String digest, List<String> itsNames) throws IOException {
+        ArrayNode deleted = JsonBodies.object().putArray("deleted");
+        for (String name : itsNames) {
+            untag(digest, name, deleted);
+        }
+        deleted.addObject().put("Deleted", digest);
+        publish("delete", digest, digest);
+        return deleted;
+    }
+
     /// The image's digest names in a repository, if its last tag there is removed.
     private static List<String> digestsLeft(List<String> names, Reference gone) {
         List<String> others = names.stream()
@@ -324,10 +343,14 @@ final class ImageCalls {
     }
 
     private void untag(StoredImage image, String name, ArrayNode deleted) throws IOException {
+        untag(image.configuration().id(), name, deleted);
+    }
+
+    private void untag(String id, String name, ArrayNode deleted) throws IOException {
         store.remove(name);
         if (!ImageStore.isInternal(name)) {
             deleted.addObject().put("Untagged", ContainerJson.familiar(name));
-            publish("untag", image.configuration().id(), ContainerJson.familiar(name));
+            publish("untag", id, ContainerJson.familiar(name));
         }
     }
 

@@ -7,6 +7,7 @@ import io.panal.http.HttpRefusal;
 import io.panal.images.reference.InvalidReferenceException;
 import io.panal.images.reference.Reference;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// Finds an image by its name, its id, or the beginning of its id.
@@ -62,11 +63,34 @@ final class ImageNames {
     }
 
     private Optional<StoredImage> named(String text) throws ContainersException {
+        Optional<String> name = storedName(text);
+        return name.isEmpty() ? Optional.empty() : store.find(name.get());
+    }
+
+    private static Optional<String> storedName(String text) {
         try {
-            return store.find(stored(Reference.parse(text)));
+            return Optional.of(stored(Reference.parse(text)));
         } catch (InvalidReferenceException noName) {
             return Optional.empty();
         }
+    }
+
+    /// Whether the text is the name of a damaged image.
+    boolean isDamaged(String text) throws ContainersException {
+        Optional<String> name = storedName(text);
+        return name.isPresent() && store.isDamaged(name.get());
+    }
+
+    /// The damaged image with this name, or whose digest begins with at least 12 such digits.
+    ///
+    /// @return its digest and all its names
+    Optional<Map.Entry<String, List<String>>> findDamaged(String text) throws ContainersException {
+        Optional<String> name = storedName(text).filter(store::has);
+        String digits = text.replaceFirst("^sha256:", "");
+        return store.damaged().entrySet().stream()
+                .filter(image -> name.map(image.getValue()::contains)
+                        .orElseGet(() -> digits.length() >= 12 && image.getKey().startsWith("sha256:" + digits)))
+                .findFirst();
     }
 
     /// Whether the text is an image's name, not an id.

@@ -95,7 +95,7 @@ final class NetworkWork implements AutoCloseable {
         if (service.isEmpty() || dataplane.attached(task.value()).isEmpty()) {
             return Optional.empty();
         }
-        Set<Integer> exposed = images.find(container.plan().image()).stream()
+        Set<Integer> exposed = images.findWhole(container.plan().image()).stream()
                 .flatMap(image -> image.configuration().ports().stream())
                 // An image that exposes a range does not say which of its ports the program uses.
                 .filter(port -> port.matches("[0-9]{1,5}/tcp"))
