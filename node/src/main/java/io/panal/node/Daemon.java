@@ -359,7 +359,7 @@ public final class Daemon {
             start.awaits("containerd");
             ContainerdProcess process = ContainerdProcess.start(
                     options.directories().data(), options.directories().run());
-            Containerd client = Containerd.connect(process.socket());
+            Containerd client = process.connect();
             start.awaits("this host's containers and networks");
             Containers containers = Containers.open(client, containerSettings(), (event, container) -> {
                 swarm.get().ifPresent(node -> node.handleEvent(event));

@@ -1,5 +1,7 @@
 package io.panal.containers.store;
 
+import io.grpc.Status;
+import io.panal.containers.plan.ContainersException;
 import io.panal.core.Patience;
 import io.panal.kernel.system.Priority;
 import io.panal.kernel.system.ProcessActivity;
@@ -8,6 +10,7 @@ import java.lang.System.Logger.Level;
 import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -19,6 +22,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// Panal's own containerd process, with its own directories and socket.
 ///
@@ -32,6 +37,9 @@ public final class ContainerdProcess implements AutoCloseable {
     private static final Duration STOP_PATIENCE = Duration.ofSeconds(10);
     private static final Duration LOOK_AGAIN = Duration.ofMillis(3);
     private static final Duration PAUSE_BETWEEN_STARTS = Duration.ofSeconds(1);
+    private static final String DATABASE_PLUGIN = "io.containerd.metadata.v1.bolt";
+    private static final Pattern DATABASE_FAILURE =
+            Pattern.compile("failed to load plugin " + Pattern.quote(DATABASE_PLUGIN) + "\" error=\"?([^\"]*)");
 
     private final Path root;
     private final Path state;
@@ -64,6 +72,42 @@ public final class ContainerdProcess implements AutoCloseable {
     /// @param run its directory `containerd` contains the socket and what may be lost at a reboot
     public static ContainerdProcess start(Path data, Path run) throws IOException {
         return new ContainerdProcess(data.resolve("containerd"), run.resolve("containerd"));
+    }
+
+    /// Connects to this containerd.
+    ///
+    /// @throws IOException if containerd could not open its database. It is ended then, because it never tries
+    ///     again, and the daemon after the repair would adopt it
+    public Containerd connect() throws IOException {
+        try {
+            return Containerd.connect(socket());
+        } catch (ContainersException refused) {
+            if (Status.fromThrowable(refused).getCode() != Status.Code.UNIMPLEMENTED) {
+                throw refused;
+            }
+            close();
+            throw new IOException(whyIncomplete(refused), refused);
+        }
+    }
+
+    /// containerd 1.6 listens even if a plugin has failed, and tells the reason only to its log.
+    private String whyIncomplete(ContainersException refused) throws IOException {
+        Path log = state.resolve("containerd.log");
+        Optional<String> cause;
+        try (var lines = Files.lines(log, StandardCharsets.ISO_8859_1)) {
+            cause = lines.map(DATABASE_FAILURE::matcher)
+                    .filter(Matcher::find)
+                    .map(failure -> failure.group(1))
+                    .reduce((_, later) -> later);
+        }
+        if (cause.isEmpty()) {
+            return "containerd started without a part that Panal needs (%s); see %s".formatted(refused.text(), log);
+        }
+        // Moving only the file is not enough: the snapshotter's own database would still have the layers' names.
+        return """
+                containerd cannot open its database %s: %s. If the file is damaged, move the whole directory %s away \
+                and start the daemon again, or restart the host if containers still run. Containers and images must \
+                then be made again; volumes and the containers' log files stay. See %s""".formatted(root.resolve(DATABASE_PLUGIN).resolve("meta.db"), cause.get(), root, log);
     }
 
     /// The path of containerd's socket.

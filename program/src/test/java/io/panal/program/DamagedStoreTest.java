@@ -1,0 +1,103 @@
+package io.panal.program;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/// A daemon starts after containerd's files were damaged.
+class DamagedStoreTest {
+    private static final String IMPORT = "docker import root.tar plain\n";
+    private static final String PREPARE = """
+            mkdir -p root/bin && cp "$(command -v busybox)" root/bin/busybox && tar -C root -cf root.tar .
+            docker import root.tar plain
+            docker run --name keep --network none -v kept:/kept plain /bin/busybox echo hello
+            """;
+    private static final String RUN = "docker run --rm --network none plain /bin/busybox echo again";
+
+    @TempDir
+    private Path place;
+
+    private String run(String script) throws Exception {
+        var client = new ProcessBuilder("sh", "-ec", script).directory(place.toFile());
+        client.environment().put("DOCKER_HOST", "unix://" + place.resolve("run/docker.sock"));
+        Process process = client.redirectErrorStream(true).start();
+        String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(process.waitFor())
+                .as(said + Files.readString(place.resolve("log")))
+                .isZero();
+        return said.strip();
+    }
+
+    private DaemonProcess started() throws Exception {
+        Files.deleteIfExists(place.resolve("run/docker.sock"));
+        return new DaemonProcess(place, Map.of(), List.of(), List.of());
+    }
+
+    private DaemonProcess ready() throws Exception {
+        var daemon = started();
+        boolean _ = DaemonProcess.holds(() -> Files.exists(daemon.socket()));
+        return daemon;
+    }
+
+    private void prepare() throws Exception {
+        try (var _ = ready()) {
+            run(PREPARE);
+        }
+    }
+
+    private void listsAndRemoves() throws Exception {
+        assertThat(run("docker ps -a --format '{{.Names}}'")).isEqualTo("keep");
+        assertThat(run("docker inspect --format '{{.Name}}' keep")).isEqualTo("/keep");
+        run("docker system df; docker stop keep");
+        assertThat(run("! " + RUN)).contains("is damaged", "docker rmi -f");
+        assertThat(run("docker rmi -f plain")).contains("Untagged: plain:latest");
+        assertThat(run("docker rm keep")).isEqualTo("keep");
+    }
+
+    @Test
+    void anImageWithEmptyBlobsHidesNoContainerAndCanBeRemoved() throws Exception {
+        prepare();
+        run("truncate -s 0 data/containerd/io.containerd.content.v1.content/blobs/sha256/*");
+
+        try (var _ = ready()) {
+            listsAndRemoves();
+            assertThat(run(IMPORT + RUN)).endsWith("again");
+        }
+    }
+
+    @Test
+    void anImageWithLostLayersHidesNoContainerAndCanBeRemoved() throws Exception {
+        prepare();
+        run("truncate -s 0 data/containerd/io.containerd.snapshotter.v1.overlayfs/metadata.db");
+
+        try (var _ = ready()) {
+            listsAndRemoves();
+        }
+    }
+
+    @Test
+    void aDamagedDatabaseIsNamedAndItsRepairKeepsVolumesAndLogs() throws Exception {
+        prepare();
+        Path database = place.resolve("data/containerd/io.containerd.metadata.v1.bolt/meta.db");
+        run("for at in 16 4112; do printf XXXX | dd of=%s bs=1 seek=$at conv=notrunc; done".formatted(database));
+
+        try (var refused = started()) {
+            assertThat(refused.exitCode()).contains(1);
+            assertThat(refused.logged()).contains(database + ": invalid database", "move the whole directory");
+            Files.move(place.resolve("data/containerd"), place.resolve("moved"));
+
+            try (var repaired = ready()) {
+                assertThat(run("docker volume ls -q")).isEqualTo("kept");
+                assertThat(run("cat data/containers/*/*-json.log")).contains("hello");
+                assertThat(repaired.logged()).containsOnlyOnce("set aside directories of unknown containers");
+                assertThat(run(IMPORT + RUN)).endsWith("again");
+            }
+        }
+    }
+}
