@@ -202,7 +202,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
             // A slow reader may still send input, and a reset would drop the output that the kernel holds for it.
             context.writeAndFlush(Unpooled.EMPTY_BUFFER)
                     .addListener(_ -> closeSoon(context, limits.timeouts().idle()));
-        } else if (!exchange.isReusable()) {
+        } else if (!exchange.isReusable() || (inputOver && waiting.isEmpty())) {
             discarding = true;
             context.writeAndFlush(Unpooled.EMPTY_BUFFER)
                     .addListener(bodyComplete ? ChannelFutureListener.CLOSE : _ -> closeSoon(context, LINGER));
@@ -344,13 +344,21 @@ final class Connection extends ChannelInboundHandlerAdapter {
             if (isRaw) {
                 exchange.arriving().end();
             }
-        } else if (isStreaming || !bodyComplete) {
+        } else if ((isStreaming && !exchange.outlastsInput()) || !bodyComplete) {
             exchange.abandon();
         } else {
             // A closed client cannot be distinguished from one that has only ended its output, which may still want a
             // quick response.
             cancelDeadline();
-            deadline = context.executor().schedule(exchange::abandon, GRACE.toMillis(), TimeUnit.MILLISECONDS);
+            deadline = context.executor()
+                    .schedule(() -> endGrace(context, exchange), GRACE.toMillis(), TimeUnit.MILLISECONDS);
+        }
+    }
+
+    private void endGrace(ChannelHandlerContext context, Exchange exchange) {
+        deadline = null;
+        if (!exchange.outlastsInput() || !context.channel().isActive()) {
+            exchange.abandon();
         }
     }
 
@@ -361,7 +369,8 @@ final class Connection extends ChannelInboundHandlerAdapter {
         waiting.forEach(ReferenceCountUtil::release);
         waiting.clear();
         // A client may send a whole request and leave at once; the handler keeps the time that it was given then.
-        if (exchange != null && inputOver && bodyComplete && !discarding && !exchange.isStreaming()) {
+        boolean hasGrace = inputOver && bodyComplete && !discarding && deadline != null;
+        if (exchange != null && hasGrace && !exchange.isStreaming()) {
             return;
         }
         cancelDeadline();

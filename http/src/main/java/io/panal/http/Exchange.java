@@ -48,6 +48,7 @@ public final class Exchange {
     private volatile boolean streaming;
     private volatile boolean upgraded;
     private volatile boolean reusable;
+    private volatile boolean outlastsInput;
     private volatile @Nullable OutboundBytes output;
     private volatile Runnable onLeaving = () -> {};
 
@@ -149,6 +150,14 @@ public final class Exchange {
         if (gone) {
             action.run();
         }
+    }
+
+    /// Keeps answering a client that has closed only its sending side; otherwise such a client counts as gone.
+    ///
+    /// Call this first, and only for a response that ends by itself: over TCP or through a proxy, a client that has
+    /// left looks the same until something is written to it.
+    public void outlastInput() {
+        outlastsInput = true;
     }
 
     /// Whether a response has begun.
@@ -301,6 +310,10 @@ public final class Exchange {
 
     boolean isStreaming() {
         return streaming;
+    }
+
+    boolean outlastsInput() {
+        return outlastsInput;
     }
 
     boolean isReusable() {

@@ -39,6 +39,7 @@ class HttpServerTest {
     Path folder;
 
     private final CountDownLatch interrupted = new CountDownLatch(1);
+    private final CountDownLatch patientInterrupted = new CountDownLatch(1);
     private HttpServer server;
     private Path socket;
 
@@ -103,6 +104,20 @@ class HttpServerTest {
                     }
                 })
                 .on("GET", "/wait", _ -> awaitInterrupt())
+                .on("GET", "/late", call -> {
+                    call.exchange().outlastInput();
+                    try (OutputStream out = call.exchange().stream(200, "text/plain")) {
+                        out.write(new byte[20_000_000]);
+                    }
+                })
+                .on("GET", "/patient", call -> {
+                    call.exchange().outlastInput();
+                    try {
+                        Thread.sleep(Duration.ofMinutes(1));
+                    } catch (InterruptedException _) {
+                        patientInterrupted.countDown();
+                    }
+                })
                 .on("POST", "/attach", call -> {
                     try (Duplex duplex = call.exchange().upgrade("application/vnd.docker.raw-stream")) {
                         byte[] sent = duplex.input().readAllBytes();
@@ -306,6 +321,28 @@ class HttpServerTest {
         }
 
         assertThat(interrupted.await(10, TimeUnit.SECONDS)).isTrue();
+    }
+
+    @Test
+    void onlyAResponseThatOutlastsTheInputGoesOnUntilItsClientLeaves() throws Exception {
+        try (var late = open();
+                var patient = open();
+                var waiting = open()) {
+            Channels.newOutputStream(late).write("GET /late HTTP/1.0\r\n\r\n".getBytes(UTF_8));
+            readHead(Channels.newInputStream(late));
+            late.shutdownOutput();
+            Channels.newOutputStream(patient).write(get("/patient").getBytes(UTF_8));
+            patient.shutdownOutput();
+            Channels.newOutputStream(waiting).write(get("/wait").getBytes(UTF_8));
+            waiting.shutdownOutput();
+
+            assertThat(interrupted.await(10, TimeUnit.SECONDS)).isTrue();
+
+            assertThat(Channels.newInputStream(late).transferTo(OutputStream.nullOutputStream()))
+                    .isEqualTo(20_000_000);
+            assertThat(patientInterrupted.getCount()).isOne();
+        }
+        assertThat(patientInterrupted.await(10, TimeUnit.SECONDS)).isTrue();
     }
 
     @RepeatedTest(200)

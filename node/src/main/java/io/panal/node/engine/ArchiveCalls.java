@@ -129,6 +129,7 @@ final class ArchiveCalls {
     }
 
     private void read(Call call) throws IOException {
+        call.exchange().outlastInput();
         Container container = host.lookup().require(call.name("name"));
         String stat = stat(call, container);
         publish(container, "archive-path");
@@ -147,6 +148,7 @@ final class ArchiveCalls {
     }
 
     private void write(Call call) throws IOException {
+        call.exchange().outlastInput();
         Container container = host.lookup().require(call.name("name"));
         try (PlainArchive archive = PlainArchive.of(call.exchange().body())) {
             unpack(call, container, new TarReader(archive));
@@ -188,6 +190,7 @@ final class ArchiveCalls {
     }
 
     private void export(Call call) throws IOException {
+        call.exchange().outlastInput();
         Container container = host.lookup().require(call.name("name"));
         try (OutputStream out =
                 new BufferedOutputStream(call.exchange().stream(200, "application/octet-stream"), 1 << 16)) {

@@ -115,6 +115,9 @@ final class AttachCalls {
             throw new HttpRefusal(501, "configured logging driver does not support reading");
         }
         LogOptions options = LogOptions.of(call.query());
+        if (!options.query().follow()) {
+            call.exchange().outlastInput();
+        }
         boolean terminal = container.plan().process().terminal();
         String attributes = container.plan().host().log().details();
         try (OutputStream out = call.exchange().stream(

@@ -133,12 +133,14 @@ final class ContainerCalls {
     }
 
     private void stop(Call call) throws IOException {
+        call.exchange().outlastInput();
         Container container = lookup.require(call.name("name"));
         boolean ran = containers.stop(container.id(), signal(call), grace(call, container));
         JsonBodies.empty(call, ran ? 204 : 304);
     }
 
     private void restart(Call call) throws IOException {
+        call.exchange().outlastInput();
         Container container = lookup.require(call.name("name"));
         Duration grace = grace(call, container);
         boolean isOfTask = OwnContainers.isOfTask(container);

@@ -5,6 +5,7 @@ import io.panal.http.ClientGoneException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.charset.StandardCharsets;
 
 /// Writes output for Docker's clients: with a header of eight bytes before each piece, or unchanged for a terminal.
@@ -46,6 +47,8 @@ final class LogFrames {
             source.send();
         } catch (ClientGoneException | InterruptedIOException gone) {
             throw gone;
+        } catch (ClosedByInterruptException _) {
+            throw new InterruptedIOException("interrupted while reading a log");
         } catch (IOException failed) {
             fail("Error grabbing logs: " + failed.getMessage());
         }

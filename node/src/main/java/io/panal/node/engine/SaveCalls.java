@@ -71,6 +71,7 @@ final class SaveCalls {
     }
 
     private void save(Call call, List<String> asked) throws IOException {
+        call.exchange().outlastInput();
         Chosen chosen = new Chosen();
         for (String text : asked) {
             choose(chosen, text);

@@ -59,6 +59,25 @@ class StreamEndsTest extends OnOneEngine {
         }
     }
 
+    private static String halfClosed(String line) throws IOException {
+        SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(host.socket()));
+        Channels.newOutputStream(channel).write((line + "\r\nHost: docker\r\n\r\n").getBytes(UTF_8));
+        return new String(rest(channel.shutdownOutput()), UTF_8);
+    }
+
+    @Test
+    void aClientThatClosesItsSendingSideGetsWholeAnswers() throws Exception {
+        String script = "seq 100000 | tee /numbers | tail -n 1; sleep 1000";
+        host.docker.run("run", "-d", "--name", "half", "busybox", "sh", "-c", script);
+        host.await("100000", "logs", "half");
+
+        assertThat(halfClosed("GET /containers/half/export HTTP/1.0")).contains("\n99999\n100000\n");
+        assertThat(halfClosed("GET /containers/half/archive?path=/numbers HTTP/1.1"))
+                .endsWith("\r\n0\r\n\r\n");
+        assertThat(halfClosed("GET /containers/half/logs?stdout=1 HTTP/1.0")).endsWith("100000\n");
+        assertThat(halfClosed("POST /containers/half/stop?t=2 HTTP/1.1")).startsWith("HTTP/1.1 204 ");
+    }
+
     @Test
     void followingTheLogOfAContainerThatNeverStartedEndsAtOnce() throws Exception {
         host.docker.run("create", "--name", "unborn", "busybox", "true");
