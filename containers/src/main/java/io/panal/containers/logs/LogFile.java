@@ -3,6 +3,7 @@ package io.panal.containers.logs;
 import io.panal.containers.plan.LogPlan;
 import java.io.Closeable;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -193,8 +194,23 @@ public final class LogFile implements Closeable {
                     path, StandardOpenOption.CREATE, StandardOpenOption.WRITE, StandardOpenOption.APPEND);
             channel = open;
             size = open.size();
+            if (isTorn()) {
+                // Truncating would move the end behind the position of a reader that already follows.
+                size += open.write(ByteBuffer.wrap(new byte[] {'\n'}));
+            }
         }
         return open;
+    }
+
+    /// Whether the file ends within a line, as after a power cut.
+    private boolean isTorn() throws IOException {
+        if (size == 0) {
+            return false;
+        }
+        try (var file = FileChannel.open(path)) {
+            var last = ByteBuffer.allocate(1);
+            return file.read(last, size - 1) == 1 && last.get(0) != '\n';
+        }
     }
 
     private void rotate(FileChannel full) throws IOException {

@@ -27,7 +27,7 @@ public final class LogLines {
     static final int TIME_LENGTH = 30;
     private static final int LONGEST_ESCAPE = 6;
 
-    private static final byte[] TIME = ascii(",\"time\":\"");
+    static final byte[] TIME = ascii(",\"time\":\"");
 
     private byte[] buffer = new byte[4 << 10];
     private byte[] attributes = new byte[0];

@@ -43,6 +43,10 @@ final class LogParser {
         if (time < at + LogLines.STDOUT.length || !Arrays.equals(line, end - END.length, end, END, 0, END.length)) {
             return;
         }
+        // A line that is cut after its attributes ends like a whole one.
+        if (!Arrays.equals(line, time - LogLines.TIME.length, time, LogLines.TIME, 0, LogLines.TIME.length)) {
+            return;
+        }
         var stream = line[at + LogLines.STDOUT.length - 13] == 'o' ? LogStream.STDOUT : LogStream.STDERR;
         receiver.line(stream, time(line, time), ByteBuffer.wrap(line, start, out - start));
     }

@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -183,5 +184,24 @@ class LogFileTest {
         } catch (IOException failed) {
             throw new IllegalStateException(failed);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{\"log\":\"cut",
+                "\0\0\0\0",
+                "{\"log\":\"cut\\n\",\"stream\":\"stdout\",\"attrs\":{\"tag\":\"a tag that is longer than a time\"}"
+            })
+    void aTornLastLineDoesNotSwallowTheNextRunsFirst(String torn) throws IOException {
+        try (var before = log(LogPlan.standard())) {
+            print(before, "one\n");
+        }
+        Files.writeString(directory.resolve("a.log"), torn, StandardOpenOption.APPEND);
+
+        var log = log(LogPlan.standard());
+        print(log, "two\n");
+
+        assertThat(read(log, LogQuery.all())).containsExactly("one\n", "two\n");
     }
 }
