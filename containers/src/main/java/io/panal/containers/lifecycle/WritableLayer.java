@@ -65,11 +65,18 @@ record WritableLayer(Path upper, List<Path> lower) {
     long sizeBytes() throws IOException {
         long size = 0;
         for (Path path : paths()) {
-            if (Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
-                size += Files.size(path);
-            }
+            size += sizeBytes(path);
         }
         return size;
+    }
+
+    /// Zero for a file that was deleted in the meantime.
+    private static long sizeBytes(Path path) throws IOException {
+        try {
+            return Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS) ? Files.size(path) : 0;
+        } catch (NoSuchFileException _) {
+            return 0;
+        }
     }
 
     /// All paths in the layer. The container may delete files in the meantime; these are skipped.

@@ -172,10 +172,22 @@ final class ContainerJson {
 
     /// Adds the size of the files that the container has written, and of these with its image.
     void measure(ObjectNode node, Container container) throws IOException {
-        long written = containers.writtenBytes(container.id());
+        long written = writtenBytes(container);
         Optional<StoredImage> image = image(container);
         node.put("SizeRw", written);
         node.put("SizeRootFs", written + image.map(StoredImage::sizeBytes).orElse(0L));
+    }
+
+    /// Zero for a container that another client removes meanwhile, which must not fail a whole list.
+    private long writtenBytes(Container container) throws IOException {
+        try {
+            return containers.writtenBytes(container.id());
+        } catch (ContainersException refused) {
+            if (refused.reason() != ContainersException.Reason.MISSING) {
+                throw refused;
+            }
+            return 0;
+        }
     }
 
     private ContainerPorts ports(Container container, ContainerDetails details) throws ContainersException {
