@@ -23,6 +23,7 @@ import java.util.Optional;
 /// @param onHost whether the container uses the node's own network instead of a network namespace
 /// @param files secrets and configs by id, base 64
 /// @param registryAuth base 64, as the client sent it; empty if none
+/// @param wasStarted whether the leader knew the task as starting or running when the node's session began
 public record Assignment(
         Id<Task> task,
         int slot,
@@ -35,13 +36,14 @@ public record Assignment(
         boolean onIngress,
         boolean onHost,
         Map<String, String> files,
-        String registryAuth) {
+        String registryAuth,
+        boolean wasStarted) {
     public Assignment {
         hostPorts = List.copyOf(hostPorts);
         attachments = List.copyOf(attachments);
     }
 
-    /// A task without settings beyond Docker's specification.
+    /// A new task without settings beyond Docker's specification.
     public Assignment(
             Id<Task> task,
             int slot,
@@ -66,7 +68,8 @@ public record Assignment(
                 onIngress,
                 onHost,
                 files,
-                registryAuth);
+                registryAuth,
+                false);
     }
 
     /// The same task with these published ports of the node.
@@ -83,7 +86,8 @@ public record Assignment(
                 onIngress,
                 onHost,
                 files,
-                registryAuth);
+                registryAuth,
+                wasStarted);
     }
 
     /// The same task with hooks whose images the node has pulled, under the names in its store.
@@ -100,7 +104,8 @@ public record Assignment(
                 onIngress,
                 onHost,
                 files,
-                registryAuth);
+                registryAuth,
+                wasStarted);
     }
 
     /// @param labels the service's labels, not its containers'

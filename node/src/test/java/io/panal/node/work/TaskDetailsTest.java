@@ -91,7 +91,8 @@ class TaskDetailsTest {
                 false,
                 false,
                 Map.of(),
-                "");
+                "",
+                false);
 
         String text = TaskDetails.text(order, CONTAINER, "web-1", Map.of());
 
