@@ -22,6 +22,7 @@ import java.util.Optional;
 /// A stranger may have written the target and the image's links, and another container may put links into the volume
 /// meanwhile. So the target is resolved with the image as root, and the copy sees nothing but image and volume.
 final class VolumeCopy {
+    private static final System.Logger LOG = System.getLogger(VolumeCopy.class.getName());
     private static final Path ROOT = Path.of("/");
     private static final String IMAGE = "image";
     private static final String VOLUME = "volume";
@@ -68,6 +69,13 @@ final class VolumeCopy {
         } finally {
             mounts.release(data, use);
         }
+        if (copying.skipped > 0) {
+            LOG.log(
+                    System.Logger.Level.WARNING,
+                    () ->
+                            "the image's FIFOs, sockets and device nodes were not copied into a new volume; create them in the container volume=%s count=%d"
+                                    .formatted(data, copying.skipped));
+        }
     }
 
     /// The directory that a target leads to, relative to the root and without links; empty if there is none.
@@ -92,6 +100,7 @@ final class VolumeCopy {
     private static final class Copying extends SimpleFileVisitor<Path> {
         private final Path from;
         private final Path to;
+        private long skipped;
 
         Copying(Path from, Path to) {
             this.from = from;
@@ -113,7 +122,9 @@ final class VolumeCopy {
         @Override
         public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
             var target = to.resolve(from.relativize(file));
-            if (!attributes.isOther() && !Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
+            if (attributes.isOther()) {
+                skipped++;
+            } else if (!Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
                 Files.copy(file, target, StandardCopyOption.COPY_ATTRIBUTES, LinkOption.NOFOLLOW_LINKS);
                 own(file, target);
             }

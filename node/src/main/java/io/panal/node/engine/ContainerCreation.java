@@ -48,7 +48,7 @@ final class ContainerCreation {
     private final Containers containers;
     private final ContainerLookup lookup;
     private final ContainerNetworks networks;
-    private final ContainerMounts mounts;
+    private final ContainerVolumes volumes;
     private final ImageNames names;
     private final SecureRandom random = new SecureRandom();
 
@@ -56,7 +56,7 @@ final class ContainerCreation {
         this.containers = host.containers();
         this.lookup = host.lookup();
         this.networks = host.networks();
-        this.mounts = new ContainerMounts(host.volumes(), lookup, names);
+        this.volumes = host.volumes();
         this.names = names;
     }
 
@@ -105,16 +105,22 @@ final class ContainerCreation {
                 HostPortChoice.chosen(asked, image.configuration().ports(), containers::list));
         ContainerStarts.refuseUnreadablePorts(details);
         new DefaultLinks(lookup, networks).check(details);
-        ContainerPlan plan = new ContainerPlan(
-                id,
-                name,
-                image.names().isEmpty() ? image.digest() : image.names().getFirst(),
-                process(body.config(), details.hostConfig()),
-                host(subject(id, name, details, image), details),
-                mounts.of(details, image.configuration()),
-                labels(body.config(), image.configuration()),
-                details.text());
-        Container _ = containers.create(plan);
+        var mounts = new ContainerMounts(volumes, lookup, names);
+        try {
+            ContainerPlan plan = new ContainerPlan(
+                    id,
+                    name,
+                    image.names().isEmpty() ? image.digest() : image.names().getFirst(),
+                    process(body.config(), details.hostConfig()),
+                    host(subject(id, name, details, image), details),
+                    mounts.of(details, image.configuration()),
+                    labels(body.config(), image.configuration()),
+                    details.text());
+            Container _ = containers.create(plan);
+        } catch (IOException refused) {
+            mounts.discard(containers.list());
+            throw refused;
+        }
         ObjectNode node = JsonBodies.object();
         node.put("Id", id);
         ArrayNode warnings = node.putArray("Warnings");

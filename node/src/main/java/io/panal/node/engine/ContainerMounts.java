@@ -1,5 +1,6 @@
 package io.panal.node.engine;
 
+import io.panal.containers.plan.Container;
 import io.panal.containers.plan.MountPlan;
 import io.panal.containers.specification.KernelVersion;
 import io.panal.containers.specification.Volumes;
@@ -11,6 +12,7 @@ import io.panal.http.HttpRefusal;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +21,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// The mounts of a container: `-v`, `--mount`, `--tmpfs`, and the volumes that its image asks for.
+///
+/// An instance serves one request.
 final class ContainerMounts {
     /// Options that may follow the target of a bind mount.
     private static final Pattern OPTION =
@@ -32,6 +36,7 @@ final class ContainerMounts {
     private final ContainerVolumes volumes;
     private final ContainerLookup lookup;
     private final ImageNames images;
+    private final List<Volumes.Volume> anonymous = new ArrayList<>();
 
     ContainerMounts(ContainerVolumes volumes, ContainerLookup lookup, ImageNames images) {
         this.images = images;
@@ -70,6 +75,16 @@ final class ContainerMounts {
             anonymous(mounts, target);
         }
         return List.copyOf(mounts.values());
+    }
+
+    /// Removes the anonymous volumes that [#of] has created, unless one of these containers uses them.
+    void discard(List<Container> existing) throws IOException {
+        for (Volumes.Volume volume : anonymous) {
+            String data = volume.data().toString();
+            if (existing.stream().noneMatch(container -> ContainerVolumes.uses(container, data))) {
+                volumes.remove(volume.name());
+            }
+        }
     }
 
     /// Returns the volumes and bind mounts of another container.
@@ -131,9 +146,9 @@ final class ContainerMounts {
     }
 
     private String fresh() throws IOException {
-        return volumes.ensure(Volumes.Wish.of(Volumes.freshName()), Map.of())
-                .data()
-                .toString();
+        Volumes.Volume volume = volumes.ensure(Volumes.Wish.of(Volumes.freshName()), Map.of());
+        anonymous.add(volume);
+        return volume.data().toString();
     }
 
     /// Reads `source:target[:options]`; a source that is not a path is a volume's name.
@@ -256,6 +271,10 @@ final class ContainerMounts {
         Map<String, String> labels = mount.volumeOptions()
                 .map(ContainerSpec.Mount.VolumeOptions::labels)
                 .orElse(Map.of());
-        return wish.mounted(volumes.ensure(wish, labels), mount);
+        Volumes.Volume volume = volumes.ensure(wish, labels);
+        if (mount.source().isEmpty()) {
+            anonymous.add(volume);
+        }
+        return wish.mounted(volume, mount);
     }
 }
