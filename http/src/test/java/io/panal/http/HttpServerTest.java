@@ -113,7 +113,7 @@ class HttpServerTest {
                 .on("GET", "/patient", call -> {
                     call.exchange().outlastInput();
                     try {
-                        Thread.sleep(Duration.ofMinutes(1));
+                        boolean _ = new CountDownLatch(1).await(1, TimeUnit.MINUTES);
                     } catch (InterruptedException _) {
                         patientInterrupted.countDown();
                     }
