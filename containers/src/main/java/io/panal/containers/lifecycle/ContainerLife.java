@@ -19,7 +19,7 @@ import io.panal.containers.plan.ContainerState.Exited;
 import io.panal.containers.plan.ContainerState.Running;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.ContainersException.Reason;
-import io.panal.containers.plan.Restarts;
+import io.panal.containers.plan.RestartCount;
 import io.panal.core.Actor;
 import java.io.IOException;
 import java.time.Duration;
@@ -276,7 +276,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         Duration doubled = delay.isZero() ? FIRST_DELAY : delay.multipliedBy(2);
         delay = doubled.compareTo(LONGEST_DELAY) > 0 ? LONGEST_DELAY : doubled;
         restartAt = Optional.of(now.plus(delay));
-        return ended.counting(new Restarts(count + 1, true));
+        return ended.counting(new RestartCount(count + 1, true));
     }
 
     private boolean isRestartWanted(LifeRecord ended) {
@@ -300,7 +300,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
     /// A user's start. As in Docker, it resets the count and the delay of restarts.
     private void startAnew() {
         delay = Duration.ZERO;
-        store(record.counting(Restarts.NONE));
+        store(record.counting(RestartCount.NONE));
         effects.add(new LifeEffect.CreateTask(false));
     }
 
@@ -317,7 +317,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
             effects.add(new LifeEffect.Disconnect());
             if (policy.isAlways() || isRestartWanted(record)) {
                 restartAt = Optional.of(now);
-                store(record.in(exited.toReturn()).counting(new Restarts(0, true)));
+                store(record.in(exited.toReturn()).counting(new RestartCount(0, true)));
             }
         }
     }
@@ -420,9 +420,10 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
 
     private void deleted() {
         isRemoved = true;
-        boolean withVolumes = policy.autoRemoved()
-                || open.values().stream().anyMatch(request -> request instanceof Remove remove && remove.withVolumes());
-        if (withVolumes) {
+        boolean removesVolumes = policy.autoRemoved()
+                || open.values().stream()
+                        .anyMatch(request -> request instanceof Remove remove && remove.removesVolumes());
+        if (removesVolumes) {
             effects.add(new LifeEffect.DeleteVolumes());
         } else {
             answerAfterRemoval();

@@ -1,15 +1,15 @@
 package io.panal.containers.lifecycle;
 
 import io.panal.containers.plan.ContainerState;
-import io.panal.containers.plan.Restarts;
+import io.panal.containers.plan.RestartCount;
 import java.util.Objects;
 
 /// The part of a [ContainerLife] that readers see and that the next daemon finds in the file `state.json`.
 ///
 /// @param stopAsked whether a user has asked the present process to end
 /// @param ranBefore whether the container had a process before the present one
-record LifeRecord(ContainerState state, Restarts restarts, boolean stopAsked, boolean ranBefore) {
-    static final LifeRecord NEW = new LifeRecord(new ContainerState.Created(0, ""), Restarts.NONE, false, false);
+record LifeRecord(ContainerState state, RestartCount restarts, boolean stopAsked, boolean ranBefore) {
+    static final LifeRecord NEW = new LifeRecord(new ContainerState.Created(0, ""), RestartCount.NONE, false, false);
 
     LifeRecord {
         // A damaged file may lack them.
@@ -35,11 +35,11 @@ record LifeRecord(ContainerState state, Restarts restarts, boolean stopAsked, bo
         };
     }
 
-    LifeRecord counting(Restarts next) {
+    LifeRecord counting(RestartCount next) {
         return new LifeRecord(state, next, stopAsked, ranBefore);
     }
 
     LifeRecord noRestartPending() {
-        return counting(new Restarts(restarts.count(), false));
+        return counting(new RestartCount(restarts.count(), false));
     }
 }

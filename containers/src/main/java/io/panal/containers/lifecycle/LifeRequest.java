@@ -22,7 +22,7 @@ sealed interface LifeRequest {
 
     record Unpause() implements LifeRequest {}
 
-    record Remove(boolean force, boolean withVolumes) implements LifeRequest {}
+    record Remove(boolean force, boolean removesVolumes) implements LifeRequest {}
 
     record Wait(WaitCondition condition) implements LifeRequest {}
 

@@ -14,7 +14,7 @@ public record Container(
         Instant createdAt,
         ContainerState state,
         Optional<Health> health,
-        Restarts restarts) {
+        RestartCount restarts) {
     public String id() {
         return plan.id();
     }

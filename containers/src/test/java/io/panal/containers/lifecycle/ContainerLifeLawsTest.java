@@ -7,7 +7,7 @@ import io.panal.containers.lifecycle.LifeEffect.Done;
 import io.panal.containers.lifecycle.LifeEffect.Ended;
 import io.panal.containers.lifecycle.LifeEffect.Refused;
 import io.panal.containers.plan.ContainerState;
-import io.panal.containers.plan.Restarts;
+import io.panal.containers.plan.RestartCount;
 import io.panal.core.host.RestartPolicy;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -156,7 +156,7 @@ class ContainerLifeLawsTest {
         }
 
         assertThat(host.starts).isEqualTo(starts);
-        assertThat(host.stored.restarts()).isEqualTo(new Restarts(starts - 1, false));
+        assertThat(host.stored.restarts()).isEqualTo(new RestartCount(starts - 1, false));
     }
 
     @ParameterizedTest(name = "{0}, {1}: runs {2}")
@@ -213,7 +213,7 @@ class ContainerLifeLawsTest {
 
         host.fails = () -> true;
         host.pass(Duration.ofMillis(100));
-        assertThat(host.stored.restarts()).isEqualTo(new Restarts(2, true));
+        assertThat(host.stored.restarts()).isEqualTo(new RestartCount(2, true));
         assertThat(host.isConnected).isFalse();
         host.settle();
 

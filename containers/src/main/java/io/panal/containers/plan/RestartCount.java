@@ -4,6 +4,6 @@ package io.panal.containers.plan;
 ///
 /// @param count number of restarts, including the pending one and those that failed
 /// @param pending whether the container has ended and waits for its next start; Docker shows it as `restarting`
-public record Restarts(int count, boolean pending) {
-    public static final Restarts NONE = new Restarts(0, false);
+public record RestartCount(int count, boolean pending) {
+    public static final RestartCount NONE = new RestartCount(0, false);
 }
