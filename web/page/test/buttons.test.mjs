@@ -346,7 +346,11 @@ step('the teacher reaches all sessions', async () => {
     await teacher.getByRole('link', { name: 'Class' }).click();
     await teacher.getByRole('button', { name: 'Message to all' }).click();
     await teacher.getByRole('textbox').fill('five more minutes');
+    const sent = teacher.waitForResponse('**/api/class/message');
     await teacher.getByRole('button', { name: 'Send' }).click();
+    assert.equal((await sent).status(), 204);
+    // A browser that is just connecting again gets the message too.
+    await page.reload();
     await page.locator('.notice', { hasText: 'five more minutes' }).getByRole('button', { name: 'Dismiss' }).click();
 
     await teacher.getByRole('button', { name: 'Command to all' }).click();

@@ -60,7 +60,7 @@ public final class Gate {
 
     /// Sends a message to all browsers that show a session.
     public void tell(PlaySession session, String message) {
-        live(session).broadcast().send(message);
+        live(session).announce(message);
     }
 
     /// Sends a session's new state to the browsers that show it.

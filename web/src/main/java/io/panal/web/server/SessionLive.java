@@ -11,6 +11,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
@@ -20,6 +21,8 @@ final class SessionLive {
     private static final Duration PERIOD = Duration.ofSeconds(1);
     /// While work is in progress, browsers get each step.
     private static final Duration QUICK_PERIOD = Duration.ofMillis(200);
+    /// Longer than a browser needs to notice a broken connection and to open another.
+    private static final Duration ANNOUNCED = Duration.ofMinutes(1);
 
     private final PlaySession session;
     private final Broadcast broadcast = new Broadcast();
@@ -27,6 +30,9 @@ final class SessionLive {
     private final Semaphore news = new Semaphore(0);
     private String shown = "";
     private boolean isWatching;
+    private volatile Optional<Announcement> announcement = Optional.empty();
+
+    private record Announcement(String message, long nanos) {}
 
     SessionLive(PlaySession session) {
         this.session = session;
@@ -38,14 +44,23 @@ final class SessionLive {
         return cluster;
     }
 
-    /// Further messages for the same socket.
-    Broadcast broadcast() {
-        return broadcast;
+    /// Sends a message to the browsers, also to those that connect within the next minute.
+    void announce(String message) {
+        announcement = Optional.of(new Announcement(message, System.nanoTime()));
+        broadcast.send(message);
     }
 
     void serve(WebSocket socket) throws IOException {
         watch();
-        broadcast.serve(socket, () -> List.of(message()), cluster);
+        broadcast.serve(socket, this::beginning, cluster);
+    }
+
+    private List<String> beginning() throws IOException {
+        String state = message();
+        return announcement
+                .filter(last -> System.nanoTime() - last.nanos() < ANNOUNCED.toNanos())
+                .map(last -> List.of(state, last.message()))
+                .orElse(List.of(state));
     }
 
     /// Something has changed, so send it to the browsers now.
