@@ -236,11 +236,6 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
     private LocalTask advance(Id<Task> id, LocalTask task, Assignment order, Instant now) {
         return switch (task.phase()) {
             case NOTHING -> {
-                if (order.wasStarted()) {
-                    // A task runs once; its restart policy decides whether another one follows.
-                    String why = "the task's container was removed while its node was not connected to a manager";
-                    yield task.in(LocalTask.Phase.ENDED).told(now, TaskState.FAILED, "started", why, 0);
-                }
                 effects.add(new AgentEffect.Prepare(order));
                 yield task.in(LocalTask.Phase.PREPARING).told(now, TaskState.PREPARING, "preparing", "", 0);
             }

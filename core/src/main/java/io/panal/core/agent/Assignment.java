@@ -23,7 +23,6 @@ import java.util.Optional;
 /// @param onHost whether the container uses the node's own network instead of a network namespace
 /// @param files secrets and configs by id, base 64
 /// @param registryAuth base 64, as the client sent it; empty if none
-/// @param wasStarted whether the leader knew the task as starting or running when the node's session began
 public record Assignment(
         Id<Task> task,
         int slot,
@@ -36,14 +35,13 @@ public record Assignment(
         boolean onIngress,
         boolean onHost,
         Map<String, String> files,
-        String registryAuth,
-        boolean wasStarted) {
+        String registryAuth) {
     public Assignment {
         hostPorts = List.copyOf(hostPorts);
         attachments = List.copyOf(attachments);
     }
 
-    /// A new task without settings beyond Docker's specification.
+    /// A task without settings beyond Docker's specification.
     public Assignment(
             Id<Task> task,
             int slot,
@@ -68,8 +66,7 @@ public record Assignment(
                 onIngress,
                 onHost,
                 files,
-                registryAuth,
-                false);
+                registryAuth);
     }
 
     /// The same task with these published ports of the node.
@@ -86,8 +83,7 @@ public record Assignment(
                 onIngress,
                 onHost,
                 files,
-                registryAuth,
-                wasStarted);
+                registryAuth);
     }
 
     /// The same task with hooks whose images the node has pulled, under the names in its store.
@@ -104,8 +100,7 @@ public record Assignment(
                 onIngress,
                 onHost,
                 files,
-                registryAuth,
-                wasStarted);
+                registryAuth);
     }
 
     /// @param labels the service's labels, not its containers'

@@ -15,7 +15,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -27,7 +26,6 @@ class AgentTest {
     private final Agent agent = new Agent();
     private Instant now = NOW;
     private long generation;
-    private boolean wasStarted;
 
     private List<String> on(AgentEvent event) {
         List<String> said = new ArrayList<>();
@@ -77,14 +75,12 @@ class AgentTest {
                     each,
                     new Assignment.ServiceIdentity(new Id<Service>("s1"), "web", Map.of()),
                     spec,
-                    Optional.empty(),
                     List.of(),
                     List.of(),
                     false,
                     false,
                     Map.of(),
-                    "",
-                    wasStarted));
+                    ""));
         }
         return new AgentEvent.Ordered(
                 "session1",
@@ -328,18 +324,5 @@ class AgentTest {
         assertThat(on(ordered(TaskState.SHUTDOWN))).contains("abandon c1");
         assertThat(on(new AgentEvent.Failed(TASK, "the task is no longer wanted")))
                 .doesNotContain("start c1");
-    }
-
-    @Test
-    void aStartedTaskWhoseContainerIsGoneFailsAndDoesNotRunAgain() {
-        on(new AgentEvent.Found(List.of()));
-        on(new AgentEvent.SessionOpened("session1"));
-        wasStarted = true;
-
-        assertThat(on(ordered(TaskState.RUNNING)))
-                .containsExactly(
-                        "connect",
-                        "tell failed the task's container was removed while its node was not connected to a manager");
-        assertThat(on(ordered(TaskState.RUNNING))).isEmpty();
     }
 }

@@ -4,7 +4,6 @@ import static io.panal.core.manager.FakeCluster.MANAGER;
 import static io.panal.core.manager.FakeCluster.replicated;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.core.agent.Assignment;
 import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Command;
 import io.panal.core.model.Id;
@@ -45,24 +44,6 @@ class RestartTest {
         assertThat(second.origin().slot()).isEqualTo(1);
         cluster.advance(Duration.ofSeconds(5));
         assertThat(cluster.running(web)).extracting(Task::id).containsExactly(second.id());
-    }
-
-    @Test
-    void onlyANewSessionIsToldThatATaskWasStarted() {
-        FakeCluster cluster = FakeCluster.of(0);
-        cluster.create(replicated("web", 1, "web:1"));
-        cluster.settle();
-        FakeNode first = cluster.nodes.get(MANAGER);
-
-        FakeNode second = cluster.reopen(first);
-        cluster.settle();
-
-        assertThat(first.told.orElseThrow().tasks())
-                .extracting(Assignment::wasStarted)
-                .containsExactly(false);
-        assertThat(second.told.orElseThrow().tasks())
-                .extracting(Assignment::wasStarted)
-                .containsExactly(true);
     }
 
     @Test

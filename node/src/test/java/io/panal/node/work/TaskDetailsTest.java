@@ -91,8 +91,7 @@ class TaskDetailsTest {
                 false,
                 false,
                 Map.of(),
-                "",
-                false);
+                "");
 
         String text = TaskDetails.text(order, CONTAINER, "web-1", Map.of());
 

@@ -54,7 +54,7 @@ final class Orders {
                 authority.caCertificate(), authority.wanted().certIssuerPublicKey());
     }
 
-    static Assignment assignment(Task task, TaskState desired, boolean wasStarted, View view) {
+    static Assignment assignment(Task task, TaskState desired, View view) {
         Revision revision = view.revisionOf(task);
         Optional<Service> service = view.services().find(task.serviceId());
         return new Assignment(
@@ -81,8 +81,7 @@ final class Orders {
                                 .filter(network -> network.spec().driver().equals("host"))
                                 .isPresent()),
                 task.isLive() ? TaskPayloads.of(task, revision, view) : Map.of(),
-                revision.registryAuth(),
-                wasStarted);
+                revision.registryAuth());
     }
 
     /// Nodes do not distinguish jobs from other services: a task that should complete is ordered to run. A task

@@ -33,10 +33,6 @@ final class TaskOrders {
     /// Only tasks that have networks and have not ended.
     private final NavigableMap<Id<Task>, List<Task.Attachment>> attached = new TreeMap<>();
 
-    /// As of the session's first orders: the node knows of later starts itself, so they need not change its orders.
-    private final Set<Id<Task>> started = new TreeSet<>();
-
-    private boolean isFirst = true;
     private List<Assignment> assignments = List.of();
     private Optional<Instant> nextStop = Optional.empty();
     private boolean isKnown;
@@ -73,10 +69,6 @@ final class TaskOrders {
             present.addAll(
                     view.tasksOn(node).stream().filter(TaskOrders::isOrdered).toList());
         }
-        if (isFirst) {
-            present.stream().filter(TaskOrders::isStarted).map(Task::id).forEach(started::add);
-        }
-        isFirst = false;
         isKnown = true;
         changed.clear();
         leaving.clear();
@@ -87,8 +79,7 @@ final class TaskOrders {
                 attached.put(task.id(), task.networksAttachments());
             }
             boolean stays = isLeaving(task, view) && leave(task, kept.apply(task), now);
-            Assignment next = Orders.assignment(
-                    task, stays ? TaskState.RUNNING : Orders.desired(task), started.contains(task.id()), view);
+            Assignment next = Orders.assignment(task, stays ? TaskState.RUNNING : Orders.desired(task), view);
             if (!contains(next)) {
                 put.add(next);
             }
@@ -106,10 +97,6 @@ final class TaskOrders {
 
     private static boolean isOrdered(Task task) {
         return task.isAssigned() && task.status().state() != TaskState.ORPHANED;
-    }
-
-    private static boolean isStarted(Task task) {
-        return task.status().state() == TaskState.STARTING || task.status().state() == TaskState.RUNNING;
     }
 
     /// Whether other tasks of its service take over the connections of a task that should stop.
