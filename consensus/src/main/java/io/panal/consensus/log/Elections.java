@@ -13,6 +13,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
@@ -31,6 +33,9 @@ final class Elections implements AutoCloseable {
 
     private final Supplier<Optional<RaftServer.Division>> division;
     private final Function<String, Optional<String>> address;
+    /// Keeps the order of the effects, and the actor's thread away from Ratis's locks.
+    private final ExecutorService steps = Executors.newSingleThreadExecutor(
+            Thread.ofPlatform().name("election-steps").daemon().factory());
     /// Opens when the pre-votes that wait now may be answered.
     private final AtomicReference<CountDownLatch> preVotes = new AtomicReference<>(new CountDownLatch(1));
 
@@ -46,7 +51,11 @@ final class Elections implements AutoCloseable {
         this.division = division;
         this.address = address;
         loop = new ActorLoop<>(
-                "elections", new Candidacy(new Id<>(nodeId)), Candidacy.Woken::new, this::perform, broken);
+                "elections",
+                new Candidacy(new Id<>(nodeId)),
+                Candidacy.Woken::new,
+                effect -> steps.execute(() -> perform(effect)),
+                broken);
     }
 
     void begin() {
@@ -160,5 +169,6 @@ final class Elections implements AutoCloseable {
     @Override
     public void close() {
         loop.close();
+        steps.shutdown();
     }
 }

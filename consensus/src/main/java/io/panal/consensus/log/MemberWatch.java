@@ -106,11 +106,15 @@ final class MemberWatch implements MemberEvents {
         }
     }
 
-    // Ratis's events may come late or out of order, so the present state decides.
+    // Ratis's events may come late or out of order, so the present state decides. A leader may be reported as
+    // ready a moment before its state says so.
     private synchronized void checkLeader() {
         if (consensus.isLeader()) {
             leads();
-        } else {
+        } else if (consensus
+                .info()
+                .filter(info -> info.isLeader() && info.getCurrentTerm() == leadingTerm)
+                .isEmpty()) {
             leadsNoMore();
             leaderIs(consensus.leader());
         }

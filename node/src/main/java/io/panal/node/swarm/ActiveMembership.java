@@ -175,7 +175,7 @@ final class ActiveMembership implements AutoCloseable {
                 links,
                 new ManagerRole.Endings(
                         this::recoverIfHalted,
-                        () -> LOG.log(INFO, "the other managers removed this one from the log"),
+                        () -> manager.ifPresent(recovery::beginAfterRemoval),
                         this::leftOut,
                         host.broken()));
         Runnable _ = role.state().watch((before, batch, _) -> {
@@ -236,7 +236,7 @@ final class ActiveMembership implements AutoCloseable {
                 Consensus.moveAway(raftOf(host), damagedRaftOf(host));
                 LOG.log(
                         WARNING,
-                        () -> "fetching the swarm's state from the other managers; the damaged copy is kept in "
+                        () -> "fetching the swarm's state from the other managers; the former copy is kept in "
                                 + damagedRaftOf(host));
                 certificateRoleChanged(identity.name().role());
             });

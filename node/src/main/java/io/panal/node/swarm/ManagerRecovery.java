@@ -2,6 +2,7 @@ package io.panal.node.swarm;
 
 import static java.lang.System.Logger.Level.DEBUG;
 import static java.lang.System.Logger.Level.ERROR;
+import static java.lang.System.Logger.Level.INFO;
 
 import io.panal.consensus.link.ManagerLinks;
 import io.panal.consensus.log.DiskRoom;
@@ -52,9 +53,20 @@ final class ManagerRecovery {
             logged = Optional.of(halt.why());
             LOG.log(ERROR, () -> "manager halted reason=" + halt.why());
         }
+        start(role, halt.cause());
+    }
+
+    /// Handles a manager that the others have removed from the log. Usually its node becomes a worker next. If it is
+    /// promoted again before that, its log is as useless as a damaged one. Returns at once.
+    void beginAfterRemoval(ManagerRole role) {
+        LOG.log(INFO, "the other managers removed this one from the log");
+        start(role, Halt.Cause.DAMAGE);
+    }
+
+    private void start(ManagerRole role, Halt.Cause cause) {
         Thread _ = Thread.ofVirtual().name("manager-recovery").start(() -> {
             try {
-                recover(role, halt.cause());
+                recover(role, cause);
             } catch (InterruptedException _) {
                 Thread.currentThread().interrupt();
             }
