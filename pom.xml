@@ -16,8 +16,8 @@
     <modules>
         <module>core</module>
         <module>compose</module>
-        <module>containerd</module>
-        <module>buildkit</module>
+        <module>protocols/containerd</module>
+        <module>protocols/buildkit</module>
         <module>images</module>
         <module>kernel</module>
         <module>http</module>

@@ -36,6 +36,7 @@ final class Code {
     static JavaClasses read(List<String> modules, String kind) {
         return new ClassFileImporter()
                 .importPaths(modules.stream()
+                        .map(module -> GENERATED.contains(module) ? "protocols/" + module : module)
                         .map(module -> Sources.ROOT.resolve(Path.of(module, "target", kind)))
                         .filter(Sources::exists)
                         .toList());

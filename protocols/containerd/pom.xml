@@ -5,6 +5,7 @@
         <groupId>io.panal</groupId>
         <artifactId>panal</artifactId>
         <version>0.1.0</version>
+        <relativePath>../../pom.xml</relativePath>
     </parent>
     <artifactId>panal-containerd</artifactId>
     <name>Panal containerd</name>
