@@ -4,9 +4,12 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,6 +55,40 @@ class ArrowsTest {
     }
 
     @Test
+    void thisHostsContainersKnowNoHttp() {
+        noClasses()
+                .that()
+                .resideInAnyPackage("io.panal.node.host..", "io.panal.node.work..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("io.panal.http..")
+                .check(Code.MAIN);
+    }
+
+    @Test
+    void onlyTheDaemonKnowsTheRoutes() {
+        noClasses()
+                .that()
+                .resideOutsideOfPackages("io.panal.node", "io.panal.node.engine..")
+                .should()
+                .dependOnClassesThat()
+                .resideInAPackage("io.panal.node.engine..")
+                .check(Code.MAIN);
+    }
+
+    @Test
+    void noPackageOfNodeExceeds5000Lines() {
+        Map<Path, Integer> lines = Sources.ending(".java").stream()
+                .filter(source -> source.startsWith(Sources.ROOT.resolve("node/src/main")))
+                .collect(Collectors.toMap(
+                        Path::getParent, source -> Sources.lines(source).size(), Integer::sum));
+
+        assertThat(lines)
+                .isNotEmpty()
+                .allSatisfy((_, count) -> assertThat(count).isLessThanOrEqualTo(5000));
+    }
+
+    @Test
     void everyModuleHasCode() {
         for (String module : Code.MODULES) {
             assertThat(Sources.ROOT.resolve(module)).isDirectory();
@@ -71,6 +108,7 @@ class ArrowsTest {
         "containers",
         "consensus",
         "node",
+        "node.engine",
         "machines",
         "cli",
         "web"

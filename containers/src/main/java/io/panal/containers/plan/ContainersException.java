@@ -35,6 +35,27 @@ public final class ContainersException extends IOException {
         this.reason = reasonOf(refused.getStatus().getCode());
     }
 
+    public static ContainersException invalid(String message) {
+        return new ContainersException(Reason.INVALID, message);
+    }
+
+    public static ContainersException missing(String message) {
+        return new ContainersException(Reason.MISSING, message);
+    }
+
+    public static ContainersException conflict(String message) {
+        return new ContainersException(Reason.CONFLICT, message);
+    }
+
+    public static ContainersException failed(String message) {
+        return new ContainersException(Reason.FAILED, message);
+    }
+
+    /// The same kind of failure, with its context in front of the message.
+    public ContainersException within(String context) {
+        return new ContainersException(reason, context + ": " + text());
+    }
+
     /// The reason, for users.
     public String text() {
         return Objects.requireNonNullElse(getMessage(), reason.toString());

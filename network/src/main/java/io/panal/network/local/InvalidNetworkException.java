@@ -30,6 +30,11 @@ public final class InvalidNetworkException extends IOException {
         return new InvalidNetworkException(Reason.FORBIDDEN, message);
     }
 
+    /// The same kind of failure, with its context in front of the message.
+    public InvalidNetworkException within(String context) {
+        return new InvalidNetworkException(reason, context + ": " + getMessage());
+    }
+
     public Reason reason() {
         return reason;
     }

@@ -12,8 +12,61 @@ import io.panal.http.Router;
 import io.panal.images.client.RegistryClient;
 import io.panal.network.local.InvalidNetworkException;
 import io.panal.node.buildkit.Buildkit;
+import io.panal.node.engine.build.BuildCalls;
+import io.panal.node.engine.build.BuildkitBuilds;
+import io.panal.node.engine.cluster.ClusterCalls;
+import io.panal.node.engine.cluster.InvitationCalls;
+import io.panal.node.engine.cluster.MembershipCalls;
+import io.panal.node.engine.cluster.MovedTags;
+import io.panal.node.engine.cluster.RemoteTasks;
+import io.panal.node.engine.cluster.ServiceLogCalls;
+import io.panal.node.engine.cluster.SwarmRegistryCalls;
+import io.panal.node.engine.containers.ArchiveCalls;
+import io.panal.node.engine.containers.AttachCalls;
+import io.panal.node.engine.containers.ContainerCalls;
+import io.panal.node.engine.containers.ContainerJson;
+import io.panal.node.engine.containers.CreateCalls;
+import io.panal.node.engine.containers.ExecCalls;
+import io.panal.node.engine.containers.SocketAttachCalls;
+import io.panal.node.engine.containers.StatisticsCalls;
+import io.panal.node.engine.containers.UpdateCalls;
+import io.panal.node.engine.containers.VolumeCalls;
+import io.panal.node.engine.formats.Refusals;
+import io.panal.node.engine.formats.UploadedArchives;
+import io.panal.node.engine.images.CommitCalls;
+import io.panal.node.engine.images.ImageCalls;
+import io.panal.node.engine.images.RegistryCalls;
+import io.panal.node.engine.images.SaveCalls;
+import io.panal.node.engine.images.ServiceImages;
+import io.panal.node.engine.networks.AttachedNetworks;
+import io.panal.node.engine.networks.NetworkCalls;
+import io.panal.node.engine.networks.NetworkConnections;
+import io.panal.node.engine.networks.NetworkHealthCalls;
+import io.panal.node.engine.system.DiskUsageCalls;
+import io.panal.node.engine.system.EngineFacts;
+import io.panal.node.engine.system.EventCalls;
+import io.panal.node.engine.system.HostMetrics;
+import io.panal.node.engine.system.InfoCalls;
+import io.panal.node.engine.system.MetricCalls;
+import io.panal.node.engine.system.NodeHealth;
+import io.panal.node.engine.system.SwarmMetrics;
+import io.panal.node.engine.system.VersionCalls;
+import io.panal.node.host.BuildCaches;
+import io.panal.node.host.BuildRuns;
+import io.panal.node.host.ContainerLookup;
+import io.panal.node.host.ContainerNetworks;
+import io.panal.node.host.ContainerServices;
+import io.panal.node.host.ContainerStarts;
+import io.panal.node.host.ContainerVolumes;
+import io.panal.node.host.ContainerWatch;
+import io.panal.node.host.EventFeed;
+import io.panal.node.host.FormerSwarmNetworks;
 import io.panal.node.images.LocalImages;
 import io.panal.node.registry.SwarmRegistry;
+import io.panal.node.swarm.NodeEngines;
+import io.panal.node.swarm.NodeNetworks;
+import io.panal.node.swarm.Swarm;
+import io.panal.node.swarm.TaskLogs;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.Map;
@@ -51,7 +104,7 @@ public final class Engine implements Handler, AutoCloseable {
     private final RemoteTasks remote;
     private final InvitationCalls invitations;
 
-    public Engine(Parts parts, Host host) {
+    public Engine(Parts parts, Host host) throws IOException {
         var services = new ServiceImages(parts.swarm(), host.images());
         var registries = new RegistryCalls(parts.registries(), services);
         var cluster = new ClusterCalls(parts.swarm(), host.networks().local(), new MovedTags(registries::resolve));
@@ -68,42 +121,44 @@ public final class Engine implements Handler, AutoCloseable {
         var shared = new ContainerServices(
                 host.containers(),
                 new ContainerLookup(host.containers()),
-                new ContainerJson(host.containers(), attached, Clock.systemUTC()),
                 host.watch(),
                 host.networks(),
                 new ContainerVolumes(host.volumes(), parts.events()),
                 new BuildCaches(parts.facts().dataRoot().resolve("build-caches")),
-                new UploadedArchives(parts.facts().dataRoot().resolve("archives")));
+                parts.events());
+        var containerJson = new ContainerJson(host.containers(), attached, Clock.systemUTC());
+        var uploads = new UploadedArchives(parts.facts().dataRoot().resolve("archives"));
+        uploads.clear();
         BuildRuns.clearLeftovers(shared);
         remote = new RemoteTasks(shared.lookup(), parts.swarm(), parts.engines());
         var executions = new ExecCalls(shared);
         new InfoCalls(parts.facts(), parts.swarm(), shared, parts.events()).routes(router);
-        new DiskUsageCalls(shared, host.volumes()).routes(router);
+        new DiskUsageCalls(shared, containerJson, host.volumes()).routes(router);
         var starts = new ContainerStarts(shared);
         metrics = new MetricCalls(
                 new HostMetrics(parts.facts(), shared, parts.events()),
                 new SwarmMetrics(parts.swarm()),
                 new NodeHealth(host.containers(), parts.swarm(), parts.facts().dataRoot()));
         metrics.routes(router);
-        new ContainerCalls(shared, starts, executions).routes(router);
+        new ContainerCalls(shared, containerJson, starts, executions).routes(router);
         new UpdateCalls(shared).routes(router);
-        new ContainerCreation(shared, new ImageNames(host.containers().images())).routes(router);
+        new CreateCalls(shared).routes(router);
         new AttachCalls(shared).routes(router);
         new SocketAttachCalls(shared).routes(router);
         new StatisticsCalls(shared).routes(router);
         executions.routes(router);
         new NetworkHealthCalls(host.networks(), parts.swarm(), parts.networks()).routes(router);
         new VolumeCalls(host.volumes(), shared.volumes(), host.containers(), parts.events()).routes(router);
-        new NetworkCalls(parts, cluster, host, attached).routes(router);
+        new NetworkCalls(shared, parts.swarm(), cluster, attached).routes(router);
         new NetworkConnections(shared, starts, attached).routes(router);
-        var commits = new CommitCalls(shared, parts.events());
+        var commits = new CommitCalls(shared, uploads);
         commits.routes(router);
-        new SaveCalls(host.containers().images(), shared.uploads(), parts.events()).routes(router);
+        new SaveCalls(host.containers().images(), uploads, parts.events()).routes(router);
         new ImageCalls(host.images(), services, host.containers(), parts.events(), commits).routes(router);
         buildkit = new Buildkit(
                 host.containers(),
                 host.images(),
-                new BuildkitBuilds(shared, host.images(), parts.events()),
+                new BuildkitBuilds(shared, host.images(), uploads),
                 new Buildkit.Name(
                         parts.facts().engineId(),
                         parts.facts().version(),
@@ -111,7 +166,7 @@ public final class Engine implements Handler, AutoCloseable {
         router.on("POST", "/grpc", buildkit::answer)
                 .on("POST", "/session", buildkit::ask)
                 .on("PRI", "*", buildkit::answerAtOnce);
-        new BuildCalls(shared, host.images(), parts.events(), buildkit).routes(router);
+        new BuildCalls(shared, host.images(), uploads, buildkit).routes(router);
         new ArchiveCalls(shared).routes(router);
         containers = host.containers();
         host.watch().follow(containers, host.networks().local());
@@ -167,9 +222,9 @@ public final class Engine implements Handler, AutoCloseable {
         } catch (ApiRefusal refusal) {
             throw new HttpRefusal(refusal.status(), refusal.message());
         } catch (InvalidNetworkException refused) {
-            throw ContainerNetworks.refusal(refused);
+            throw Refusals.of(refused);
         } catch (ContainersException failure) {
-            throw ContainerLookup.refusal(failure);
+            throw Refusals.of(failure);
         }
     }
 }

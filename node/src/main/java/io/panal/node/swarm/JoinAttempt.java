@@ -10,7 +10,7 @@ import io.panal.consensus.identity.NodeName;
 import io.panal.consensus.identity.NodeRole;
 import io.panal.core.model.Node;
 import io.panal.http.HttpRefusal;
-import io.panal.node.engine.Swarm;
+import io.panal.node.manager.TlsFacts;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;

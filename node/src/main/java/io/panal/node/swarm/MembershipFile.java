@@ -10,12 +10,12 @@ import java.util.Optional;
 /// File with what this node needs, beside its certificate, to rejoin its swarm after a restart.
 ///
 /// @param path `DATA/swarm/seat`
-record MembershipFile(Path path) {
+public record MembershipFile(Path path) {
     /// @param listenAddress host:port at which this node listens for managers and agents
     /// @param advertiseAddress address at which others reach this node, without a port
     /// @param dataPathAddress underlay address for overlay packets
     /// @param managers last known addresses of managers, host:port
-    record Details(
+    public record Details(
             String clusterId,
             String nodeId,
             boolean manager,
@@ -23,7 +23,7 @@ record MembershipFile(Path path) {
             String advertiseAddress,
             String dataPathAddress,
             List<String> managers) {
-        Details {
+        public Details {
             managers = List.copyOf(managers);
         }
 

@@ -2,7 +2,8 @@ package io.panal.node.swarm;
 
 import io.panal.core.api.Standing;
 import io.panal.core.manager.control.Answers;
-import io.panal.node.engine.Swarm;
+import io.panal.node.manager.Halt;
+import io.panal.node.manager.ManagerRole;
 import java.util.List;
 
 /// The part of `docker info` about this node's swarm.

@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
 
 /// Addresses as `--listen-addr`, `--advertise-addr` and `--data-path-addr` take them: an address or an interface,
 /// with a port or without.
-final class NodeAddresses {
-    static final int MANAGER_PORT = 2377;
+public final class NodeAddresses {
+    public static final int MANAGER_PORT = 2377;
 
     private static final String NOT_AN_ADDRESS =
             "%s must be a non-zero IP address or network interface (with optional port number)";
@@ -27,13 +27,13 @@ final class NodeAddresses {
     private static final Pattern OWN_DEVICES = Pattern.compile("(docker|veth|ingress).*|br-[0-9a-f]{12}");
 
     /// @param host an IP address
-    record HostPort(String host, int port) {
+    public record HostPort(String host, int port) {
         @Override
         public String toString() {
             return host.contains(":") ? "[%s]:%d".formatted(host, port) : "%s:%d".formatted(host, port);
         }
 
-        InetSocketAddress socket() {
+        public InetSocketAddress socket() {
             return new InetSocketAddress(host, port);
         }
     }
@@ -64,7 +64,7 @@ final class NodeAddresses {
         return text.isEmpty() ? advertise.host() : address(text, "data path address", false);
     }
 
-    static HostPort split(String text, int port) throws HttpRefusal {
+    public static HostPort split(String text, int port) throws HttpRefusal {
         int colon = text.lastIndexOf(':');
         boolean hasPort = colon >= 0 && (text.indexOf(':') == colon || text.charAt(colon - 1) == ']');
         String host = hasPort ? text.substring(0, colon) : text;

@@ -3,7 +3,6 @@ package io.panal.node.swarm;
 import io.panal.consensus.link.ByteStream;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
-import io.panal.node.engine.NodeEngines;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.UnixDomainSocketAddress;

@@ -17,7 +17,8 @@ import io.panal.core.model.Meta;
 import io.panal.core.model.Node;
 import io.panal.http.HttpRefusal;
 import io.panal.kernel.crypto.Pem;
-import io.panal.node.engine.Swarm;
+import io.panal.node.manager.SwarmKeys;
+import io.panal.node.manager.TlsFacts;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.security.KeyPair;
@@ -28,7 +29,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// Creates what a node needs to enter a swarm: a new swarm's first objects, or a certificate from an existing one.
-final class SwarmEntry {
+public final class SwarmEntry {
     private static final System.Logger LOG = System.getLogger(SwarmEntry.class.getName());
     private static final Duration ENROL_PATIENCE = Duration.ofSeconds(5);
     private static final int VXLAN_PORT = 4789;
@@ -38,7 +39,7 @@ final class SwarmEntry {
     private SwarmEntry() {}
 
     /// Issues the first manager's certificate.
-    static Credentials first(Authority authority, MembershipFile.Details details, Duration validity)
+    public static Credentials first(Authority authority, MembershipFile.Details details, Duration validity)
             throws IOException {
         KeyPair key = SigningRequest.newKey();
         NodeName name = new NodeName(details.nodeId(), NodeRole.MANAGER, details.clusterId());
@@ -48,7 +49,7 @@ final class SwarmEntry {
                 List.of(authority.certificate()));
     }
 
-    static Cluster cluster(Swarm.Init order, MembershipFile.Details details, Authority authority) {
+    public static Cluster cluster(Swarm.Init order, MembershipFile.Details details, Authority authority) {
         return cluster(order, details, stored(authority.certificate(), authority.keyText()));
     }
 
@@ -63,7 +64,7 @@ final class SwarmEntry {
                 key.isEmpty() ? SwarmKeys.generationKey() : "");
     }
 
-    static Cluster cluster(Swarm.Init order, MembershipFile.Details details, Cluster.Authority authority) {
+    public static Cluster cluster(Swarm.Init order, MembershipFile.Details details, Cluster.Authority authority) {
         Cluster.ClusterSpec asked = order.spec().orElse(Cluster.ClusterSpec.DEFAULT);
         Cluster.ClusterSpec spec = asked.signedBy(asked.caConfig().externalCas().stream()
                 .map(external -> external.signingFor(authority.caCertificate()))
@@ -84,7 +85,7 @@ final class SwarmEntry {
                         : Optional.empty());
     }
 
-    static Node self(MembershipFile.Details details, Node.Description description, String availability) {
+    public static Node self(MembershipFile.Details details, Node.Description description, String availability) {
         Node admitted = Node.admitted(
                         new Id<>(details.nodeId()), Node.Role.MANAGER, NodeAddresses.hostOf(details.advertiseAddress()))
                 .managingAt(details.advertiseAddress());

@@ -14,7 +14,10 @@ import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
 import io.panal.core.model.Cluster;
 import io.panal.http.HttpRefusal;
-import io.panal.node.engine.Swarm;
+import io.panal.node.manager.Halt;
+import io.panal.node.manager.Ids;
+import io.panal.node.manager.ManagerRole;
+import io.panal.node.manager.SwarmKeys;
 import java.io.IOException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -23,7 +26,7 @@ import java.util.List;
 import java.util.Optional;
 
 /// `docker swarm init`: creates a swarm with this node as its only manager.
-final class SwarmInitialization {
+public final class SwarmInitialization {
     private static final System.Logger LOG = System.getLogger(SwarmInitialization.class.getName());
     private static final Duration PATIENCE = Duration.ofSeconds(20);
     private static final Duration SHOWN_PATIENCE = Duration.ofSeconds(5);
@@ -144,9 +147,9 @@ final class SwarmInitialization {
     }
 
     /// A new swarm and the credentials of its first manager.
-    record Founding(Cluster cluster, Credentials credentials) {}
+    public record Founding(Cluster cluster, Credentials credentials) {}
 
-    static Founding founding(Swarm.Init order, MembershipFile.Details details) throws IOException {
+    public static Founding founding(Swarm.Init order, MembershipFile.Details details) throws IOException {
         Optional<X509Certificate> external;
         try {
             external = order.spec().flatMap(ExternalCas::firstRoot).map(SwarmKeys::givenRoot);

@@ -12,6 +12,7 @@ import io.panal.consensus.log.Consensus;
 import io.panal.core.codec.Codec;
 import io.panal.http.HttpRefusal;
 import io.panal.kernel.disk.DurableFile;
+import io.panal.node.manager.ManagerRole;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

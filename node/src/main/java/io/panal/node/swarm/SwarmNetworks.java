@@ -4,8 +4,7 @@ import io.panal.consensus.link.ByteStream;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Node;
 import io.panal.network.dataplane.Dataplane;
-import io.panal.node.engine.NetworkHealth;
-import io.panal.node.engine.NodeNetworks;
+import io.panal.node.host.NetworkHealth;
 import java.io.IOException;
 import java.util.List;
 

@@ -8,6 +8,7 @@ import io.panal.consensus.identity.Credentials;
 import io.panal.consensus.identity.Identity;
 import io.panal.core.agent.Assignments;
 import io.panal.kernel.crypto.Pem;
+import io.panal.node.manager.TlsFacts;
 import java.io.IOException;
 
 /// Updates the roots that this node trusts when the swarm's root is rotated.

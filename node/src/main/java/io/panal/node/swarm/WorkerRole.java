@@ -20,6 +20,8 @@ import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
 import io.panal.core.sharing.LeaderWord;
 import io.panal.network.local.SwarmAttachments;
+import io.panal.node.manager.Ids;
+import io.panal.node.manager.ManagerRuntime;
 import io.panal.node.sharing.SharedImages;
 import io.panal.node.work.TaskWork;
 import java.io.IOException;

@@ -25,6 +25,7 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.TaskExtensions;
 import io.panal.core.model.TaskSpec;
+import io.panal.node.host.OwnContainers;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

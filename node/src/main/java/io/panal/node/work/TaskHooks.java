@@ -14,6 +14,7 @@ import io.panal.containers.plan.ProcessPlan;
 import io.panal.core.model.ServiceExtensions.Hook;
 import io.panal.core.model.ServiceExtensions.Hooks;
 import io.panal.kernel.time.Deadline;
+import io.panal.node.host.OwnContainers;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;

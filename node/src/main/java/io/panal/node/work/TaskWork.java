@@ -31,6 +31,7 @@ import io.panal.network.dataplane.FreePort;
 import io.panal.network.dataplane.Sandbox;
 import io.panal.network.local.LocalNetworks;
 import io.panal.network.plan.TaskNetwork;
+import io.panal.node.host.OwnContainers;
 import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;

@@ -12,6 +12,16 @@ import io.panal.core.api.HostRequests;
 import io.panal.core.host.HostConfig;
 import io.panal.images.archive.TarWriter;
 import io.panal.network.local.LocalNetworks;
+import io.panal.node.engine.build.ClassicSteps;
+import io.panal.node.engine.formats.JsonBodies;
+import io.panal.node.host.BuildCaches;
+import io.panal.node.host.BuildMounts;
+import io.panal.node.host.BuildRuns;
+import io.panal.node.host.ContainerLookup;
+import io.panal.node.host.ContainerNetworks;
+import io.panal.node.host.ContainerServices;
+import io.panal.node.host.ContainerVolumes;
+import io.panal.node.host.ContainerWatch;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.StandardProtocolFamily;
@@ -19,7 +29,6 @@ import java.net.UnixDomainSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -39,12 +48,11 @@ class BuildSecretsTest {
         return new ContainerServices(
                 host.containers,
                 new ContainerLookup(host.containers),
-                new ContainerJson(host.containers, new AttachedNetworks(networks, new NoSwarm()), Clock.systemUTC()),
                 new ContainerWatch(host.events),
                 networks,
                 new ContainerVolumes(new Volumes(directory.resolve("volumes")), host.events),
                 new BuildCaches(directory.resolve("caches")),
-                new UploadedArchives(directory.resolve("archives")));
+                host.events);
     }
 
     private Build build(Path agent) throws IOException {

@@ -8,6 +8,7 @@ import io.panal.core.model.Cluster;
 import io.panal.core.model.ExternalCa;
 import io.panal.core.store.View;
 import io.panal.http.HttpRefusal;
+import io.panal.node.swarm.Swarm;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

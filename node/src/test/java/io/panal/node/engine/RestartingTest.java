@@ -3,6 +3,7 @@ package io.panal.node.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.containers.plan.Container;
+import io.panal.node.host.EngineEvent;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -6,7 +6,7 @@ import io.panal.core.api.Standing;
 import io.panal.kernel.disk.DurableFile;
 import io.panal.network.local.LocalNetworks;
 import io.panal.network.local.SwarmAttachments;
-import io.panal.node.engine.EventFeed;
+import io.panal.node.host.EventFeed;
 import io.panal.node.sharing.SharedImages;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -1,0 +1,260 @@
+package io.panal.node.engine.build;
+
+import io.panal.containers.build.Build;
+import io.panal.containers.build.BuildException;
+import io.panal.containers.build.BuildHistory;
+import io.panal.containers.build.Builder;
+import io.panal.containers.store.ImageStore;
+import io.panal.containers.store.StoredImage;
+import io.panal.core.codec.Codec;
+import io.panal.core.host.BuildParameters;
+import io.panal.core.host.HostConfig;
+import io.panal.http.Call;
+import io.panal.http.HttpRefusal;
+import io.panal.http.Router;
+import io.panal.images.reference.Reference;
+import io.panal.images.transfer.PullProgress;
+import io.panal.node.buildkit.Buildkit;
+import io.panal.node.engine.formats.JsonBodies;
+import io.panal.node.engine.formats.ProgressLines;
+import io.panal.node.engine.formats.PruneFilters;
+import io.panal.node.engine.formats.UploadedArchive;
+import io.panal.node.engine.formats.UploadedArchives;
+import io.panal.node.engine.images.CommitCalls;
+import io.panal.node.engine.images.RegistryCalls;
+import io.panal.node.host.BuildOptions;
+import io.panal.node.host.BuildRuns;
+import io.panal.node.host.ContainerServices;
+import io.panal.node.host.EventFeed;
+import io.panal.node.host.ImageNames;
+import io.panal.node.images.LocalImages;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.StringWriter;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// `/build`: the classic builder.
+public final class BuildCalls {
+    private final ContainerServices host;
+    private final LocalImages images;
+    private final ImageStore store;
+    private final ImageNames names;
+    private final EventFeed events;
+    private final UploadedArchives uploads;
+    private final Buildkit buildkit;
+
+    /// @param buildkit runs the builds of clients that ask for BuildKit
+    public BuildCalls(ContainerServices host, LocalImages images, UploadedArchives uploads, Buildkit buildkit) {
+        this.host = host;
+        this.images = images;
+        this.store = images.store();
+        this.names = new ImageNames(store);
+        this.events = host.events();
+        this.uploads = uploads;
+        this.buildkit = buildkit;
+    }
+
+    public void routes(Router router) {
+        router.on("POST", "/build", this::build)
+                .on("POST", "/build/cancel", buildkit::cancel)
+                .on("POST", "/build/prune", this::prune);
+    }
+
+    private void build(Call call) throws IOException {
+        if (!call.query().text("session").isEmpty()) {
+            buildkit.build(call);
+            return;
+        }
+        BuildParameters.Order order = call.read(BuildParameters.Order.class);
+        String remote = order.source().remote();
+        if (!remote.isEmpty()) {
+            throw new HttpRefusal(
+                    501, "building from a URL is not supported: fetch %s and build the directory".formatted(remote));
+        }
+        if (order.result().squash()) {
+            throw new HttpRefusal(400, "--squash is not supported: build the image without it");
+        }
+        List<Reference> tags = new ArrayList<>();
+        for (String tag : order.result().tags()) {
+            tags.add(RegistryCalls.reference(tag).taggedByDefault());
+        }
+        var lines = new ProgressLines(call.exchange());
+        // `docker build -q` prints everything it receives, so it is sent only the image's id or the output of the
+        // failed step.
+        boolean quiet = order.result().quiet();
+        var withheld = new StringWriter();
+        Consumer<String> steps = quiet ? withheld::write : lines::text;
+        try (UploadedArchive upload = uploads.of(call.exchange().body())) {
+            StoredImage image = build(call, order, upload, lines, steps);
+            finish(image, tags, lines, steps);
+            if (quiet) {
+                lines.text(image.configuration().id() + "\n");
+            }
+            lines.close();
+        } catch (BuildException failed) {
+            if (quiet) {
+                lines.text(withheld.toString());
+            }
+            // The output of a failed command is already visible after its step.
+            String excerpt = failed.code() != 0 || failed.excerpt().isEmpty() ? "" : "\n\n" + failed.excerpt();
+            lines.fail(new HttpRefusal(400, failed.getMessage() + excerpt), failed.code());
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the client has left");
+        } catch (IOException failed) {
+            lines.fail(failed);
+        }
+    }
+
+    private StoredImage build(
+            Call call, BuildParameters.Order order, UploadedArchive upload, ProgressLines lines, Consumer<String> steps)
+            throws IOException, InterruptedException {
+        HostConfig wishes = BuildOptions.of(order.commands());
+        BuildParameters.Source source = order.source();
+        String file = source.dockerfile().isEmpty() ? "Dockerfile" : source.dockerfile();
+        if (!source.cachefrom().isEmpty()) {
+            steps.accept("[Warning] --cache-from is ignored: the build uses this host's cache\n");
+        }
+        var options = new Build.Options(
+                arguments(source),
+                order.result().labels(),
+                source.target(),
+                source.platform(),
+                !source.nocache(),
+                Set.of(),
+                BuildHistory.CLASSIC);
+        Build build = new Build(
+                Builder.dockerfile(upload.archive(), file),
+                upload.archive(),
+                Map.of(),
+                options,
+                Build.Entrusted.NOTHING,
+                Builder.ignored(upload.archive(), file));
+        Consumer<PullProgress> pulled = order.result().quiet() ? _ -> {} : lines::accept;
+        Build.Bases bases = name -> base(call, name, source.pull(), pulled);
+        var surroundings = new Build.Surroundings(
+                host.containers(),
+                bases,
+                new BuildRuns(host, order.commands().networkmode(), wishes),
+                upload.directory());
+        StoredImage image = Builder.run(build, surroundings, new ClassicSteps(steps));
+        List<String> unused = Builder.unused(build);
+        if (!unused.isEmpty()) {
+            steps.accept("[Warning] One or more build-args %s were not consumed\n".formatted(unused));
+        }
+        return image;
+    }
+
+    /// An argument without a value has none at the client either, so the Dockerfile's default applies.
+    private static Map<String, String> arguments(BuildParameters.Source source) {
+        Map<String, String> arguments = new TreeMap<>();
+        source.buildargs().forEach((name, value) -> value.ifPresent(text -> arguments.put(name, text)));
+        return arguments;
+    }
+
+    private StoredImage base(Call call, String name, boolean isNewest, Consumer<PullProgress> pulled)
+            throws IOException {
+        Optional<StoredImage> here = names.find(name);
+        if (here.isPresent() && !isNewest) {
+            return here.get();
+        }
+        Reference reference = RegistryCalls.reference(name).taggedByDefault();
+        images.pull(reference, RegistryCalls.credentials(authority(call, reference)), pulled);
+        return names.require(name);
+    }
+
+    /// Extracts the credentials for one registry from the header `X-Registry-Config`: base 64 of the credentials
+    /// by registry.
+    private static String authority(Call call, Reference name) {
+        try {
+            String header = call.exchange().header("X-Registry-Config").orElse("");
+            JsonNode all = Codec.JSON.parse(Base64.getUrlDecoder()
+                    .decode(header.isEmpty() ? "e30" : header.replace('+', '-').replace('/', '_')));
+            String host = name.domain();
+            JsonNode own = host.equals(Reference.DEFAULT_DOMAIN)
+                    ? all.path("https://index.%s/v1/".formatted(Reference.DEFAULT_DOMAIN))
+                    : all.path(host);
+            return own.isObject()
+                    ? Base64.getUrlEncoder().encodeToString(own.toString().getBytes(StandardCharsets.UTF_8))
+                    : "";
+        } catch (IllegalArgumentException | Codec.Malformed unreadable) {
+            return "";
+        }
+    }
+
+    private void finish(StoredImage image, List<Reference> tags, ProgressLines lines, Consumer<String> steps)
+            throws IOException {
+        String id = image.configuration().id();
+        String known = image.lastingName();
+        if (tags.isEmpty() && image.names().stream().allMatch(name -> name.startsWith(ImageStore.BUILD_STEP))) {
+            store.tag(known, CommitCalls.unnamed());
+        }
+        events.publishLocal("image", "create", id, Map.of("name", id), Instant.now());
+        lines.aside(JsonBodies.object().put("ID", id));
+        steps.accept("Successfully built %s\n"
+                .formatted(id.replaceFirst("^sha256:", "").substring(0, 12)));
+        for (Reference tag : tags) {
+            store.tag(known, ImageNames.stored(tag));
+            events.publishLocal("image", "tag", id, Map.of("name", tag.familiar()), Instant.now());
+            steps.accept("Successfully tagged %s\n".formatted(tag.familiar()));
+        }
+    }
+
+    /// Deletes the cached results of single steps, oldest first; the next build runs them again.
+    private void prune(Call call) throws IOException {
+        BuildParameters.Prune asked = call.read(BuildParameters.Prune.class);
+        if (asked.minFreeSpace() > 0) {
+            throw new HttpRefusal(
+                    400, "--min-free-space is not supported: use --reserved-space to set how much cache to keep");
+        }
+        Optional<Instant> until = PruneFilters.of(call.query(), Instant.now()).until();
+        long kept = Math.max(Math.max(asked.reservedSpace(), asked.keepStorage()), asked.maxUsedSpace());
+        List<StoredImage> steps = store.list().stream()
+                .filter(image -> image.names().stream().anyMatch(name -> name.startsWith(ImageStore.BUILD_STEP)))
+                .filter(image -> until.map(image.createdAt()::isBefore).orElse(true))
+                .sorted(Comparator.comparing(StoredImage::createdAt))
+                .toList();
+        ObjectNode node = JsonBodies.object();
+        var deleted = node.putArray("CachesDeleted");
+        long reclaimed = 0;
+        long left = steps.stream().mapToLong(BuildCalls::ownBytes).sum();
+        for (StoredImage image : steps) {
+            if (kept > 0 && left <= kept) {
+                break;
+            }
+            for (String name : image.names()) {
+                if (name.startsWith(ImageStore.BUILD_STEP)) {
+                    store.remove(name);
+                }
+            }
+            left -= ownBytes(image);
+            if (image.names().stream().allMatch(name -> name.startsWith(ImageStore.BUILD_STEP))) {
+                deleted.add(image.configuration().id());
+                reclaimed += ownBytes(image);
+            }
+        }
+        List<String> caches = new ArrayList<>();
+        reclaimed += kept > 0 || until.isPresent() ? 0 : host.caches().prune(caches);
+        caches.forEach(deleted::add);
+        events.publishPruned("builder", reclaimed);
+        node.put("SpaceReclaimed", reclaimed);
+        JsonBodies.json(call, 200, node);
+    }
+
+    /// Size of the layer that the image's last step added.
+    private static long ownBytes(StoredImage image) {
+        return image.layers().isEmpty() ? 0 : image.layers().getLast().sizeBytes();
+    }
+}

@@ -1,0 +1,93 @@
+package io.panal.node.engine.build;
+
+import io.panal.containers.build.Build;
+import io.panal.containers.store.ImageStore;
+import io.panal.containers.store.StoredImage;
+import io.panal.core.api.Parameters;
+import io.panal.core.api.Query;
+import io.panal.core.host.BuildParameters;
+import io.panal.http.ApiVersion;
+import io.panal.images.reference.Reference;
+import io.panal.network.local.LocalNetwork;
+import io.panal.node.buildkit.Builds;
+import io.panal.node.engine.formats.UploadedArchives;
+import io.panal.node.engine.images.CommitCalls;
+import io.panal.node.host.BuildOptions;
+import io.panal.node.host.BuildRuns;
+import io.panal.node.host.ContainerServices;
+import io.panal.node.host.EventFeed;
+import io.panal.node.host.ImageNames;
+import io.panal.node.images.LocalImages;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// Gives BuildKit's builds access to the engine: containers, images and temporary files.
+public final class BuildkitBuilds implements Builds {
+    private final ContainerServices host;
+    private final ImageStore store;
+    private final ImageNames names;
+    private final EventFeed events;
+    private final UploadedArchives uploads;
+
+    public BuildkitBuilds(ContainerServices host, LocalImages images, UploadedArchives uploads) {
+        this.host = host;
+        this.store = images.store();
+        this.names = new ImageNames(store);
+        this.events = host.events();
+        this.uploads = uploads;
+    }
+
+    @Override
+    public TemporaryDirectory temporaryDirectory() throws IOException {
+        return uploads.empty();
+    }
+
+    @Override
+    public Build.Runs runs(String network, boolean hasHost, Map<String, String> wishes) throws IOException {
+        Map<String, List<String>> parameters = new TreeMap<>();
+        wishes.forEach((name, value) -> parameters.put(name, List.of(value)));
+        return new BuildRuns(
+                host,
+                network,
+                hasHost,
+                BuildOptions.of(Parameters.read(
+                        new Query(parameters), BuildParameters.Commands.class, ApiVersion.NEWEST.minor())));
+    }
+
+    @Override
+    public Optional<StoredImage> find(String name) throws IOException {
+        return names.find(name);
+    }
+
+    @Override
+    public void name(StoredImage image, List<Reference> tags) throws IOException {
+        String known = image.lastingName();
+        if (tags.isEmpty() && image.names().stream().allMatch(name -> name.startsWith(ImageStore.BUILD_STEP))) {
+            store.tag(known, CommitCalls.unnamed());
+        }
+        String id = image.configuration().id();
+        events.publishLocal("image", "create", id, Map.of("name", id), Instant.now());
+        for (Reference tag : tags) {
+            store.tag(known, ImageNames.stored(tag));
+            events.publishLocal(
+                    "image", "tag", image.configuration().id(), Map.of("name", tag.familiar()), Instant.now());
+        }
+    }
+
+    @Override
+    public Optional<String> gateway() {
+        return host.networks().local().find(LocalNetwork.DEFAULT).stream()
+                .flatMap(network -> network.subnets().stream())
+                .map(subnet -> subnet.gateway().replaceFirst("/.*", ""))
+                .findFirst();
+    }
+
+    @Override
+    public void pruned(long bytes) {
+        events.publishPruned("builder", bytes);
+    }
+}

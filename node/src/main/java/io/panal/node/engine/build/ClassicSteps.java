@@ -1,0 +1,115 @@
+package io.panal.node.engine.build;
+
+import io.panal.containers.build.Build;
+import io.panal.containers.lifecycle.OutputReceiver;
+import java.nio.charset.StandardCharsets;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/// Shows a build's steps as the classic builder does: one after the other, even if they run at the same time.
+///
+/// The output of the first unfinished step is sent at once; the output of the others waits for their turn.
+public final class ClassicSteps implements Build.Telling {
+    /// Limit in bytes for the waiting output of one step.
+    private static final int MOST_KEPT = 2 << 20;
+
+    private static final String CLIPPED = "\n[output clipped: more than 2 MiB before the steps above had ended]\n";
+
+    private final Consumer<String> lines;
+    private final TreeMap<Integer, ShownStep> waiting = new TreeMap<>();
+    private int turn = 1;
+    private boolean failed;
+
+    public ClassicSteps(Consumer<String> lines) {
+        this.lines = lines;
+    }
+
+    @Override
+    public synchronized Build.Step begins(Build.Heading heading) {
+        ShownStep step = new ShownStep(heading.number());
+        waiting.put(heading.number(), step);
+        step.print("Step %d/%d : %s\n".formatted(heading.number(), heading.total(), heading.text()));
+        return step;
+    }
+
+    /// The classic builder has no warnings.
+    @Override
+    public void warn(String rule, String text, int line) {}
+
+    private void next() {
+        ShownStep first = waiting.get(turn);
+        while (first != null) {
+            first.release();
+            if (!first.ended) {
+                return;
+            }
+            waiting.remove(turn);
+            turn++;
+            first = waiting.get(turn);
+        }
+    }
+
+    private final class ShownStep implements Build.Step {
+        private final int number;
+        private final StringBuilder kept = new StringBuilder();
+        private boolean clipped;
+        private boolean ended;
+
+        ShownStep(int number) {
+            this.number = number;
+        }
+
+        private void print(String text) {
+            synchronized (ClassicSteps.this) {
+                if (failed) {
+                    return;
+                }
+                if (number == turn) {
+                    release();
+                    lines.accept(text);
+                } else if (kept.length() + text.length() <= MOST_KEPT) {
+                    kept.append(text);
+                } else if (!clipped) {
+                    clipped = true;
+                    kept.append(CLIPPED);
+                }
+            }
+        }
+
+        private void release() {
+            if (!kept.isEmpty()) {
+                lines.accept(kept.toString());
+                kept.setLength(0);
+            }
+        }
+
+        @Override
+        public OutputReceiver output() {
+            return (_, bytes) -> print(new String(bytes, StandardCharsets.UTF_8));
+        }
+
+        @Override
+        public void note(String line) {
+            print(line + "\n");
+        }
+
+        @Override
+        public void ends(boolean cached) {
+            synchronized (ClassicSteps.this) {
+                ended = true;
+                next();
+            }
+        }
+
+        @Override
+        public void fails(String message) {
+            synchronized (ClassicSteps.this) {
+                // Steps that are cancelled because of this one print nothing more.
+                if (!failed) {
+                    waiting.values().forEach(ShownStep::release);
+                    failed = true;
+                }
+            }
+        }
+    }
+}

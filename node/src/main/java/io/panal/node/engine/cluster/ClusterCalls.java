@@ -1,0 +1,137 @@
+package io.panal.node.engine.cluster;
+
+import io.panal.core.api.ApiRequest;
+import io.panal.core.api.ApiResult;
+import io.panal.core.api.ClusterApi;
+import io.panal.core.api.Standing;
+import io.panal.core.manager.control.Answer;
+import io.panal.core.store.View;
+import io.panal.http.Call;
+import io.panal.http.HttpRefusal;
+import io.panal.http.Router;
+import io.panal.network.local.LocalNetworks;
+import io.panal.node.engine.formats.JsonBodies;
+import io.panal.node.swarm.Swarm;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Passes requests about the cluster to [ClusterApi], and its commands to the leader.
+public final class ClusterCalls {
+    private static final String DIGITS = "0123456789abcdefghijklmnopqrstuvwxyz";
+    private static final int NAME_LENGTH = 25;
+
+    private final Swarm swarm;
+    private final SecureRandom random = new SecureRandom();
+    private final ClusterApi api;
+    private final ServiceBodies services;
+    private final MovedTags tags;
+
+    public ClusterCalls(Swarm swarm, LocalNetworks local, MovedTags tags) {
+        this.swarm = swarm;
+        this.tags = tags;
+        services = new ServiceBodies(random, local);
+        api = new ClusterApi(this::freshName, swarm.keys());
+    }
+
+    private String freshName() {
+        var name = new StringBuilder(NAME_LENGTH);
+        for (int i = 0; i < NAME_LENGTH; i++) {
+            name.append(DIGITS.charAt(random.nextInt(DIGITS.length())));
+        }
+        return name.toString();
+    }
+
+    /// Answers requests that no route of this host matches.
+    public void otherwise(Call call) throws IOException {
+        ApiRequest request = request(call, "");
+        if (ClusterApi.isClusters(request)) {
+            answer(call, request(call, JsonBodies.text(call)));
+        } else {
+            Router.notFound(call);
+        }
+    }
+
+    /// Answers a request that may concern this host and the cluster.
+    ///
+    /// @param body the request's body, already read
+    public void answer(Call call, String body) throws IOException {
+        answer(call, request(call, body));
+    }
+
+    private void answer(Call call, ApiRequest request) throws IOException {
+        Optional<View> busy = ClusterApi.isCreation(request) ? swarm.viewOfBusyLeader() : Optional.empty();
+        Optional<ApiResult.Answered> created = busy.isPresent() ? created(request, busy.get()) : Optional.empty();
+        if (created.isPresent()) {
+            JsonBodies.answer(call, created.get());
+        } else {
+            answerFromNewestState(call, request);
+        }
+    }
+
+    /// Creates an object without another round through the log to prove the lead. The leader checks the command
+    /// against its own state in any case.
+    ///
+    /// @return empty if no command was sent, because the request was refused, for a reason that may be out of
+    ///     date; or if the name that this node chose was taken
+    private Optional<ApiResult.Answered> created(ApiRequest request, View view) throws IOException {
+        ApiRequest completed;
+        try {
+            completed = services.completed(request, view);
+        } catch (HttpRefusal _) {
+            return Optional.empty();
+        }
+        if (!(api.handle(completed, view, swarm.standing()) instanceof ApiResult.Submit submit)) {
+            return Optional.empty();
+        }
+        Answer answer = swarm.submit(submit.command());
+        return ServiceBodies.hasLostItsName(request, completed, answer)
+                ? Optional.empty()
+                : Optional.of(submit.outcome(answer));
+    }
+
+    private void answerFromNewestState(Call call, ApiRequest request) throws IOException {
+        Standing asked = swarm.standing();
+        boolean isManager = asked instanceof Standing.Manager;
+        View view = isManager ? swarm.view() : View.EMPTY;
+        // Read the standing again: reading the view may have waited for a leader, which a manager that was just
+        // unlocked does not know earlier.
+        Standing standing = isManager ? swarm.standing() : asked;
+        // A node that is no manager refuses the request whatever its body says.
+        ApiRequest completed = isManager ? services.completed(request, view) : request;
+        MovedTags.Followed followed =
+                tags.follow(completed, call.exchange().header("User-Agent").orElse(""), view);
+        switch (api.handle(followed.request(), view, standing)) {
+            case ApiResult.Answered answered -> JsonBodies.answer(call, answered);
+            case ApiResult.Listed listed ->
+                JsonBodies.list(call, listed.elements().iterator());
+            case ApiResult.Submit submit -> {
+                Answer answer = swarm.submit(submit.command());
+                if (ServiceBodies.hasLostItsName(request, completed, answer)) {
+                    answerFromNewestState(call, request);
+                } else {
+                    JsonBodies.answer(call, submit.outcome(warned(answer, followed.warnings())));
+                }
+            }
+            case ApiResult.NotMine _ -> Router.notFound(call);
+        }
+    }
+
+    private static Answer warned(Answer answer, List<String> more) {
+        return answer instanceof Answer.Done(String id, long version, List<String> own)
+                ? new Answer.Done(
+                        id, version, Stream.concat(own.stream(), more.stream()).toList())
+                : answer;
+    }
+
+    private static ApiRequest request(Call call, String body) {
+        return new ApiRequest(
+                call.exchange().method(),
+                call.path(),
+                call.query(),
+                body,
+                call.exchange().header("X-Registry-Auth").orElse(""));
+    }
+}

@@ -1,0 +1,82 @@
+package io.panal.node.engine.cluster;
+
+import io.panal.consensus.identity.NodeRole;
+import io.panal.core.api.Standing;
+import io.panal.core.model.Cluster;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.store.View;
+import io.panal.http.Call;
+import io.panal.http.HttpRefusal;
+import io.panal.http.Router;
+import io.panal.node.engine.formats.JsonBodies;
+import io.panal.node.invitation.Invitations;
+import io.panal.node.invitation.Ticket;
+import io.panal.node.swarm.Swarm;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import tools.jackson.databind.node.ObjectNode;
+
+/// `/panal/invitations`: lets hosts without Panal download it from this manager and join. Docker has no such request.
+public final class InvitationCalls implements AutoCloseable {
+    /// Program of the Debian package that packs Panal.
+    private static final Path PACKER = Path.of("/usr/lib/panal/pack");
+
+    private static final Path PACKAGES = Path.of("/var/cache/panal/packages");
+    private static final Duration LONGEST = Duration.ofDays(7);
+    private static final int LAST_PORT = 65_535;
+
+    private final Swarm swarm;
+    private final Invitations invitations = new Invitations(PACKER, PACKAGES, this::ticket);
+
+    public InvitationCalls(Swarm swarm) {
+        this.swarm = swarm;
+    }
+
+    public void routes(Router router) {
+        router.on("POST", "/panal/invitations", this::open).on("DELETE", "/panal/invitations", this::revoke);
+    }
+
+    private void open(Call call) throws IOException {
+        ObjectNode body = JsonBodies.body(call);
+        Duration validity = Duration.ofSeconds(body.path("Seconds").asLong(0));
+        int port = body.path("Port").asInt(0);
+        if (!validity.isPositive() || validity.compareTo(LONGEST) > 0) {
+            throw new HttpRefusal(400, "an invitation is open for 1 second to %d hours".formatted(LONGEST.toHours()));
+        }
+        if (port < 0 || port > LAST_PORT) {
+            throw new HttpRefusal(400, "there is no port %d".formatted(port));
+        }
+        NodeRole role = body.path("Manager").asBoolean(false) ? NodeRole.MANAGER : NodeRole.WORKER;
+        Invitations.Invitation opened = invitations.open(new Invitations.Request(role, validity, port));
+        JsonBodies.json(call, 201, JsonBodies.object().put("URL", opened.url()).put("PublicKey", opened.pin()));
+    }
+
+    private void revoke(Call call) throws IOException {
+        invitations.revoke();
+        JsonBodies.empty(call, 204);
+    }
+
+    private Ticket ticket(NodeRole role) throws IOException {
+        if (!(swarm.standing() instanceof Standing.Manager manager)) {
+            throw new HttpRefusal(503, swarm.standing().refusal().orElse("This node is not a manager."));
+        }
+        View view = swarm.view();
+        Id<Node> self = manager.self();
+        String address = view.nodes()
+                .find(self)
+                .flatMap(Node::managerAddress)
+                .orElseThrow(() -> new HttpRefusal(503, "this node is still becoming a manager: try again"));
+        Cluster.JoinTokens tokens = view.cluster()
+                .orElseThrow(() -> new HttpRefusal(503, "the swarm is being created: try again"))
+                .authority()
+                .joinTokens();
+        return new Ticket(address, role == NodeRole.MANAGER ? tokens.manager() : tokens.worker());
+    }
+
+    @Override
+    public void close() {
+        invitations.close();
+    }
+}

@@ -1,0 +1,129 @@
+package io.panal.node.engine.cluster;
+
+import io.panal.core.api.ApiRequest;
+import io.panal.core.codec.Codec;
+import io.panal.core.model.ContainerSpec;
+import io.panal.core.model.Id;
+import io.panal.core.model.Service;
+import io.panal.core.store.View;
+import io.panal.http.HttpRefusal;
+import io.panal.images.manifest.Platform;
+import io.panal.images.reference.InvalidReferenceException;
+import io.panal.images.reference.Reference;
+import io.panal.images.transfer.Puller;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// Adds the image's digest to `docker service update --image` of the client 29, which does not ask for it
+/// (docker/cli#7302).
+///
+/// That client sends the same request with and without `--no-resolve-image`. So the service decides: one with a
+/// digest gets the new digest, and one without stays without.
+public final class MovedTags {
+    private static final String CLIENT = "Docker-Client/29.";
+    private static final Pattern UPDATE = Pattern.compile("/services/([^/]+)/update");
+    private static final String STACK_IMAGE = "com.docker.stack.image";
+
+    private final Digests digests;
+
+    public MovedTags(Digests digests) {
+        this.digests = digests;
+    }
+
+    /// Finds the image that a name means now.
+    @FunctionalInterface
+    public interface Digests {
+        /// @param registryAuth as in the header `X-Registry-Auth`
+        /// @throws HttpRefusal if there is no such image
+        Puller.Resolved resolve(Reference name, String registryAuth) throws IOException;
+    }
+
+    /// @param warnings for the client's user
+    record Followed(ApiRequest request, List<String> warnings) {}
+
+    /// Leaves all other requests unchanged, including invalid ones.
+    ///
+    /// @param client the header `User-Agent`
+    Followed follow(ApiRequest request, String client, View view) throws IOException {
+        var unchanged = new Followed(request, List.of());
+        Optional<Service> service = client.startsWith(CLIENT) ? updated(request, view) : Optional.empty();
+        if (service.isEmpty()) {
+            return unchanged;
+        }
+        try {
+            return new Followed(pinned(request, service.get(), view), List.of());
+        } catch (Codec.Malformed | InvalidReferenceException _) {
+            return unchanged;
+        } catch (HttpRefusal missing) {
+            String warning = "could not get the image's digest, so nodes may run different versions of it: %s\n"
+                            .formatted(missing.getMessage())
+                    + "To pin the image later, use `panal service update --image`.";
+            return new Followed(request, List.of(warning));
+        }
+    }
+
+    private static Optional<Service> updated(ApiRequest request, View view) {
+        Matcher update = UPDATE.matcher(request.path());
+        boolean isUpdate = request.method().equals("POST")
+                && update.matches()
+                && !request.query().text("rollback").equals("previous");
+        return isUpdate ? view.services().find(new Id<>(update.group(1))) : Optional.empty();
+    }
+
+    private ApiRequest pinned(ApiRequest request, Service service, View view)
+            throws IOException, InvalidReferenceException {
+        JsonNode spec = Codec.JSON.parse(request.body().getBytes(StandardCharsets.UTF_8));
+        if (!(spec.path("TaskTemplate") instanceof ObjectNode task)
+                || !(task.path("ContainerSpec") instanceof ObjectNode container)
+                || isDeployment(spec, service)) {
+            return request;
+        }
+        String image = container.path("Image").asString("");
+        Reference wanted = Reference.parse(image);
+        Reference former = Reference.parse(service.spec()
+                .taskTemplate()
+                .containerSpec()
+                .map(ContainerSpec::image)
+                .orElse(""));
+        if (wanted.digest().isPresent() || former.digest().isEmpty()) {
+            return request;
+        }
+        boolean keepsLogin = request.registryAuth().isEmpty() && wanted.domain().equals(former.domain());
+        Puller.Resolved found = digests.resolve(
+                wanted,
+                keepsLogin ? view.revisions().require(service.revision()).registryAuth() : request.registryAuth());
+        container.put("Image", image + "@" + found.target().digest());
+        place(task, found.platforms());
+        return new ApiRequest(
+                request.method(), request.path(), request.query(), spec.toString(), request.registryAuth());
+    }
+
+    /// `docker stack deploy` changes this label with the image, and still asks for digests if its user wants them.
+    private static boolean isDeployment(JsonNode spec, Service service) {
+        return !spec.path("Labels")
+                .path(STACK_IMAGE)
+                .asString("")
+                .equals(service.spec().labels().getOrDefault(STACK_IMAGE, ""));
+    }
+
+    /// Replaces the former image's platforms, as other clients do.
+    private static void place(ObjectNode task, List<Platform> platforms) {
+        if (platforms.isEmpty()) {
+            return;
+        }
+        ObjectNode placement = task.path("Placement") instanceof ObjectNode own ? own : task.putObject("Placement");
+        ArrayNode list = placement.putArray("Platforms");
+        for (Platform platform : platforms) {
+            // An image for "arm" does not say which of its versions it needs.
+            String architecture = platform.architecture().equals("arm") ? "" : platform.architecture();
+            list.addObject().put("Architecture", architecture).put("OS", platform.os());
+        }
+    }
+}

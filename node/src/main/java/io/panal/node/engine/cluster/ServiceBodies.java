@@ -1,0 +1,110 @@
+package io.panal.node.engine.cluster;
+
+import io.panal.core.api.ApiRequest;
+import io.panal.core.api.Lookup;
+import io.panal.core.codec.Codec;
+import io.panal.core.manager.control.Answer;
+import io.panal.core.store.View;
+import io.panal.http.HttpRefusal;
+import io.panal.network.local.LocalNetwork;
+import io.panal.network.local.LocalNetworks;
+import io.panal.node.host.BuiltInNetworks;
+import io.panal.node.host.ContainerNames;
+import java.nio.charset.StandardCharsets;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// Completes a service's spec with what only this host knows, before a manager reads it.
+final class ServiceBodies {
+    private static final String PATH = "/services/";
+
+    private final RandomGenerator random;
+    private final LocalNetworks local;
+
+    ServiceBodies(RandomGenerator random, LocalNetworks local) {
+        this.random = random;
+        this.local = local;
+    }
+
+    /// Leaves other requests, and bodies that are not JSON, unchanged.
+    ApiRequest completed(ApiRequest request, View view) throws HttpRefusal {
+        boolean creates = request.path().equals(PATH + "create");
+        boolean updates = request.path().startsWith(PATH) && request.path().endsWith("/update");
+        if (!request.method().equals("POST") || !(creates || updates)) {
+            return request;
+        }
+        try {
+            JsonNode tree = Codec.JSON.parse(request.body().getBytes(StandardCharsets.UTF_8));
+            if (!(tree instanceof ObjectNode spec)) {
+                return request;
+            }
+            boolean changed = creates && addName(spec, view);
+            for (JsonNode networks :
+                    List.of(spec.path("Networks"), spec.path("TaskTemplate").path("Networks"))) {
+                for (JsonNode network : networks) {
+                    changed |= network instanceof ObjectNode own && replaceNetworkId(own, view);
+                }
+            }
+            return changed
+                    ? new ApiRequest(
+                            request.method(), request.path(), request.query(), spec.toString(), request.registryAuth())
+                    : request;
+        } catch (Codec.Malformed _) {
+            return request;
+        }
+    }
+
+    /// Gives a service without a name a random one, as Docker does.
+    private boolean addName(ObjectNode spec, View view) {
+        if (!spec.path("Name").asString("").isEmpty()) {
+            return false;
+        }
+        Iterator<String> names = ContainerNames.candidates(random);
+        String name = names.next();
+        while (view.serviceNamed(name).isPresent()) {
+            name = names.next();
+        }
+        spec.put("Name", name);
+        return true;
+    }
+
+    /// Whether the leader has refused the name that [#completed] chose, because another request took it meanwhile.
+    /// Nothing was created then, so the request can be completed and sent again.
+    static boolean hasLostItsName(ApiRequest asked, ApiRequest completed, Answer answer) {
+        return answer instanceof Answer.Conflict(String why)
+                && !completed.body().equals(asked.body())
+                && name(asked).isEmpty()
+                && !name(completed).isEmpty()
+                && why.contains(name(completed));
+    }
+
+    private static String name(ApiRequest request) {
+        return Codec.JSON
+                .parse(request.body().getBytes(StandardCharsets.UTF_8))
+                .path("Name")
+                .asString("");
+    }
+
+    /// `host` and `bridge` have a different id on each host, so their ids are replaced by names.
+    private boolean replaceNetworkId(ObjectNode network, View view) throws HttpRefusal {
+        String target = network.path("Target").asString("");
+        if (Lookup.networkCalled(view, target).isPresent()) {
+            return false;
+        }
+        Optional<String> here =
+                BuiltInNetworks.predefined(target).or(() -> local.find(target).map(LocalNetwork::name));
+        if (here.isPresent() && Lookup.networkCalled(view, here.get()).isEmpty()) {
+            throw new HttpRefusal(
+                    403,
+                    ("The network %s cannot be used with services. Only networks scoped to the swarm can be used,"
+                                    + " such as those created with the overlay driver.")
+                            .formatted(here.get()));
+        }
+        here.ifPresent(name -> network.put("Target", name));
+        return here.isPresent();
+    }
+}

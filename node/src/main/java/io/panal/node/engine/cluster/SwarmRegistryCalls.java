@@ -1,0 +1,67 @@
+package io.panal.node.engine.cluster;
+
+import io.panal.core.model.Cluster.ClusterSpec;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.http.Call;
+import io.panal.http.HttpRefusal;
+import io.panal.http.Router;
+import io.panal.node.engine.formats.JsonBodies;
+import io.panal.node.registry.SwarmRegistry;
+import io.panal.node.swarm.Swarm;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.time.Duration;
+import java.util.Optional;
+import tools.jackson.databind.node.ObjectNode;
+
+/// `/panal/registry`: this node's part of the swarm's own registry. Docker has no such request; a label of the swarm
+/// enables the registry.
+public final class SwarmRegistryCalls {
+    private static final Duration PATIENCE = Duration.ofSeconds(15);
+
+    private final SwarmRegistry registry;
+    private final Swarm swarm;
+
+    public SwarmRegistryCalls(SwarmRegistry registry, Swarm swarm) {
+        this.registry = registry;
+        this.swarm = swarm;
+    }
+
+    public void routes(Router router) {
+        router.on("GET", "/panal/registry", this::show).on("DELETE", "/panal/registry", this::clear);
+    }
+
+    /// With `keeper`, waits until this node knows that the registry's images are kept on this node; an empty
+    /// `keeper` means that there is no registry.
+    private void show(Call call) throws IOException {
+        Optional<String> wanted = call.query().first("keeper");
+        SwarmRegistry.Status status = wanted.isPresent() ? awaited(wanted.get()) : registry.status();
+        Optional<Node> keeper = status.keeper()
+                .flatMap(id -> swarm.copy().flatMap(view -> view.nodes().find(id)));
+        ObjectNode answer = JsonBodies.object();
+        answer.put("Keeper", status.keeper().map(Id::value).orElse(""));
+        answer.put("Hostname", keeper.map(Node::hostname).orElse(""));
+        answer.put("Address", "127.0.0.1:" + ClusterSpec.REGISTRY_PORT);
+        answer.put("Problem", status.problem());
+        JsonBodies.json(call, 200, answer);
+    }
+
+    private SwarmRegistry.Status awaited(String wanted) throws IOException {
+        Optional<Id<Node>> keeper = wanted.isEmpty() ? Optional.empty() : Optional.of(new Id<>(wanted));
+        try {
+            return registry.await(now -> now.keeper().equals(keeper), PATIENCE);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the client has left");
+        }
+    }
+
+    private void clear(Call call) throws IOException {
+        if (!registry.clear()) {
+            throw new HttpRefusal(
+                    409, "the registry is open, and keeps its images here: `panal registry stop` ends it");
+        }
+        JsonBodies.empty(call, 204);
+    }
+}

@@ -1,0 +1,89 @@
+package io.panal.node.engine.cluster;
+
+import io.panal.core.model.Id;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskState;
+import io.panal.core.model.TaskStatus;
+import io.panal.core.store.View;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+
+/// Finds a task with a container anywhere in the swarm by the name that a user gives.
+///
+/// Accepts the names that `docker service ps` and `docker ps` show: `web.2`, `web.2.TASK`, for global services
+/// `web.NODE` and `web.NODE.TASK`, the task's id, or the container's. Ids may be shortened, as `docker` shows them.
+final class TaskNames {
+    private static final Pattern CONTAINER_ID = Pattern.compile("[0-9a-f]{12,64}");
+    private static final int SHORTEST_ID = 12;
+    /// Running tasks first, then the most recently updated.
+    private static final Comparator<Task> BEST = Comparator.<Task, Boolean>comparing(
+                    task -> task.status().state() == TaskState.RUNNING)
+            .thenComparing(task -> task.status().timestamp())
+            .thenComparing(task -> task.id().toString());
+
+    private TaskNames() {}
+
+    /// A task and the id of its container.
+    record Found(Task task, String container) {}
+
+    static Optional<Found> find(View view, String name) {
+        List<String> parts = List.of(name.split("\\.", -1));
+        return parts.size() == 1 ? byId(view, name) : byName(view, parts);
+    }
+
+    private static Optional<Found> byName(View view, List<String> parts) {
+        if (parts.size() > 3) {
+            return Optional.empty();
+        }
+        String task = parts.size() == 3 ? parts.get(2) : "";
+        return view.serviceNamed(parts.get(0))
+                .flatMap(service -> best(
+                        view.tasksOf(service.id()),
+                        each -> isPlace(each, parts.get(1))
+                                && each.id().toString().startsWith(task)));
+    }
+
+    /// @param place a slot, or the id of a global service's node
+    private static boolean isPlace(Task task, String place) {
+        return task.origin().slot() == Task.Origin.GLOBAL
+                ? !place.isEmpty()
+                        && task.nodeId()
+                                .map(Id::toString)
+                                .filter(id -> id.startsWith(place))
+                                .isPresent()
+                : Integer.toString(task.origin().slot()).equals(place);
+    }
+
+    private static Optional<Found> byId(View view, String id) {
+        if (id.length() < SHORTEST_ID) {
+            return Optional.empty();
+        }
+        Optional<Found> task = best(view.tasks().beginningWith(id), _ -> true);
+        return task.isPresent() || !CONTAINER_ID.matcher(id).matches()
+                ? task
+                : best(
+                        view.tasks().all(),
+                        each -> container(each)
+                                .filter(own -> own.startsWith(id))
+                                .isPresent());
+    }
+
+    private static Optional<Found> best(Collection<Task> tasks, Predicate<Task> wanted) {
+        return tasks.stream()
+                .filter(task -> task.nodeId().isPresent() && container(task).isPresent())
+                .filter(wanted)
+                .max(BEST)
+                .map(task -> new Found(task, container(task).orElseThrow()));
+    }
+
+    private static Optional<String> container(Task task) {
+        return task.status()
+                .containerStatus()
+                .map(TaskStatus.ContainerStatus::containerId)
+                .filter(id -> !id.isEmpty());
+    }
+}

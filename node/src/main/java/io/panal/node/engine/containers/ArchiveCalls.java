@@ -1,0 +1,212 @@
+package io.panal.node.engine.containers;
+
+import io.panal.containers.lifecycle.FileArchive;
+import io.panal.containers.lifecycle.PlainArchive;
+import io.panal.containers.plan.Container;
+import io.panal.containers.plan.MountPlan;
+import io.panal.core.codec.Codec;
+import io.panal.core.host.FileParameters;
+import io.panal.http.Call;
+import io.panal.http.HttpRefusal;
+import io.panal.http.Router;
+import io.panal.images.archive.FileNames;
+import io.panal.images.archive.TarEntry;
+import io.panal.images.archive.TarReader;
+import io.panal.images.archive.TarWriter;
+import io.panal.node.engine.formats.JsonBodies;
+import io.panal.node.host.ContainerServices;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Instant;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import tools.jackson.databind.node.ObjectNode;
+
+/// `docker cp` and `docker export`: copies files of containers as archives.
+///
+/// Accesses files with the container's root as the process's root, so that links cannot lead outside.
+public final class ArchiveCalls {
+    private static final String TAR = "application/x-tar";
+    private static final Map<TarEntry.Kind, Long> KINDS = Map.of(
+            TarEntry.Kind.DIRECTORY, 1L << 31,
+            TarEntry.Kind.SYMBOLIC_LINK, 1L << 27,
+            TarEntry.Kind.BLOCK_DEVICE, 1L << 26,
+            TarEntry.Kind.CHARACTER_DEVICE, (1L << 26) | (1L << 21),
+            TarEntry.Kind.PIPE, 1L << 25);
+    private static final String STAT = "X-Docker-Container-Path-Stat";
+
+    private final ContainerServices host;
+
+    public ArchiveCalls(ContainerServices host) {
+        this.host = host;
+    }
+
+    public void routes(Router router) {
+        router.on("GET", "/containers/{name}/archive", this::read)
+                .on("HEAD", "/containers/{name}/archive", this::look)
+                .on("PUT", "/containers/{name}/archive", this::write)
+                .on("GET", "/containers/{name}/export", this::export);
+    }
+
+    private static String path(Call call) throws HttpRefusal {
+        String path = FileNames.text(call.exchange().parameterBytes("path"));
+        if (path.isEmpty()) {
+            throw new HttpRefusal(400, "bad parameter: 'path' cannot be empty");
+        }
+        return path.startsWith("/") ? path : "/" + path;
+    }
+
+    private static HttpRefusal missing(Call call) {
+        return new HttpRefusal(
+                404,
+                "Could not find the file %s in container %s"
+                        .formatted(call.query().text("path"), call.name("name")));
+    }
+
+    /// A slash or a dot at the end requires a directory and follows a link.
+    private static Path found(Call call) throws IOException {
+        String path = path(call);
+        Path plain = FileNames.path(path).normalize();
+        boolean follows = path.endsWith("/") || path.endsWith("/.");
+        for (Path above = follows ? plain : plain.getParent(); above != null; above = above.getParent()) {
+            if (Files.exists(above) && !Files.isDirectory(above)) {
+                throw new HttpRefusal(500, "lstat %s: not a directory".formatted(path));
+            }
+        }
+        if (!Files.exists(plain, LinkOption.NOFOLLOW_LINKS) || (follows && !Files.exists(plain))) {
+            throw missing(call);
+        }
+        return follows ? plain.toRealPath() : plain;
+    }
+
+    /// Facts about a file that `docker cp` needs before it copies, encoded for the header.
+    private static String stat(Path file, String name) throws IOException {
+        TarEntry entry = FileArchive.entry(file, name);
+        ObjectNode node = JsonBodies.object();
+        node.put("name", FileNames.shown(name));
+        BasicFileAttributes facts = Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+        node.put("size", facts.size());
+        node.put("mode", mode(entry));
+        node.put("mtime", facts.lastModifiedTime().toInstant().toString());
+        node.put("linkTarget", FileNames.shown(entry.link()));
+        return Base64.getEncoder().encodeToString(Codec.JSON.write(node));
+    }
+
+    /// Returns the bits of Go's `os.FileMode`.
+    private static long mode(TarEntry entry) {
+        long kind = KINDS.getOrDefault(entry.kind(), 0L);
+        long special = ((entry.mode() & 04000) != 0 ? 1L << 23 : 0)
+                | ((entry.mode() & 02000) != 0 ? 1L << 22 : 0)
+                | ((entry.mode() & 01000) != 0 ? 1L << 20 : 0);
+        return kind | special | (entry.mode() & 0777);
+    }
+
+    private void publish(Container container, String action) {
+        host.watch().publishLater(container, action, Map.of(), Instant.now());
+    }
+
+    private static String nameOf(Path file) {
+        return file.getFileName() == null ? "/" : FileNames.text(file.getFileName());
+    }
+
+    private void look(Call call) throws IOException {
+        Container container = host.lookup().require(call.name("name"));
+        call.exchange().answerHeader(STAT, stat(call, container));
+        JsonBodies.empty(call, 200);
+    }
+
+    private String stat(Call call, Container container) throws IOException {
+        return host.containers().files(container.id(), () -> {
+            Path file = found(call);
+            return stat(file, nameOf(file));
+        });
+    }
+
+    private void read(Call call) throws IOException {
+        call.exchange().outlastInput();
+        Container container = host.lookup().require(call.name("name"));
+        String stat = stat(call, container);
+        publish(container, "archive-path");
+        boolean content = call.query().text("path").endsWith("/.");
+        Path plain = FileNames.path(path(call)).normalize();
+        String name = content || plain.getFileName() == null ? "." : nameOf(plain);
+        call.exchange().answerHeader(STAT, stat);
+        try (OutputStream out = new BufferedOutputStream(call.exchange().stream(200, TAR), 1 << 16)) {
+            TarWriter tar = new TarWriter(out);
+            boolean _ = host.containers().files(container.id(), () -> {
+                FileArchive.write(tar, found(call), name);
+                return true;
+            });
+            tar.finish();
+        }
+    }
+
+    private void write(Call call) throws IOException {
+        call.exchange().outlastInput();
+        Container container = host.lookup().require(call.name("name"));
+        try (PlainArchive archive = PlainArchive.of(call.exchange().body())) {
+            unpack(call, container, new TarReader(archive));
+        }
+        call.exchange().body().transferTo(OutputStream.nullOutputStream());
+        publish(container, "extract-to-dir");
+        JsonBodies.empty(call, 200);
+    }
+
+    private void unpack(Call call, Container container, TarReader tar) throws IOException {
+        FileParameters.Arrival asked = call.read(FileParameters.Arrival.class);
+        Optional<TarEntry.Owner> owner =
+                asked.copyUidGid() ? host.containers().owner(container.id()) : Optional.empty();
+        boolean _ = host.containers().files(container.id(), () -> {
+            Path directory = FileNames.path(path(call));
+            if (!Files.exists(directory)) {
+                throw missing(call);
+            }
+            if (!Files.isDirectory(directory)) {
+                throw new HttpRefusal(400, "extraction point is not a directory");
+            }
+            refuseReadOnly(container, directory.toRealPath());
+            FileArchive.unpack(tar, directory.toRealPath(), !asked.noOverwriteDirNonDir(), owner);
+            return true;
+        });
+    }
+
+    /// A container whose own files are read-only may have writable volumes, and the other way round.
+    private static void refuseReadOnly(Container container, Path directory) throws HttpRefusal {
+        Optional<MountPlan> innermost = container.plan().mounts().stream()
+                .filter(mount -> directory.startsWith(Path.of(mount.target())))
+                .max(Comparator.comparingInt(mount -> mount.target().length()));
+        if (innermost.isEmpty() && container.plan().host().security().readOnly()) {
+            throw new HttpRefusal(400, "container rootfs is marked read-only");
+        }
+        if (innermost.filter(MountPlan::isReadOnly).isPresent()) {
+            throw new HttpRefusal(400, "mounted volume is marked read-only");
+        }
+    }
+
+    private void export(Call call) throws IOException {
+        call.exchange().outlastInput();
+        Container container = host.lookup().require(call.name("name"));
+        try (OutputStream out =
+                new BufferedOutputStream(call.exchange().stream(200, "application/octet-stream"), 1 << 16)) {
+            TarWriter tar = new TarWriter(out);
+            boolean _ = host.containers().ownFiles(container.id(), () -> {
+                try (Stream<Path> top = Files.list(Path.of("/"))) {
+                    for (Path each : top.sorted().toList()) {
+                        FileArchive.write(tar, each, nameOf(each));
+                    }
+                }
+                return true;
+            });
+            tar.finish();
+        }
+        publish(container, "export");
+    }
+}

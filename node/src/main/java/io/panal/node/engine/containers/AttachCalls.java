@@ -1,0 +1,178 @@
+package io.panal.node.engine.containers;
+
+import io.panal.containers.lifecycle.Attachment;
+import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.lifecycle.Reply;
+import io.panal.containers.lifecycle.WaitCondition;
+import io.panal.containers.logs.LogQuery;
+import io.panal.containers.logs.LogStream;
+import io.panal.containers.plan.Container;
+import io.panal.containers.plan.ContainerState;
+import io.panal.http.Call;
+import io.panal.http.Duplex;
+import io.panal.http.Exchange;
+import io.panal.http.HttpRefusal;
+import io.panal.http.Router;
+import io.panal.node.engine.formats.JsonBodies;
+import io.panal.node.engine.formats.LogFrames;
+import io.panal.node.engine.formats.LogOptions;
+import io.panal.node.host.ContainerDetails;
+import io.panal.node.host.ContainerLookup;
+import io.panal.node.host.ContainerServices;
+import io.panal.node.host.ContainerWatch;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Set;
+import tools.jackson.databind.node.ObjectNode;
+
+/// A container's streams: attach, logs, and waiting for its end.
+public final class AttachCalls {
+    private static final System.Logger LOG = System.getLogger(AttachCalls.class.getName());
+
+    private final Containers containers;
+    private final ContainerLookup lookup;
+    private final ContainerWatch watch;
+    private final Deliveries deliveries = new Deliveries();
+
+    public AttachCalls(ContainerServices host) {
+        this.containers = host.containers();
+        this.lookup = host.lookup();
+        this.watch = host.watch();
+    }
+
+    public void routes(Router router) {
+        router.on("POST", "/containers/{name}/attach", this::attach)
+                .on("GET", "/containers/{name}/logs", this::logs)
+                .on("POST", "/containers/{name}/wait", this::await);
+    }
+
+    private void attach(Call call) throws IOException {
+        Container container = lookup.require(call.name("name"));
+        if (container.state() instanceof ContainerState.Running running && running.paused()) {
+            throw new HttpRefusal(
+                    409, "Container %s is paused. Unpause the container before attach".formatted(container.id()));
+        }
+        boolean terminal = container.plan().process().terminal();
+        byte[] keys = terminal ? DetachKeys.parse(call.query().text("detachKeys")) : new byte[0];
+        String media = LogFrames.mediaType(terminal, call.version().isAtLeast(42));
+        try (Attachment attachment = containers.attach(container.id());
+                var _ = deliveries.begin(container.id(), attachment)) {
+            watch.publishLater(container, "attach", Map.of(), Instant.now());
+            call.exchange().whenClientLeaves(attachment::close);
+            try (Duplex duplex = call.exchange().upgrade(media)) {
+                var frames = new LogFrames(duplex.output(), terminal);
+                if (call.query().isSet("logs")) {
+                    replay(container, frames);
+                }
+                if (call.query().isSet("stream")) {
+                    var from = new DetachKeys(duplex.input(), keys);
+                    Thread.ofVirtual().name("attach input").start(() -> feed(call, container, attachment, from));
+                    forward(call, attachment, frames);
+                }
+            }
+        }
+    }
+
+    private void replay(Container container, LogFrames frames) throws IOException {
+        frames.report(() -> containers.logs(container.id(), LogQuery.all(), (stream, _, text) -> {
+            byte[] bytes = new byte[text.remaining()];
+            text.get(bytes);
+            frames.send(stream, bytes);
+        }));
+    }
+
+    private static void forward(Call call, Attachment attachment, LogFrames frames) throws IOException {
+        boolean stdout = call.query().isSet("stdout");
+        boolean stderr = call.query().isSet("stderr");
+        attachment.forward((stream, bytes) -> {
+            if (stream == LogStream.STDOUT ? stdout : stderr) {
+                frames.send(stream, bytes);
+            }
+        });
+    }
+
+    /// Ends with the client's input or with the container: what a client sent before it left still counts.
+    private void feed(Call call, Container container, Attachment attachment, DetachKeys from) {
+        OutputStream into = call.query().isSet("stdin")
+                ? new AttachedInput(containers, container, attachment)
+                : OutputStream.nullOutputStream();
+        // When the client of a terminal disconnects, the input stays open for the next client.
+        boolean once = ContainerDetails.of(container).isStdinOnce()
+                && !container.plan().process().terminal();
+        try {
+            StreamCopies.copy(from, into);
+            if (from.isDetached()) {
+                attachment.close();
+            } else if (once) {
+                into.close();
+            }
+        } catch (IOException ended) {
+            LOG.log(Level.DEBUG, () -> "input ended reason=" + ended.getMessage());
+        }
+    }
+
+    private void logs(Call call) throws IOException {
+        Container container = lookup.require(call.name("name"));
+        if (!container.plan().host().log().kept()) {
+            throw new HttpRefusal(501, "configured logging driver does not support reading");
+        }
+        LogOptions options = LogOptions.of(call.query());
+        if (!options.query().follow()) {
+            call.exchange().outlastInput();
+        }
+        boolean terminal = container.plan().process().terminal();
+        String attributes = container.plan().host().log().details();
+        try (OutputStream out = call.exchange().stream(
+                200, LogFrames.mediaType(terminal, call.version().isAtLeast(42)))) {
+            var frames = new LogFrames(out, terminal);
+            frames.report(() -> containers.logs(container.id(), options.query(), (stream, time, text) -> {
+                byte[] line = options.shown(time, attributes, text);
+                if (options.query().follow()) {
+                    frames.send(stream, line);
+                } else {
+                    frames.write(stream, line);
+                }
+            }));
+        }
+    }
+
+    /// Sends the response's head at once: `docker run` starts the container only after it has received it.
+    private void await(Call call) throws IOException {
+        Container container = lookup.require(call.name("name"));
+        String asked = call.query().text("condition");
+        WaitCondition condition = switch (asked) {
+            case "", "not-running" -> WaitCondition.NOT_RUNNING;
+            case "next-exit" -> WaitCondition.NEXT_EXIT;
+            case "removed" -> WaitCondition.REMOVED;
+            default -> throw new HttpRefusal(400, "invalid condition: \"%s\"".formatted(asked));
+        };
+        // `docker run` attaches before it waits for the next exit, and `docker attach` waits before it attaches; a
+        // plain `docker wait` need not wait for the slow readers that it finds.
+        Set<Deliveries.Delivery> others = condition == WaitCondition.NOT_RUNNING ? deliveries.present() : Set.of();
+        try (Reply end = containers.watch(container.id(), condition);
+                OutputStream out = call.exchange().stream(200, Exchange.JSON)) {
+            ObjectNode status = waited(end);
+            deliveries.await(container.id(), others);
+            out.write((status + "\n").getBytes(StandardCharsets.UTF_8));
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the client has left");
+        }
+    }
+
+    /// The head has been sent, so a failure is a part of the body, as in dockerd.
+    private static ObjectNode waited(Reply end) throws InterruptedException {
+        ObjectNode body = JsonBodies.object();
+        try {
+            return body.put("StatusCode", end.exitCode());
+        } catch (IOException failed) {
+            body.put("StatusCode", -1).putObject("Error").put("Message", failed.getMessage());
+            return body;
+        }
+    }
+}

@@ -1,0 +1,70 @@
+package io.panal.node.engine.containers;
+
+import io.panal.containers.lifecycle.Attachment;
+import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.plan.Container;
+import io.panal.containers.plan.ContainerState;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.util.Optional;
+
+/// The input of a container for an attached client. Writing and closing wait for the container's start; if the
+/// container takes no input, the bytes are dropped. Only one thread may use it.
+final class AttachedInput extends OutputStream {
+    private static final long LOOK_AGAIN_MILLIS = 20;
+
+    private final Containers containers;
+    private final Container container;
+    private final Attachment attachment;
+    private Optional<OutputStream> pipe = Optional.empty();
+
+    /// @param container as it was when the client attached
+    AttachedInput(Containers containers, Container container, Attachment attachment) {
+        this.containers = containers;
+        this.container = container;
+        this.attachment = attachment;
+    }
+
+    @Override
+    public void write(int one) throws IOException {
+        pipe().write(one);
+    }
+
+    @Override
+    public void write(byte[] bytes, int offset, int length) throws IOException {
+        pipe().write(bytes, offset, length);
+    }
+
+    /// Ends the container's input for all clients.
+    @Override
+    public void close() throws IOException {
+        pipe().close();
+    }
+
+    private OutputStream pipe() throws InterruptedIOException {
+        if (pipe.isEmpty()) {
+            awaitStart();
+            pipe = Optional.of(attachment.input().orElseGet(OutputStream::nullOutputStream));
+        }
+        return pipe.get();
+    }
+
+    private void awaitStart() throws InterruptedIOException {
+        ContainerState before = container.state();
+        try {
+            while (container.plan().process().stdin()
+                    && !before.isRunning()
+                    && attachment.input().isEmpty()
+                    && containers
+                            .find(container.id())
+                            .filter(now -> now.state().equals(before))
+                            .isPresent()) {
+                Thread.sleep(LOOK_AGAIN_MILLIS);
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted before the container's start");
+        }
+    }
+}

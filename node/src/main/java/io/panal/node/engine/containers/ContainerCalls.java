@@ -1,0 +1,292 @@
+package io.panal.node.engine.containers;
+
+import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.lifecycle.Signals;
+import io.panal.containers.plan.Container;
+import io.panal.containers.plan.ContainerState;
+import io.panal.containers.plan.ContainersException;
+import io.panal.core.api.Filters;
+import io.panal.http.Call;
+import io.panal.http.HttpRefusal;
+import io.panal.http.Router;
+import io.panal.node.engine.formats.JsonBodies;
+import io.panal.node.engine.formats.PruneFilters;
+import io.panal.node.host.ContainerCreation;
+import io.panal.node.host.ContainerDetails;
+import io.panal.node.host.ContainerLookup;
+import io.panal.node.host.ContainerNetworks;
+import io.panal.node.host.ContainerServices;
+import io.panal.node.host.ContainerStarts;
+import io.panal.node.host.ContainerWatch;
+import io.panal.node.host.OwnContainers;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// `/containers`: requests about existing containers.
+public final class ContainerCalls {
+    private final Containers containers;
+    private final ContainerLookup lookup;
+    private final ContainerJson containerJson;
+    private final ContainerStarts starts;
+    private final ContainerWatch watch;
+    private final ExecCalls executions;
+    private final ContainerNetworks networks;
+
+    public ContainerCalls(
+            ContainerServices host, ContainerJson containerJson, ContainerStarts starts, ExecCalls executions) {
+        this.containers = host.containers();
+        this.lookup = host.lookup();
+        this.containerJson = containerJson;
+        this.watch = host.watch();
+        this.networks = host.networks();
+        this.starts = starts;
+        this.executions = executions;
+    }
+
+    public void routes(Router router) {
+        router.on("GET", "/containers/json", this::list)
+                .on("POST", "/containers/prune", this::prune)
+                .on("GET", "/containers/{name}/json", this::inspect)
+                .on("POST", "/containers/{name}/start", this::start)
+                .on("POST", "/containers/{name}/stop", this::stop)
+                .on("POST", "/containers/{name}/restart", this::restart)
+                .on("POST", "/containers/{name}/kill", this::kill)
+                .on("POST", "/containers/{name}/pause", this::pause)
+                .on("POST", "/containers/{name}/unpause", this::unpause)
+                .on("POST", "/containers/{name}/rename", this::rename)
+                .on("POST", "/containers/{name}/resize", this::resize)
+                .on("DELETE", "/containers/{name}", this::remove);
+    }
+
+    static long limit(String text) throws HttpRefusal {
+        if (!text.isEmpty() && !text.matches("-?[0-9]{1,9}")) {
+            throw new HttpRefusal(400, "strconv.Atoi: parsing \"%s\": invalid syntax".formatted(text));
+        }
+        return text.isEmpty() ? 0 : Math.max(0, Long.parseLong(text));
+    }
+
+    private void list(Call call) throws IOException {
+        Filters filters = networks.byNames(ContainerFilters.of(call.query()));
+        boolean all = call.query().isSet("all") || ContainerFilters.wantsEnded(filters);
+        long limit = limit(call.query().text("limit"));
+        List<Container> shown = new ArrayList<>();
+        for (Container container : containers.list().reversed()) {
+            boolean isLive =
+                    container.state().isRunning() || container.restarts().pending();
+            if ((all || limit > 0 || isLive)
+                    && ContainerFilters.fits(container, filters)
+                    && isBetween(container, filters)
+                    && (limit == 0 || shown.size() < limit)) {
+                shown.add(container);
+            }
+        }
+        JsonBodies.list(call, shown, container -> {
+            ObjectNode node = containerJson.listed(container);
+            if (call.query().isSet("size")) {
+                containerJson.measure(node, container);
+            }
+            OlderContainers.list(node, call.version());
+            return node;
+        });
+    }
+
+    private boolean isBetween(Container container, Filters filters) throws IOException {
+        for (String other : filters.all("before")) {
+            if (!container.createdAt().isBefore(lookup.require(other).createdAt())) {
+                return false;
+            }
+        }
+        for (String other : filters.all("since")) {
+            if (!container.createdAt().isAfter(lookup.require(other).createdAt())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private void inspect(Call call) throws IOException {
+        Container container = lookup.require(call.name("name"));
+        ObjectNode node = containerJson.inspected(container, executions.of(container.id()));
+        if (call.query().isSet("size")) {
+            containerJson.measure(node, container);
+        }
+        OlderContainers.inspect(node, call.version());
+        JsonBodies.json(call, 200, node);
+    }
+
+    private void start(Call call) throws IOException {
+        Container container = lookup.require(call.name("name"));
+        JsonBodies.empty(call, starts.start(container) ? 204 : 304);
+    }
+
+    private static Duration grace(Call call, Container container) throws HttpRefusal {
+        String text = call.query().text("t");
+        if (text.isEmpty()) {
+            return ContainerDetails.of(container).stopGrace();
+        }
+        if (!text.matches("-?[0-9]{1,9}")) {
+            throw new HttpRefusal(400, "strconv.Atoi: parsing \"%s\": invalid syntax".formatted(text));
+        }
+        return Duration.ofSeconds(Long.parseLong(text));
+    }
+
+    private static Optional<String> signal(Call call) {
+        return call.query().first("signal").filter(text -> !text.isEmpty());
+    }
+
+    private void stop(Call call) throws IOException {
+        call.exchange().outlastInput();
+        Container container = lookup.require(call.name("name"));
+        boolean ran = containers.stop(container.id(), signal(call), grace(call, container));
+        JsonBodies.empty(call, ran ? 204 : 304);
+    }
+
+    private void restart(Call call) throws IOException {
+        call.exchange().outlastInput();
+        Container container = lookup.require(call.name("name"));
+        Duration grace = grace(call, container);
+        boolean isOfTask = OwnContainers.isOfTask(container);
+        if (isOfTask) {
+            // A task's container runs once: its service replaces it.
+            boolean _ = containers.stop(container.id(), signal(call), grace);
+        } else {
+            starts.restart(container, signal(call), grace);
+        }
+        watch.publishLater(container, "restart", Map.of(), Instant.now());
+        JsonBodies.empty(call, 204);
+    }
+
+    private void kill(Call call) throws IOException {
+        Container container = lookup.require(call.name("name"));
+        try {
+            containers.kill(container.id(), Signals.parse(signal(call).orElse("KILL")));
+        } catch (ContainersException refused) {
+            throw new ContainersException(
+                    refused.reason(), "cannot kill container: %s: %s".formatted(call.name("name"), refused.text()));
+        }
+        JsonBodies.empty(call, 204);
+    }
+
+    private void pause(Call call) throws IOException {
+        containers.pause(lookup.require(call.name("name")).id());
+        JsonBodies.empty(call, 204);
+    }
+
+    private void unpause(Call call) throws IOException {
+        containers.resume(lookup.require(call.name("name")).id());
+        JsonBodies.empty(call, 204);
+    }
+
+    private void rename(Call call) throws IOException {
+        Container container = lookup.require(call.name("name"));
+        String name = call.query().text("name").replaceFirst("^/", "");
+        if (name.isEmpty()) {
+            throw new HttpRefusal(400, "Neither old nor new names may be empty");
+        }
+        try {
+            ContainerCreation.refuseNoName(name);
+        } catch (ContainersException wrong) {
+            String why = wrong.text().replace("(" + name + ")", "(/" + name + ")");
+            throw new HttpRefusal(400, "Error when allocating new name: " + why);
+        }
+        if (name.equals(container.plan().name())) {
+            throw new HttpRefusal(400, "Renaming a container with the same name as its current name");
+        }
+        try {
+            containers.rename(container.id(), name);
+        } catch (ContainersException taken) {
+            throw new ContainersException(taken.reason(), "Error when allocating new name: " + taken.text());
+        }
+        starts.refresh(container.id());
+        watch.publishLater(
+                lookup.require(container.id()),
+                "rename",
+                Map.of("oldName", "/" + container.plan().name()),
+                Instant.now());
+        JsonBodies.empty(call, 204);
+    }
+
+    private void resize(Call call) throws IOException {
+        Container container = lookup.require(call.name("name"));
+        int width = size(call, "w");
+        int height = size(call, "h");
+        containers.resize(container.id(), width, height);
+        var size = Map.of("width", String.valueOf(width), "height", String.valueOf(height));
+        watch.publishLater(container, "resize", size, Instant.now());
+        JsonBodies.empty(call, 200);
+    }
+
+    /// The width or height of a terminal.
+    static int size(Call call, String key) throws HttpRefusal {
+        String text = call.query().text(key);
+        if (!text.matches("[0-9]{1,5}")) {
+            throw new HttpRefusal(400, "strconv.Atoi: parsing \"%s\": invalid syntax".formatted(text));
+        }
+        return Integer.parseInt(text);
+    }
+
+    private void remove(Call call) throws IOException {
+        Container container = lookup.require(call.name("name"));
+        if (call.query().isSet("link")) {
+            throw new HttpRefusal(409, "Conflict, cannot remove the default link name of the container");
+        }
+        boolean force = call.query().isSet("force");
+        try {
+            if (call.query().isSet("v")) {
+                containers.removeWithVolumes(container.id(), force);
+            } else {
+                containers.remove(container.id(), force);
+            }
+        } catch (ContainersException refused) {
+            throw new ContainersException(
+                    refused.reason(),
+                    "cannot remove container \"%s\": %s"
+                            .formatted(container.plan().name(), refused.text()));
+        }
+        JsonBodies.empty(call, 204);
+    }
+
+    /// @return the size of the container's own files; empty if it runs, restarts or is gone by now
+    private OptionalLong pruned(Container container) throws IOException {
+        try {
+            long written = containers.writtenBytes(container.id());
+            containers.remove(container.id(), false);
+            return OptionalLong.of(written);
+        } catch (ContainersException refused) {
+            return switch (refused.reason()) {
+                case CONFLICT, MISSING -> OptionalLong.empty();
+                case INVALID, UNAVAILABLE, FAILED -> throw refused;
+            };
+        }
+    }
+
+    private void prune(Call call) throws IOException {
+        PruneFilters filters = PruneFilters.of(call.query(), Instant.now());
+        ObjectNode node = JsonBodies.object();
+        ArrayNode deleted = node.putArray("ContainersDeleted");
+        long reclaimed = 0;
+        for (Container container : containers.list()) {
+            boolean ofTask = OwnContainers.isOfTask(container);
+            // A task's container that has not started yet is about to.
+            boolean ended = ofTask
+                    ? container.state() instanceof ContainerState.Exited
+                    : !container.state().isRunning();
+            if (ended && filters.fits(container.plan().labels(), container.createdAt())) {
+                OptionalLong written = pruned(container);
+                reclaimed += written.orElse(0);
+                written.ifPresent(_ -> deleted.add(container.id()));
+            }
+        }
+        watch.publishPruned("container", reclaimed);
+        node.put("SpaceReclaimed", reclaimed);
+        JsonBodies.json(call, 200, node);
+    }
+}

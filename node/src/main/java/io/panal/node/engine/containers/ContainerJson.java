@@ -1,0 +1,421 @@
+package io.panal.node.engine.containers;
+
+import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.plan.Container;
+import io.panal.containers.plan.ContainerPlan;
+import io.panal.containers.plan.ContainerState;
+import io.panal.containers.plan.ContainersException;
+import io.panal.containers.plan.MountPlan;
+import io.panal.containers.plan.ProcessPlan;
+import io.panal.containers.specification.Volumes;
+import io.panal.containers.store.ImageConfiguration;
+import io.panal.containers.store.StoredImage;
+import io.panal.core.codec.Codec;
+import io.panal.core.host.ContainerConfig;
+import io.panal.core.model.ContainerSpec;
+import io.panal.node.engine.formats.JsonBodies;
+import io.panal.node.engine.images.ManifestJson;
+import io.panal.node.engine.networks.AttachedNetworks;
+import io.panal.node.host.ContainerDetails;
+import io.panal.node.host.EndpointSettings;
+import io.panal.node.host.ImageNames;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/// Containers as the Engine API shows them (Docker 20.10 and 28).
+public final class ContainerJson {
+    private static final String ZERO_TIME = "0001-01-01T00:00:00Z";
+
+    private final Containers containers;
+    private final AttachedNetworks networks;
+    private final Clock clock;
+
+    public ContainerJson(Containers containers, AttachedNetworks networks, Clock clock) {
+        this.containers = containers;
+        this.networks = networks;
+        this.clock = clock;
+    }
+
+    /// Returns created, running, paused, restarting or exited.
+    static String status(Container container) {
+        return container.restarts().pending() ? "restarting" : status(container.state());
+    }
+
+    /// Returns created, running, paused or exited.
+    static String status(ContainerState state) {
+        return switch (state) {
+            case ContainerState.Created _ -> "created";
+            case ContainerState.Running running -> running.paused() ? "paused" : "running";
+            case ContainerState.Exited _ -> "exited";
+        };
+    }
+
+    private String statusLine(Container container) {
+        return switch (container.state()) {
+            case ContainerState.Created _ -> "Created";
+            case ContainerState.Running running ->
+                "Up " + since(running.startedAt())
+                        + (running.paused() ? " (Paused)" : ContainerHealth.suffix(container));
+            case ContainerState.Exited exited ->
+                "%s (%d) %s ago"
+                        .formatted(
+                                container.restarts().pending() ? "Restarting" : "Exited",
+                                exited.code(),
+                                since(exited.finishedAt()));
+        };
+    }
+
+    private String since(Instant at) {
+        return DurationText.human(Duration.between(at, clock.instant()));
+    }
+
+    private Optional<StoredImage> image(Container container) throws ContainersException {
+        // The image's name may mean another image now.
+        String made = containers
+                .images()
+                .nameOf(container.image())
+                .orElse(container.plan().image());
+        return containers.images().findWhole(made);
+    }
+
+    /// The container's command, beginning with the program.
+    private List<String> command(Container container) throws ContainersException {
+        ProcessPlan process = container.plan().process();
+        Optional<ImageConfiguration.ImageProcess> image =
+                image(container).map(stored -> stored.configuration().process());
+        List<String> command = new ArrayList<>(process.entrypoint()
+                .orElseGet(() -> image.map(own -> own.entrypoint()).orElse(List.of())));
+        boolean forgotten = process.entrypoint().isPresent();
+        command.addAll(process.command()
+                .orElseGet(() ->
+                        forgotten ? List.of() : image.map(own -> own.command()).orElse(List.of())));
+        return command;
+    }
+
+    /// Like dockerd, quotes arguments with spaces, but not the program.
+    private static String line(List<String> command) {
+        return Stream.concat(
+                        command.stream().limit(1),
+                        command.stream().skip(1).map(word -> word.contains(" ") ? "'" + word + "'" : word))
+                .collect(Collectors.joining(" "));
+    }
+
+    /// An entry of `GET /containers/json`.
+    public ObjectNode listed(Container container) throws ContainersException {
+        ContainerDetails details = ContainerDetails.of(container);
+        ObjectNode node = JsonBodies.object();
+        node.put("Id", container.id());
+        node.putArray("Names").add("/" + container.plan().name());
+        node.put("Image", called(container, details));
+        node.put("ImageID", imageId(container));
+        node.put("Command", line(command(container)));
+        node.put("Created", container.createdAt().getEpochSecond());
+        node.set("Ports", ports(container, details).listed());
+        node.set("Labels", Codec.JSON.tree(container.plan().labels()));
+        node.put("State", status(container));
+        node.put("Status", statusLine(container));
+        node.putObject("HostConfig").put("NetworkMode", details.shownMode());
+        Map<String, String> annotations = details.hostConfig().annotations();
+        if (!annotations.isEmpty()) {
+            node.withObjectProperty("HostConfig").set("Annotations", Codec.JSON.tree(annotations));
+        }
+        node.set("Health", ContainerHealth.summary(container));
+        addManifest(node, container);
+        node.putObject("NetworkSettings").set("Networks", networks.shown(container, details));
+        node.set("Mounts", mounts(container.plan(), details));
+        return node;
+    }
+
+    private String imageId(Container container) throws ContainersException {
+        return image(container).map(stored -> stored.configuration().id()).orElse(container.image());
+    }
+
+    /// The image's name as its user wrote it, or its id if the name means another image now.
+    private String called(Container container, ContainerDetails details) throws ContainersException {
+        String asked = ContainerDetails.image(container);
+        String id = imageId(container);
+        ImageNames names = new ImageNames(containers.images());
+        boolean isSame = !names.isDamaged(asked)
+                && names.find(asked)
+                        .filter(image -> image.configuration().id().equals(id))
+                        .isPresent();
+        return isSame || !details.isOfUser() ? asked : id;
+    }
+
+    /// Omitted if the image has been removed.
+    private void addManifest(ObjectNode node, Container container) throws ContainersException {
+        Optional<StoredImage> made = image(container);
+        if (made.isPresent()) {
+            node.set("ImageManifestDescriptor", ManifestJson.own(containers.images(), made.get()));
+        }
+    }
+
+    /// Adds the size of the files that the container has written, and of these with its image.
+    public void measure(ObjectNode node, Container container) throws IOException {
+        long written = writtenBytes(container);
+        Optional<StoredImage> image = image(container);
+        node.put("SizeRw", written);
+        node.put("SizeRootFs", written + image.map(StoredImage::sizeBytes).orElse(0L));
+    }
+
+    /// Zero for a container that another client removes meanwhile, or whose layer containerd has lost. Neither must
+    /// fail a whole list.
+    private long writtenBytes(Container container) throws IOException {
+        try {
+            return containers.writtenBytes(container.id());
+        } catch (ContainersException refused) {
+            if (refused.reason() != ContainersException.Reason.MISSING) {
+                throw refused;
+            }
+            return 0;
+        }
+    }
+
+    private ContainerPorts ports(Container container, ContainerDetails details) throws ContainersException {
+        List<String> ofImage =
+                image(container).map(stored -> stored.configuration().ports()).orElse(List.of());
+        return ContainerPorts.of(container, details, ofImage, networks.publishedOn(details));
+    }
+
+    /// For a task, shows the mounts of its service, but not its secrets and configs.
+    private ArrayNode mounts(ContainerPlan plan, ContainerDetails details) {
+        ArrayNode mounts = JsonBodies.object().putArray("Mounts");
+        Set<String> named = details.hostConfig().files().mounts().stream()
+                .map(ContainerSpec.Mount::target)
+                .collect(Collectors.toSet());
+        boolean isNew = details.task().has("HostConfig");
+        for (MountPlan mount : plan.mounts()) {
+            // Mounts of `--tmpfs` are shown only in `HostConfig.Tmpfs`.
+            if ((isNew || mount instanceof MountPlan.Memory) && !named.contains(mount.target())) {
+                continue;
+            }
+            ObjectNode node = mounts.addObject();
+            switch (mount) {
+                case MountPlan.Bind bind -> {
+                    node.put("Type", "bind");
+                    node.put("Source", bind.source());
+                    node.put("Destination", bind.target());
+                    node.put("Mode", details.modeOf(bind.target()).orElse(""));
+                    node.put("RW", !bind.readOnly());
+                    node.put("Propagation", bind.propagation().isEmpty() ? "rprivate" : bind.propagation());
+                }
+                case MountPlan.Volume volume -> {
+                    node.put("Type", "volume");
+                    node.put("Name", Volumes.nameOf(Path.of(volume.source())));
+                    node.put("Source", volume.source());
+                    node.put("Destination", volume.target());
+                    node.put("Driver", "local");
+                    // Like dockerd, shows `z` if the user gave no mode, except for volumes that only the image
+                    // asks for.
+                    boolean isNamed = named.contains(volume.target());
+                    node.put(
+                            "Mode",
+                            details.modeOf(volume.target())
+                                    .map(mode -> mode.isEmpty() ? "z" : mode)
+                                    .orElse(isNamed ? "z" : ""));
+                    node.put("RW", !volume.readOnly());
+                    node.put("Propagation", "");
+                }
+                case MountPlan.Image image -> {
+                    node.put("Type", "image");
+                    node.put("Name", image.name());
+                    node.put("Source", containers.placeOf(image, plan.id()).toString());
+                    node.put("Destination", image.target());
+                    node.put("Mode", "");
+                    node.put("RW", false);
+                    node.put("Propagation", "rprivate");
+                }
+                case MountPlan.Memory memory -> {
+                    node.put("Type", "tmpfs");
+                    node.put("Source", "");
+                    node.put("Destination", memory.target());
+                    node.put("Mode", "");
+                    node.put("RW", true);
+                    node.put("Propagation", "");
+                }
+            }
+        }
+        return mounts;
+    }
+
+    /// `GET /containers/X/json`.
+    ObjectNode inspected(Container container, List<String> executions) throws ContainersException {
+        ContainerDetails details = ContainerDetails.of(container);
+        List<String> command = command(container);
+        ObjectNode node = JsonBodies.object();
+        node.put("Id", container.id());
+        node.set("Created", Codec.JSON.tree(container.createdAt()));
+        node.put("Path", command.isEmpty() ? "" : command.getFirst());
+        node.set("Args", Codec.JSON.tree(command.stream().skip(1).toList()));
+        ObjectNode state = state(container.state());
+        if (container.restarts().pending()) {
+            state.put("Status", "restarting").put("Running", true).put("Restarting", true);
+        }
+        container.health().ifPresent(health -> state.set("Health", ContainerHealth.shown(health)));
+        node.set("State", state);
+        node.put("Image", imageId(container));
+        Path log = containers.logPath(container.id());
+        String folder = String.valueOf(log.getParent());
+        node.put("ResolvConfPath", folder + "/resolv.conf");
+        node.put("HostnamePath", folder + "/hostname");
+        node.put("HostsPath", folder + "/hosts");
+        node.put("LogPath", log.toString());
+        node.put("Name", "/" + container.plan().name());
+        node.put("RestartCount", container.restarts().count());
+        node.put("Driver", "overlayfs");
+        node.put("Platform", "linux");
+        node.put("MountLabel", "");
+        node.put("ProcessLabel", "");
+        node.put("AppArmorProfile", containers.appArmorOf(container.plan()));
+        node.set("ExecIDs", executions.isEmpty() ? Codec.JSON.tree(Optional.empty()) : Codec.JSON.tree(executions));
+        node.set("HostConfig", HostConfigs.shown(container.plan(), details));
+        node.putObject("Storage").putObject("RootFS").putObject("Snapshot").put("Name", "overlayfs");
+        addManifest(node, container);
+        node.set("Mounts", mounts(container.plan(), details));
+        node.set("Config", config(container, details));
+        ObjectNode network = node.putObject("NetworkSettings");
+        network.put("SandboxID", networks.sandboxId(container));
+        network.put("SandboxKey", networks.namespace(container));
+        network.set("Ports", ports(container, details).inspected());
+        network.set("Networks", networks.shown(container, details));
+        return node;
+    }
+
+    private static ObjectNode state(ContainerState state) {
+        ObjectNode node = JsonBodies.object();
+        node.put("Status", status(state));
+        node.put("Running", state.isRunning());
+        node.put("Paused", state instanceof ContainerState.Running running && running.paused());
+        node.put("Restarting", false);
+        node.put("OOMKilled", state instanceof ContainerState.Exited exited && exited.outOfMemory());
+        node.put("Dead", false);
+        switch (state) {
+            case ContainerState.Created created -> end(node, 0, created.code(), created.error(), ZERO_TIME, ZERO_TIME);
+            case ContainerState.Running running ->
+                end(node, running.pid(), 0, "", running.startedAt().toString(), ZERO_TIME);
+            case ContainerState.Exited exited ->
+                end(
+                        node,
+                        0,
+                        exited.code(),
+                        exited.error().orElse(""),
+                        exited.startedAt().toString(),
+                        exited.finishedAt().toString());
+        }
+        return node;
+    }
+
+    private static void end(ObjectNode node, int pid, int code, String error, String started, String finished) {
+        node.put("Pid", pid);
+        node.put("ExitCode", code);
+        node.put("Error", error);
+        node.put("StartedAt", started);
+        node.put("FinishedAt", finished);
+    }
+
+    private ObjectNode config(Container container, ContainerDetails details) throws ContainersException {
+        ContainerPlan plan = container.plan();
+        Optional<ImageConfiguration> image = image(container).map(StoredImage::configuration);
+        ObjectNode node = JsonBodies.object();
+        node.put("Hostname", plan.host().names().hostname());
+        node.put("Domainname", plan.host().names().domain());
+        node.put(
+                "User",
+                plan.process()
+                        .user()
+                        .orElse(image.map(own -> own.process().user()).orElse("")));
+        ContainerConfig.Streams streams = details.config().streams();
+        node.put("AttachStdin", streams.attachStdin());
+        node.put("AttachStdout", streams.attachStdout());
+        node.put("AttachStderr", streams.attachStderr());
+        ObjectNode exposed = exposed(details, image);
+        if (!exposed.isEmpty()) {
+            node.set("ExposedPorts", exposed);
+        }
+        node.put("Tty", plan.process().terminal());
+        node.put("OpenStdin", plan.process().stdin());
+        node.put("StdinOnce", details.isStdinOnce());
+        node.set("Env", Codec.JSON.tree(environment(plan, image)));
+        node.set(
+                "Cmd",
+                Codec.JSON.tree(plan.process()
+                        .command()
+                        .or(() -> plan.process().entrypoint().isPresent()
+                                ? Optional.empty()
+                                : image.map(own -> own.process().command()))));
+        node.put("Image", ContainerDetails.image(container));
+        ObjectNode volumes = volumes(details, image);
+        node.set("Volumes", volumes.isEmpty() ? JsonNodeFactory.instance.nullNode() : volumes);
+        node.put(
+                "WorkingDir",
+                plan.process()
+                        .directory()
+                        .orElse(image.map(own -> own.process().directory()).orElse("")));
+        node.set(
+                "Entrypoint",
+                Codec.JSON.tree(plan.process()
+                        .entrypoint()
+                        .or(() -> image.map(own -> own.process().entrypoint()).filter(own -> !own.isEmpty()))));
+        details.endpoints().stream()
+                .filter(endpoint -> endpoint.network().equals(details.network()))
+                .map(EndpointSettings::mac)
+                .filter(mac -> !mac.isEmpty())
+                .forEach(mac -> node.put("MacAddress", mac));
+        node.set("Labels", Codec.JSON.tree(new TreeMap<>(plan.labels())));
+        image.map(own -> own.process().stopSignal())
+                .filter(signal -> !signal.isEmpty())
+                .ifPresent(signal -> node.put("StopSignal", signal));
+        plan.process().stopSignal().ifPresent(signal -> node.put("StopSignal", signal));
+        details.config().command().stopTimeout().ifPresent(seconds -> node.put("StopTimeout", seconds));
+        plan.host().health().ifPresent(health -> node.set("Healthcheck", ContainerHealth.shown(health)));
+        if (details.config()
+                .healthcheck()
+                .filter(own -> own.test().equals(List.of("NONE")))
+                .isPresent()) {
+            node.putObject("Healthcheck").putArray("Test").add("NONE");
+        }
+        return node;
+    }
+
+    /// The anonymous volumes that the image or the user asks for.
+    private static ObjectNode volumes(ContainerDetails details, Optional<ImageConfiguration> image) {
+        ObjectNode volumes = JsonBodies.object();
+        image.ifPresent(own -> own.volumes().forEach(volumes::putObject));
+        details.config().volumes().keySet().forEach(volumes::putObject);
+        return volumes;
+    }
+
+    private static ObjectNode exposed(ContainerDetails details, Optional<ImageConfiguration> image) {
+        ObjectNode exposed = JsonBodies.object();
+        image.ifPresent(own -> own.ports().forEach(exposed::putObject));
+        details.config().exposedPorts().keySet().forEach(exposed::putObject);
+        details.task().path("ExposedPorts").properties().forEach(port -> exposed.putObject(port.getKey()));
+        return exposed;
+    }
+
+    private static List<String> environment(ContainerPlan plan, Optional<ImageConfiguration> image) {
+        Map<String, String> environment = new LinkedHashMap<>();
+        List<String> all = new ArrayList<>(plan.process().environment());
+        all.addAll(image.map(own -> own.process().environment()).orElse(List.of()));
+        for (String pair : all) {
+            environment.putIfAbsent(pair.split("=", 2)[0], pair);
+        }
+        // A variable without a value is shown too, because it removes the image's.
+        return List.copyOf(environment.values());
+    }
+}

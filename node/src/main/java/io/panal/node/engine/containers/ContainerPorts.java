@@ -1,0 +1,100 @@
+package io.panal.node.engine.containers;
+
+import io.panal.containers.plan.Container;
+import io.panal.core.host.HostConfig.PortBinding;
+import io.panal.node.engine.formats.JsonBodies;
+import io.panal.node.host.ContainerDetails;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// The ports of a running container: those that its image or user exposes, and the host's ports that lead to them.
+///
+/// @param bindings by `port/protocol`, as the user asked for them; empty for a port that is only exposed
+/// @param usual host address of bindings that name none
+record ContainerPorts(Map<String, List<PortBinding>> bindings, String usual) {
+    private static final String ALL = "0.0.0.0";
+    private static final Path IPV6 = Path.of("/proc/net/if_inet6");
+
+    /// @param ofImage exposed ports, `port/protocol`
+    /// @param publishedOn host address of bindings that name none, empty text for all; empty if no port can be
+    ///   published
+    static ContainerPorts of(
+            Container container, ContainerDetails details, List<String> ofImage, Optional<String> publishedOn) {
+        Map<String, List<PortBinding>> bindings = new TreeMap<>();
+        String mode = details.networkMode();
+        boolean shown = container.state().isRunning()
+                && !mode.equals("host")
+                && !mode.equals("none")
+                && !mode.startsWith("container:");
+        if (shown) {
+            ofImage.forEach(port -> bindings.put(port, List.of()));
+            details.config().exposedPorts().keySet().forEach(port -> bindings.put(port, List.of()));
+            details.hostConfig()
+                    .portBindings()
+                    .forEach((port, published) -> bindings.put(port, publishedOn.isPresent() ? published : List.of()));
+        }
+        return new ContainerPorts(
+                bindings, publishedOn.filter(address -> !address.isEmpty()).orElse(ALL));
+    }
+
+    /// Returns the host addresses on which a port is published: all IPv4 and IPv6 addresses, unless the binding or
+    /// the network names one.
+    ///
+    /// @param port `number/protocol`; UDP and SCTP over IPv6 do not reach a program that listens only on IPv4
+    private List<String> addresses(PortBinding binding, String port) {
+        if (!binding.hostIp().isEmpty()) {
+            return List.of(binding.hostIp());
+        }
+        boolean isOnBoth = usual.equals(ALL) && !port.matches(".*/(udp|sctp)") && Files.exists(IPV6);
+        return isOnBoth ? List.of(ALL, "::") : List.of(usual);
+    }
+
+    /// `Ports` of `GET /containers/json`.
+    ArrayNode listed() {
+        ArrayNode ports = JsonBodies.object().putArray("Ports");
+        bindings.forEach((port, published) -> {
+            if (published.isEmpty()) {
+                describe(ports.addObject(), port);
+            }
+            for (PortBinding binding : published) {
+                for (String address : addresses(binding, port)) {
+                    ObjectNode node = ports.addObject();
+                    node.put("IP", address);
+                    describe(node, port);
+                    node.put("PublicPort", Integer.parseInt(binding.hostPort()));
+                }
+            }
+        });
+        return ports;
+    }
+
+    private static void describe(ObjectNode node, String port) {
+        String[] parts = port.split("/", 2);
+        node.put("PrivatePort", Integer.parseInt(parts[0]));
+        node.put("Type", parts.length > 1 ? parts[1] : "tcp");
+    }
+
+    /// `NetworkSettings.Ports` of `GET /containers/X/json`.
+    ObjectNode inspected() {
+        ObjectNode node = JsonBodies.object();
+        bindings.forEach((port, published) -> {
+            if (published.isEmpty()) {
+                node.putNull(port);
+            } else {
+                ArrayNode list = node.putArray(port);
+                for (PortBinding binding : published) {
+                    for (String address : addresses(binding, port)) {
+                        list.addObject().put("HostIp", address).put("HostPort", binding.hostPort());
+                    }
+                }
+            }
+        });
+        return node;
+    }
+}

@@ -1,0 +1,48 @@
+package io.panal.node.engine.containers;
+
+import io.panal.containers.store.StoredImage;
+import io.panal.core.api.HostRequests;
+import io.panal.core.host.CreateContainer;
+import io.panal.http.Call;
+import io.panal.http.Router;
+import io.panal.node.engine.formats.JsonBodies;
+import io.panal.node.engine.images.Platforms;
+import io.panal.node.host.ContainerCreation;
+import io.panal.node.host.ContainerServices;
+import io.panal.node.host.ImageNames;
+import java.io.IOException;
+import java.util.Optional;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// `POST /containers/create`.
+public final class CreateCalls {
+    private final ContainerCreation creation;
+    private final ImageNames images;
+
+    public CreateCalls(ContainerServices host) {
+        this.creation = new ContainerCreation(host);
+        this.images = new ImageNames(host.containers().images());
+    }
+
+    public void routes(Router router) {
+        router.on("POST", "/containers/create", this::create);
+    }
+
+    private void create(Call call) throws IOException {
+        HostRequests.Read<CreateContainer> read =
+                HostRequests.creation(JsonBodies.text(call), call.version().minor());
+        ObjectNode node = JsonBodies.object().put("Id", "");
+        ArrayNode warnings = node.putArray("Warnings");
+        read.warnings().forEach(warnings::add);
+        String asked = read.body().config().image();
+        Optional<StoredImage> image = images.find(asked);
+        if (image.isPresent()) {
+            Platforms.check(call, image.get(), asked);
+            Platforms.warning(call, image.get()).ifPresent(warnings::add);
+        }
+        var created = creation.create(read.body(), call.query().text("name").replaceFirst("^/", ""));
+        created.warnings().forEach(warnings::add);
+        JsonBodies.json(call, 201, node.put("Id", created.container().id()));
+    }
+}

@@ -1,0 +1,98 @@
+package io.panal.node.engine.containers;
+
+import io.panal.http.HttpRefusal;
+import java.io.ByteArrayOutputStream;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+
+/// A terminal's input that ends when the user types the keys to detach.
+final class DetachKeys extends FilterInputStream {
+    private static final String USUAL = "ctrl-p,ctrl-q";
+    private static final String CONTROL = "ctrl-";
+
+    private final byte[] keys;
+    private ByteBuffer passing = ByteBuffer.allocate(0);
+    private int typed;
+    private boolean detached;
+
+    /// @param keys result of [#parse]; empty if there is no terminal
+    DetachKeys(InputStream in, byte[] keys) {
+        super(in);
+        this.keys = keys.clone();
+    }
+
+    /// Reads characters and `ctrl-` with a letter or one of `@[\]^_`, separated by commas; empty means Ctrl-P
+    /// Ctrl-Q.
+    static byte[] parse(String text) throws HttpRefusal {
+        String[] names = (text.isEmpty() ? USUAL : text).split(",", -1);
+        byte[] keys = new byte[names.length];
+        for (int i = 0; i < names.length; i++) {
+            String name = names[i];
+            if (name.length() == 1) {
+                keys[i] = (byte) name.charAt(0);
+            } else if (name.matches(CONTROL + "[a-zA-Z@\\[\\\\\\]^_]")) {
+                keys[i] = (byte) (name.charAt(CONTROL.length()) & 0x1f);
+            } else {
+                throw new HttpRefusal(400, "Invalid detach keys (%s) provided".formatted(text));
+            }
+        }
+        return keys;
+    }
+
+    boolean isDetached() {
+        return detached;
+    }
+
+    @Override
+    public int read() throws IOException {
+        byte[] one = new byte[1];
+        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+    }
+
+    /// Keys that may begin the sequence are held back until the next one decides: a shell would act on Ctrl-P.
+    @Override
+    public int read(byte[] target, int offset, int length) throws IOException {
+        if (keys.length == 0) {
+            return super.read(target, offset, length);
+        }
+        byte[] piece = new byte[Math.max(1, length)];
+        while (!passing.hasRemaining()) {
+            int count = detached ? -1 : super.read(piece, 0, piece.length);
+            if (count < 0 && (detached || typed == 0)) {
+                return -1;
+            }
+            passing = ByteBuffer.wrap(sorted(piece, count));
+        }
+        int count = Math.min(length, passing.remaining());
+        passing.get(target, offset, count);
+        return count;
+    }
+
+    /// @param count negative at the end of the input
+    /// @return bytes that do not belong to the sequence
+    private byte[] sorted(byte[] piece, int count) {
+        var plain = new ByteArrayOutputStream();
+        if (count < 0) {
+            giveBack(plain);
+        }
+        for (int i = 0; i < count && !detached; i++) {
+            if (piece[i] != keys[typed]) {
+                giveBack(plain);
+            }
+            if (piece[i] == keys[typed]) {
+                typed++;
+            } else {
+                plain.write(piece[i]);
+            }
+            detached = typed == keys.length;
+        }
+        return plain.toByteArray();
+    }
+
+    private void giveBack(ByteArrayOutputStream plain) {
+        plain.write(keys, 0, typed);
+        typed = 0;
+    }
+}

@@ -1,0 +1,314 @@
+package io.panal.node.engine.containers;
+
+import io.panal.containers.lifecycle.CommandExit;
+import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.lifecycle.ExecPlan;
+import io.panal.containers.lifecycle.Execution;
+import io.panal.containers.logs.LogStream;
+import io.panal.containers.plan.Container;
+import io.panal.containers.plan.ContainerState;
+import io.panal.containers.plan.ContainersException;
+import io.panal.containers.plan.TerminalSize;
+import io.panal.core.codec.Codec;
+import io.panal.core.host.CreateExecution;
+import io.panal.core.host.StartExecution;
+import io.panal.http.Call;
+import io.panal.http.Duplex;
+import io.panal.http.HttpRefusal;
+import io.panal.http.Router;
+import io.panal.node.engine.formats.JsonBodies;
+import io.panal.node.engine.formats.LogFrames;
+import io.panal.node.host.ContainerServices;
+import io.panal.node.host.ContainerWatch;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import tools.jackson.databind.node.ObjectNode;
+
+/// `/exec`: additional processes in containers. Knows the last thousand, until the daemon ends.
+public final class ExecCalls {
+    private static final Logger LOG = System.getLogger(ExecCalls.class.getName());
+    private static final int KEPT = 1000;
+
+    private final Containers containers;
+    private final ContainerServices host;
+    private final ContainerWatch watch;
+    private final SecureRandom random = new SecureRandom();
+    private final Map<String, Asked> asked = new LinkedHashMap<>();
+
+    public ExecCalls(ContainerServices host) {
+        this.containers = host.containers();
+        this.host = host;
+        this.watch = host.watch();
+    }
+
+    /// A process that a client asked for.
+    ///
+    /// @param started empty before its start
+    /// @param failure exit code if it could not be started
+    private record Asked(
+            String id,
+            String container,
+            ExecPlan plan,
+            String detachKeys,
+            Optional<Execution> started,
+            Optional<Integer> failure) {
+        Asked startedAs(Execution execution) {
+            return new Asked(id, container, plan, detachKeys, Optional.of(execution), Optional.empty());
+        }
+
+        Asked failedWith(int code) {
+            return new Asked(id, container, plan, detachKeys, Optional.empty(), Optional.of(code));
+        }
+    }
+
+    public void routes(Router router) {
+        router.on("POST", "/containers/{name}/exec", this::create)
+                .on("POST", "/exec/{id}/start", this::start)
+                .on("POST", "/exec/{id}/resize", this::resize)
+                .on("GET", "/exec/{id}/json", this::inspect);
+    }
+
+    /// Returns the ids of a container's running processes.
+    synchronized List<String> of(String container) {
+        return asked.values().stream()
+                .filter(exec -> exec.container().equals(container)
+                        && exec.started().filter(own -> own.code().isEmpty()).isPresent())
+                .map(Asked::id)
+                .toList();
+    }
+
+    private synchronized void keep(Asked exec) {
+        asked.put(exec.id(), exec);
+        if (asked.size() > KEPT) {
+            // Running processes are kept, because clients will ask for their exit code.
+            asked.values().stream()
+                    .filter(old -> old.failure().isPresent()
+                            || old.started()
+                                    .filter(own -> own.code().isPresent())
+                                    .isPresent())
+                    .findFirst()
+                    .map(Asked::id)
+                    .ifPresent(asked::remove);
+        }
+    }
+
+    private synchronized Asked require(String id) throws HttpRefusal {
+        Asked exec = asked.get(id);
+        if (exec == null) {
+            throw new HttpRefusal(404, "No such exec instance: " + id);
+        }
+        return exec;
+    }
+
+    private void create(Call call) throws IOException {
+        Container container = host.settled(call.name("name"));
+        CreateExecution body = JsonBodies.read(call, CreateExecution.class);
+        if (!container.state().isRunning()) {
+            throw new HttpRefusal(409, "container %s is not running".formatted(container.id()));
+        }
+        if (container.state() instanceof ContainerState.Running running && running.paused()) {
+            throw new HttpRefusal(
+                    409, "Container %s is paused, unpause the container before exec".formatted(call.name("name")));
+        }
+        if (body.cmd().isEmpty()) {
+            throw new HttpRefusal(400, "No exec command specified");
+        }
+        if (!body.user().isEmpty()) {
+            containers.requireUser(container.id(), body.user());
+        }
+        var plan = new ExecPlan(
+                body.cmd(),
+                body.env(),
+                text(body.user()),
+                text(body.workingDir()),
+                body.tty(),
+                body.attachStdin(),
+                body.privileged(),
+                TerminalSize.of(body.consoleSize()));
+        byte[] bytes = new byte[32];
+        random.nextBytes(bytes);
+        String id = HexFormat.of().formatHex(bytes);
+        var exec = new Asked(id, container.id(), plan, body.detachKeys(), Optional.empty(), Optional.empty());
+        keep(exec);
+        publish(exec, "exec_create: " + commandLine(plan), Map.of());
+        ObjectNode node = JsonBodies.object();
+        node.put("Id", id);
+        JsonBodies.json(call, 201, node);
+    }
+
+    /// The program, a space, and its arguments: Docker keeps the space even without arguments.
+    private static String commandLine(ExecPlan plan) {
+        List<String> words = plan.arguments();
+        return words.getFirst() + " " + String.join(" ", words.subList(1, words.size()));
+    }
+
+    private static Optional<String> text(String said) {
+        return Optional.of(said).filter(text -> !text.isEmpty());
+    }
+
+    private void start(Call call) throws IOException {
+        Asked exec = require(call.name("id"));
+        StartExecution body = JsonBodies.read(call, StartExecution.class);
+        if (exec.started().isPresent() || exec.failure().isPresent()) {
+            throw new HttpRefusal(409, "Error: Exec command %s is already running".formatted(exec.id()));
+        }
+        if (body.detach()) {
+            Execution execution = begin(exec, body);
+            Thread.ofVirtual().name("exec " + exec.id()).start(() -> drop(execution));
+            JsonBodies.empty(call, 200);
+            return;
+        }
+        // The start request decides how the output is sent, whatever terminal the process has.
+        boolean terminal = body.tty();
+        byte[] keys =
+                exec.plan().terminal() ? DetachKeys.parse(body.detachKeys().orElse(exec.detachKeys())) : new byte[0];
+        String media = LogFrames.mediaType(terminal, call.version().isAtLeast(42));
+        // The process starts even if its client leaves at once.
+        call.exchange().whenClientLeaves(() -> {});
+        try (Duplex duplex = call.exchange().upgrade(media)) {
+            var frames = new LogFrames(duplex.output(), terminal);
+            Execution execution;
+            try {
+                execution = begin(exec, body);
+            } catch (IOException failure) {
+                // The response has already begun: like dockerd, write the reason into it; the exit code tells that
+                // it failed.
+                String line = failure.getMessage() + "\r\n";
+                frames.send(LogStream.STDOUT, line.getBytes(StandardCharsets.UTF_8));
+                return;
+            }
+            call.exchange().whenClientLeaves(Thread.currentThread()::interrupt);
+            pump(execution, new DetachKeys(duplex.input(), keys), frames);
+        }
+    }
+
+    private void publish(Asked exec, String action, Map<String, String> further) {
+        Map<String, String> attributes = new TreeMap<>(further);
+        attributes.put("execID", exec.id());
+        containers
+                .find(exec.container())
+                .ifPresent(container -> watch.publishLater(container, action, attributes, Instant.now()));
+    }
+
+    /// Waits for the process's end and publishes it.
+    private void follow(Asked exec, Execution execution) {
+        try {
+            publish(exec, "exec_die", Map.of("exitCode", String.valueOf(execution.await())));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private Execution begin(Asked exec, StartExecution how) throws IOException {
+        ExecPlan plan =
+                TerminalSize.of(how.consoleSize()).map(exec.plan()::sized).orElse(exec.plan());
+        try {
+            publish(exec, "exec_start: " + commandLine(exec.plan()), Map.of());
+            Execution execution = containers.exec(exec.container(), plan);
+            keep(exec.startedAs(execution));
+            Thread.ofVirtual().name("exec-end " + exec.id()).start(() -> follow(exec, execution));
+            return execution;
+        } catch (ContainersException failure) {
+            keep(exec.failedWith(CommandExit.of(failure, CommandExit.CANNOT_RUN)));
+            throw failure;
+        } catch (IOException failure) {
+            keep(exec.failedWith(CommandExit.CANNOT_RUN));
+            throw new HttpRefusal(500, "cannot prepare the command, check the daemon's exec-root: " + failure);
+        }
+    }
+
+    private static void drop(Execution execution) {
+        try {
+            execution.forward((_, _) -> {});
+        } catch (IOException nobodyListens) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static void pump(Execution execution, DetachKeys from, LogFrames frames) throws IOException {
+        Thread handler = Thread.currentThread();
+        // Nobody interrupts this thread: what a client sent before it left must still arrive.
+        Thread.ofVirtual().name("exec input").start(() -> {
+            if (isDetached(from, execution.input().orElseGet(OutputStream::nullOutputStream))) {
+                handler.interrupt();
+            }
+        });
+        try {
+            execution.forward(frames::send);
+            execution.await();
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the client has left");
+        }
+    }
+
+    /// Copies a client's input to the process until the client ends or detaches; the process continues.
+    private static boolean isDetached(DetachKeys from, OutputStream into) {
+        try {
+            try {
+                StreamCopies.copy(from, into);
+            } finally {
+                if (!from.isDetached()) {
+                    into.close();
+                }
+            }
+        } catch (IOException ended) {
+            // The process has ended or the client has disconnected; both end the exchange elsewhere.
+            LOG.log(Level.DEBUG, () -> "input ended reason=" + ended.getMessage());
+        }
+        return from.isDetached();
+    }
+
+    private void resize(Call call) throws IOException {
+        Asked exec = require(call.name("id"));
+        Execution execution = exec.started()
+                .filter(own -> own.code().isEmpty())
+                .orElseThrow(() -> new HttpRefusal(500, "cannot resize a stopped container: unknown"));
+        execution.resize(ContainerCalls.size(call, "w"), ContainerCalls.size(call, "h"));
+        JsonBodies.empty(call, 200);
+    }
+
+    private void inspect(Call call) throws IOException {
+        Asked exec = require(call.name("id"));
+        List<String> arguments = new ArrayList<>(exec.plan().arguments());
+        ObjectNode node = JsonBodies.object();
+        node.put("ID", exec.id());
+        node.put("Running", exec.started().filter(own -> own.code().isEmpty()).isPresent());
+        int code = exec.failure()
+                .orElseGet(() -> exec.started().map(own -> own.code().orElse(0)).orElse(0));
+        boolean over = exec.failure().isPresent()
+                || exec.started().filter(own -> own.code().isPresent()).isPresent();
+        if (over) {
+            node.put("ExitCode", code);
+        } else {
+            node.putNull("ExitCode");
+        }
+        ObjectNode process = node.putObject("ProcessConfig");
+        process.put("tty", exec.plan().terminal());
+        process.put("entrypoint", arguments.removeFirst());
+        process.set("arguments", Codec.JSON.tree(arguments));
+        process.put("privileged", exec.plan().privileged());
+        exec.plan().user().ifPresent(user -> process.put("user", user));
+        node.put("OpenStdin", exec.plan().stdin());
+        node.put("OpenStderr", true);
+        node.put("OpenStdout", true);
+        node.put("CanRemove", false);
+        node.put("ContainerID", exec.container());
+        node.put("DetachKeys", exec.detachKeys());
+        node.put("Pid", exec.started().map(Execution::pid).orElse(0));
+        JsonBodies.json(call, 200, node);
+    }
+}

@@ -1,0 +1,208 @@
+package io.panal.node.engine.containers;
+
+import io.panal.containers.plan.ContainerLimits;
+import io.panal.containers.plan.ContainerPlan;
+import io.panal.containers.plan.ExtraLimits;
+import io.panal.containers.plan.HostPlan;
+import io.panal.containers.plan.IsolationPlan;
+import io.panal.containers.plan.LogPlan;
+import io.panal.containers.plan.Runtimes;
+import io.panal.containers.plan.SecurityPlan;
+import io.panal.core.api.Blanks;
+import io.panal.core.codec.Codec;
+import io.panal.node.engine.formats.JsonBodies;
+import io.panal.node.host.ContainerDetails;
+import io.panal.node.host.HostFacts;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// A container's `HostConfig` as the Engine API shows it. Contains every field of dockerd, because clients read them
+/// without checking that they exist.
+final class HostConfigs {
+    private static final List<String> LISTS = List.of(
+            "Binds",
+            "VolumesFrom",
+            "ExtraHosts",
+            "Links",
+            "SecurityOpt",
+            "DeviceCgroupRules",
+            "DeviceRequests",
+            "MemorySwappiness");
+    /// Docker's client sends these lists empty, and omits the others.
+    private static final List<String> EMPTY_LISTS = List.of(
+            "Dns",
+            "DnsOptions",
+            "DnsSearch",
+            "BlkioWeightDevice",
+            "BlkioDeviceReadBps",
+            "BlkioDeviceWriteBps",
+            "BlkioDeviceReadIOps",
+            "BlkioDeviceWriteIOps",
+            "Devices");
+    private static final List<String> TEXTS = List.of(
+            "ContainerIDFile",
+            "VolumeDriver",
+            "Cgroup",
+            "PidMode",
+            "UTSMode",
+            "UsernsMode",
+            "Isolation",
+            "CgroupParent",
+            "CpusetCpus",
+            "CpusetMems");
+    private static final List<String> NUMBERS = List.of(
+            "OomScoreAdj",
+            "CpuShares",
+            "BlkioWeight",
+            "CpuPeriod",
+            "CpuQuota",
+            "CpuRealtimePeriod",
+            "CpuRealtimeRuntime",
+            "MemoryReservation",
+            "MemorySwap",
+            "CpuCount",
+            "CpuPercent",
+            "IOMaximumIOps",
+            "IOMaximumBandwidth");
+
+    private HostConfigs() {}
+
+    static ObjectNode shown(ContainerPlan plan, ContainerDetails details) {
+        ObjectNode node = defaults(details.task().isEmpty() ? "no" : "");
+        for (var asked : Codec.JSON.tree(details.hostConfig()).properties()) {
+            if (!Blanks.isBlank(asked.getValue())) {
+                node.set(asked.getKey(), asked.getValue());
+            }
+        }
+        HostPlan host = plan.host();
+        node.set("LogConfig", log(host.log(), node.path("LogConfig")));
+        if (!details.hostConfig().files().tmpfs().isEmpty()) {
+            node.set("Tmpfs", Codec.JSON.tree(details.hostConfig().files().tmpfs()));
+        }
+        node.put("NetworkMode", details.shownMode());
+        node.put("AutoRemove", details.isAutoRemoved());
+        node.put("ReadonlyRootfs", host.security().readOnly());
+        node.put("Privileged", host.security().privileged());
+        list(node, "CapAdd", host.security().capabilitiesAdded());
+        list(node, "CapDrop", host.security().capabilitiesDropped());
+        list(node, "GroupAdd", host.security().groups());
+        if (host.security().sysctls().isEmpty()) {
+            node.remove("Sysctls");
+        } else {
+            node.set("Sysctls", Codec.JSON.tree(host.security().sysctls()));
+        }
+        ArrayNode ulimits = node.putArray("Ulimits");
+        for (ContainerLimits.Ulimit limit : host.limits().ulimits()) {
+            ulimits.addObject()
+                    .put("Name", limit.name())
+                    .put("Hard", limit.hard())
+                    .put("Soft", limit.soft());
+        }
+        node.put("ShmSize", host.limits().sharedMemoryBytes());
+        node.put(
+                "Runtime",
+                host.confinement()
+                        .flatMap(IsolationPlan::further)
+                        .flatMap(IsolationPlan.Further::runtime)
+                        .orElse(Runtimes.RUNC));
+        node.put("Memory", host.limits().memoryBytes());
+        extraLimits(node, host.limits());
+        isolation(node, host);
+        if (host.limits().pids() == 0) {
+            node.putNull("PidsLimit");
+        } else {
+            node.put("PidsLimit", host.limits().pids());
+        }
+        if (host.init()) {
+            node.put("Init", true);
+        }
+        return node;
+    }
+
+    private static void extraLimits(ObjectNode node, ContainerLimits limits) {
+        ExtraLimits fine = limits.fine();
+        // The default is as much swap as memory.
+        node.put("MemorySwap", fine.swapBytes() == 0 ? 2 * limits.memoryBytes() : fine.swapBytes());
+        node.put("MemoryReservation", fine.reservedBytes());
+        if (fine.swappiness().isPresent()) {
+            node.put("MemorySwappiness", fine.swappiness().get());
+        } else {
+            node.putNull("MemorySwappiness");
+        }
+        node.put("BlkioWeight", fine.diskWeight().orElse(0));
+        node.put("CpuShares", fine.cpuShares());
+        node.put("CpuPeriod", fine.periodMicros());
+        node.put("CpusetCpus", fine.cpus());
+        node.put("CpusetMems", fine.memoryNodes());
+        // A limit that was set as a quota is shown as one: a request with both would be refused when a client
+        // recreates the container.
+        node.put("NanoCpus", node.path("CpuQuota").asLong(0) > 0 ? 0 : limits.nanoCpus());
+    }
+
+    private static void isolation(ObjectNode node, HostPlan host) {
+        Optional<IsolationPlan> isolation = host.confinement();
+        boolean isOwn = isolation
+                .flatMap(IsolationPlan::namespaces)
+                .flatMap(IsolationPlan.Namespaces::ownGroups)
+                .orElse(HostFacts.isCgroupUnified());
+        node.put("CgroupnsMode", isOwn ? "private" : "host");
+        node.put("OomScoreAdj", isolation.map(IsolationPlan::killScore).orElse(0));
+        if (host.security().privileged()) {
+            node.putNull("MaskedPaths");
+            node.putNull("ReadonlyPaths");
+            return;
+        }
+        IsolationPlan.Paths paths = isolation
+                .flatMap(IsolationPlan::paths)
+                .orElse(new IsolationPlan.Paths(SecurityPlan.MASKED, SecurityPlan.READ_ONLY));
+        node.set("MaskedPaths", Codec.JSON.tree(paths.masked()));
+        node.set("ReadonlyPaths", Codec.JSON.tree(paths.readOnly()));
+    }
+
+    /// The values for a container without any options.
+    private static ObjectNode defaults(String restartPolicy) {
+        ObjectNode node = JsonBodies.object();
+        LISTS.forEach(node::putNull);
+        EMPTY_LISTS.forEach(node::putArray);
+        TEXTS.forEach(key -> node.put(key, ""));
+        NUMBERS.forEach(key -> node.put(key, 0));
+        node.putObject("PortBindings");
+        node.putObject("RestartPolicy").put("Name", restartPolicy).put("MaximumRetryCount", 0);
+        node.put("PublishAllPorts", false);
+        node.put("OomKillDisable", false);
+        node.put("IpcMode", "private");
+        node.putArray("ConsoleSize").add(0).add(0);
+        return node;
+    }
+
+    private static void list(ObjectNode node, String key, Collection<String> words) {
+        if (words.isEmpty()) {
+            node.putNull(key);
+        } else {
+            node.set(key, Codec.JSON.tree(words));
+        }
+    }
+
+    /// @param asked the user's log options; missing for a task's container
+    private static ObjectNode log(LogPlan plan, JsonNode asked) {
+        ObjectNode log = JsonBodies.object();
+        String driver = asked.path("Type").asString("");
+        log.put("Type", driver.isEmpty() ? plan.kept() ? "json-file" : "none" : driver);
+        if (asked.path("Config") instanceof ObjectNode options) {
+            log.set("Config", options.deepCopy());
+            return log;
+        }
+        ObjectNode options = log.putObject("Config");
+        if (plan.maxBytes() > 0) {
+            options.put("max-size", Long.toString(plan.maxBytes()));
+        }
+        if (plan.maxFiles() > 1) {
+            options.put("max-file", Integer.toString(plan.maxFiles()));
+        }
+        return log;
+    }
+}

@@ -1,0 +1,112 @@
+package io.panal.node.engine.containers;
+
+import io.panal.containers.lifecycle.Attachment;
+import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.logs.LogQuery;
+import io.panal.containers.logs.LogStream;
+import io.panal.containers.plan.Container;
+import io.panal.http.ApiVersion;
+import io.panal.http.Call;
+import io.panal.http.Router;
+import io.panal.http.WebSocket;
+import io.panal.node.host.ContainerLookup;
+import io.panal.node.host.ContainerServices;
+import io.panal.node.host.ContainerWatch;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+
+/// A container's streams over a WebSocket, for programs in browsers: stdout and stderr come as one stream.
+public final class SocketAttachCalls {
+    private static final Logger LOG = System.getLogger(SocketAttachCalls.class.getName());
+
+    private final Containers containers;
+    private final ContainerLookup lookup;
+    private final ContainerWatch watch;
+
+    public SocketAttachCalls(ContainerServices host) {
+        this.containers = host.containers();
+        this.lookup = host.lookup();
+        this.watch = host.watch();
+    }
+
+    public void routes(Router router) {
+        router.on("GET", "/containers/{name}/attach/ws", this::attach);
+    }
+
+    private void attach(Call call) throws IOException {
+        Container container = lookup.require(call.name("name"));
+        try (Attachment attachment = containers.attach(container.id());
+                WebSocket socket = WebSocket.accept(call.exchange())) {
+            watch.publishLater(container, "attach", Map.of(), Instant.now());
+            if (call.query().isSet("logs")) {
+                containers.logs(container.id(), LogQuery.all(), (stream, _, text) -> {
+                    byte[] bytes = new byte[text.remaining()];
+                    text.get(bytes);
+                    send(call, socket, stream, bytes);
+                });
+            }
+            if (call.query().isSet("stream")) {
+                Thread input = Thread.ofVirtual()
+                        .name("attach websocket input")
+                        .start(() -> feed(container, attachment, socket, isWanted(call, "stdin")));
+                try {
+                    attachment.forward((stream, bytes) -> send(call, socket, stream, bytes));
+                } finally {
+                    input.interrupt();
+                }
+            }
+            socket.end();
+        }
+    }
+
+    /// Before API 1.42 all three streams were open, whatever the client asked for.
+    private static boolean isWanted(Call call, String stream) {
+        return !call.version().isAtLeast(42) || call.query().isSet(stream);
+    }
+
+    /// Before API 1.28 messages were sent as text.
+    private static void send(Call call, WebSocket socket, LogStream stream, byte[] bytes) throws IOException {
+        ApiVersion version = call.version();
+        if (!isWanted(call, stream == LogStream.STDOUT ? "stdout" : "stderr")) {
+            return;
+        }
+        if (version.isAtLeast(28)) {
+            socket.send(bytes, 0, bytes.length);
+        } else {
+            socket.send(new String(bytes, StandardCharsets.UTF_8));
+        }
+    }
+
+    /// Copies input until the client closes the socket.
+    private void feed(Container container, Attachment attachment, WebSocket socket, boolean wanted) {
+        OutputStream input =
+                wanted ? new AttachedInput(containers, container, attachment) : OutputStream.nullOutputStream();
+        try {
+            for (Optional<WebSocket.Message> next = socket.receive(); next.isPresent(); next = socket.receive()) {
+                pass(next.get(), input);
+            }
+        } catch (IOException over) {
+            LOG.log(Level.DEBUG, () -> "websocket ended reason=" + over.getMessage());
+        }
+        attachment.close();
+    }
+
+    /// Drops input that comes too late: the container's last output may still be on its way.
+    private static void pass(WebSocket.Message message, OutputStream input) {
+        try {
+            input.write(
+                    switch (message) {
+                        case WebSocket.Message.Text(String text) -> text.getBytes(StandardCharsets.UTF_8);
+                        case WebSocket.Message.Binary(byte[] bytes) -> bytes;
+                    });
+        } catch (IOException closed) {
+            LOG.log(Level.DEBUG, () -> "input dropped reason=" + closed.getMessage());
+        }
+    }
+}

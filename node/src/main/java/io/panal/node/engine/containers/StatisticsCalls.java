@@ -1,0 +1,197 @@
+package io.panal.node.engine.containers;
+
+import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.lifecycle.FileChange;
+import io.panal.containers.plan.Container;
+import io.panal.containers.plan.ContainerState;
+import io.panal.containers.plan.ContainersException;
+import io.panal.http.Call;
+import io.panal.http.Exchange;
+import io.panal.http.HttpRefusal;
+import io.panal.http.Router;
+import io.panal.kernel.system.CgroupLimits;
+import io.panal.node.engine.formats.JsonBodies;
+import io.panal.node.host.ContainerLookup;
+import io.panal.node.host.ContainerServices;
+import io.panal.node.host.ContainerWatch;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// `top` and `stats`: the processes and resource usage of containers.
+public final class StatisticsCalls {
+    private static final Duration BETWEEN = Duration.ofSeconds(1);
+    private static final int WITH_SYSTEM = 52;
+    private static final long TICKS_PER_SECOND = 100;
+    /// Go's zero time.
+    private static final String NEVER = "0001-01-01T00:00:00Z";
+
+    private final ContainerServices host;
+    private final Containers containers;
+    private final ContainerLookup lookup;
+    private final ContainerWatch watch;
+
+    public StatisticsCalls(ContainerServices host) {
+        this.host = host;
+        this.containers = host.containers();
+        this.lookup = host.lookup();
+        this.watch = host.watch();
+    }
+
+    public void routes(Router router) {
+        router.on("GET", "/containers/{name}/top", this::top)
+                .on("GET", "/containers/{name}/changes", this::changes)
+                .on("GET", "/containers/{name}/stats", this::stats);
+    }
+
+    private void changes(Call call) throws IOException {
+        Container container = lookup.require(call.name("name"));
+        ArrayNode list = JsonBodies.object().putArray("changes");
+        for (FileChange change : containers.changedFiles(container.id())) {
+            list.addObject()
+                    .put("Path", change.path())
+                    .put("Kind", change.kind().number());
+        }
+        JsonBodies.json(call, 200, list);
+    }
+
+    private void top(Call call) throws IOException {
+        Container container = host.settled(call.name("name"));
+        if (!container.state().isRunning()) {
+            throw new HttpRefusal(409, "Container %s is not running".formatted(container.id()));
+        }
+        List<String> command = new ArrayList<>(List.of("ps"));
+        String asked = call.query().text("ps_args");
+        command.addAll(Arrays.asList((asked.isEmpty() ? "-ef" : asked).strip().split("\\s+")));
+        List<String> lines = run(command);
+        String[] titles = lines.getFirst().strip().split("\\s+");
+        int pid = Arrays.asList(titles).indexOf("PID");
+        if (pid < 0) {
+            throw new HttpRefusal(400, "Couldn't find PID field in ps output");
+        }
+        List<Integer> own = containers.pids(container.id());
+        ObjectNode node = JsonBodies.object();
+        ArrayNode processes = node.putArray("Processes");
+        for (String line : lines.subList(1, lines.size())) {
+            String[] fields = line.strip().split("\\s+", titles.length);
+            if (fields.length > pid && fields[pid].matches("[0-9]+") && own.contains(Integer.parseInt(fields[pid]))) {
+                ArrayNode process = processes.addArray();
+                Arrays.asList(fields).forEach(process::add);
+            }
+        }
+        ArrayNode header = node.putArray("Titles");
+        Arrays.asList(titles).forEach(header::add);
+        watch.publishLater(container, "top", Map.of(), Instant.now());
+        JsonBodies.json(call, 200, node);
+    }
+
+    private static List<String> run(List<String> command) throws IOException {
+        Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
+        process.getOutputStream().close();
+        List<String> lines = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
+                .lines()
+                .toList();
+        try {
+            if (process.waitFor() != 0 || lines.isEmpty()) {
+                throw new HttpRefusal(500, "error running ps: " + String.join(" ", lines));
+            }
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the client has left");
+        }
+        return lines;
+    }
+
+    private void stats(Call call) throws IOException {
+        Container container = lookup.require(call.name("name"));
+        boolean stream = call.query().isSet("stream", true);
+        boolean oneShot = call.query().isSet("one-shot") && !stream;
+        Optional<Measurement> before = oneShot ? Optional.empty() : sample(container);
+        try (OutputStream out = call.exchange().stream(200, Exchange.JSON)) {
+            do {
+                if (!oneShot) {
+                    Thread.sleep(BETWEEN);
+                }
+                Optional<Measurement> now = sample(container);
+                ObjectNode shown = shown(container, before, now);
+                if (call.version().isAtLeast(WITH_SYSTEM)) {
+                    shown.put("os_type", "linux");
+                }
+                out.write((shown + "\n").getBytes(StandardCharsets.UTF_8));
+                out.flush();
+                before = now;
+            } while (stream && containers.find(container.id()).isPresent());
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the client has left");
+        }
+    }
+
+    /// Empty if the container does not run.
+    private Optional<Measurement> sample(Container container) throws IOException {
+        Optional<Container> known = containers.find(container.id());
+        if (known.isEmpty() || !(known.get().state() instanceof ContainerState.Running running)) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(new Measurement(
+                    containers.statistics(container.id()),
+                    hostNanos(),
+                    CgroupLimits.memoryBytes(),
+                    traffic(running.pid())));
+        } catch (ContainersException refused) {
+            return switch (refused.reason()) {
+                // The container has just ended.
+                case MISSING, CONFLICT -> Optional.empty();
+                case INVALID, FAILED, UNAVAILABLE -> throw refused;
+            };
+        }
+    }
+
+    /// Empty if the process has ended meanwhile: its files are gone or unreadable.
+    private static SortedMap<String, InterfaceCounters> traffic(int pid) {
+        try {
+            return InterfaceCounters.of(pid);
+        } catch (IOException ended) {
+            return new TreeMap<>();
+        }
+    }
+
+    private static long hostNanos() throws IOException {
+        String total = Files.readAllLines(Path.of("/proc/stat")).getFirst();
+        long ticks = Arrays.stream(total.split("\\s+"))
+                .skip(1)
+                .limit(8)
+                .mapToLong(Long::parseLong)
+                .sum();
+        return ticks * (1_000_000_000L / TICKS_PER_SECOND);
+    }
+
+    private static ObjectNode shown(Container container, Optional<Measurement> before, Optional<Measurement> now) {
+        ObjectNode node = JsonBodies.object();
+        node.put("name", "/" + container.plan().name());
+        node.put("id", container.id());
+        node.put("read", at(now));
+        node.put("preread", at(before));
+        Measurement.describe(node, before, now);
+        return node;
+    }
+
+    private static String at(Optional<Measurement> measured) {
+        return measured.map(one -> one.own().at().toString()).orElse(NEVER);
+    }
+}

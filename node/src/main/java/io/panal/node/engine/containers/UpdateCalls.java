@@ -1,0 +1,136 @@
+package io.panal.node.engine.containers;
+
+import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.plan.Container;
+import io.panal.containers.plan.ContainerLimits;
+import io.panal.containers.plan.ExtraLimits;
+import io.panal.core.api.HostRequests;
+import io.panal.core.host.Resources;
+import io.panal.core.host.RestartPolicy;
+import io.panal.core.host.UpdateContainer;
+import io.panal.http.Call;
+import io.panal.http.HttpRefusal;
+import io.panal.http.Router;
+import io.panal.node.engine.formats.JsonBodies;
+import io.panal.node.host.ContainerCreation;
+import io.panal.node.host.ContainerDetails;
+import io.panal.node.host.ContainerLookup;
+import io.panal.node.host.ContainerServices;
+import io.panal.node.host.ContainerWatch;
+import io.panal.node.host.RestartPolicies;
+import io.panal.node.host.UnsupportedCombinations;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// `docker update`: changes limits and the restart policy.
+public final class UpdateCalls {
+    private final Containers containers;
+    private final ContainerLookup lookup;
+    private final ContainerWatch watch;
+
+    public UpdateCalls(ContainerServices host) {
+        this.containers = host.containers();
+        this.lookup = host.lookup();
+        this.watch = host.watch();
+    }
+
+    public void routes(Router router) {
+        router.on("POST", "/containers/{name}/update", this::update);
+    }
+
+    private void update(Call call) throws IOException {
+        Container container = lookup.require(call.name("name"));
+        HostRequests.Read<UpdateContainer> read = HostRequests.read(JsonBodies.text(call), UpdateContainer.class);
+        Resources asked = read.body().resources();
+        boolean isWeightless =
+                asked.blkioWeight() != 0 && !containers.diskWeights().whole();
+        Resources wanted = isWeightless ? asked.unweighted() : asked;
+        ContainerDetails details = ContainerDetails.of(container);
+        ContainerLimits before = container.plan().host().limits();
+        long quota = details.hostConfig().resources().cpuQuota();
+        refuseTwoShares(container, quota, wanted);
+        ContainerLimits after = changed(container, wanted);
+        RestartPolicies.check(read.body().restartPolicy().orElse(new RestartPolicy("", 0)), details.isAutoRemoved());
+        describe(container, read.body());
+        if (!after.equals(before)) {
+            containers.limit(container.id(), after);
+        }
+        watch.publishLater(lookup.require(container.id()), "update", Map.of(), Instant.now());
+        ObjectNode node = JsonBodies.object();
+        ArrayNode warnings = node.putArray("Warnings");
+        read.warnings().forEach(warnings::add);
+        if (isWeightless) {
+            warnings.add(UnsupportedCombinations.NO_WEIGHT);
+        }
+        JsonBodies.json(call, 200, node);
+    }
+
+    /// CPU limits can be set as a quota or in CPUs; an update cannot switch between the two.
+    ///
+    /// @param quota the container's present quota; 0 if its limit was set in CPUs
+    private static void refuseTwoShares(Container container, long quota, Resources wanted) throws IOException {
+        ContainerLimits now = container.plan().host().limits();
+        String id = container.id();
+        boolean isWeighed = quota == 0 && now.nanoCpus() > 0;
+        refuse(id, wanted.nanoCpus() > 0 && now.fine().periodMicros() > 0, "Nano CPUs", "CPU Period");
+        refuse(id, wanted.nanoCpus() > 0 && quota > 0, "Nano CPUs", "CPU Quota");
+        refuse(id, wanted.cpuPeriod() > 0 && isWeighed, "CPU Period", "NanoCPUs");
+        refuse(id, wanted.cpuQuota() > 0 && isWeighed, "CPU Quota", "NanoCPUs");
+    }
+
+    private static void refuse(String id, boolean conflicts, String wanted, String present) throws IOException {
+        if (conflicts) {
+            throw new HttpRefusal(
+                    400,
+                    "Cannot update container %s: Conflicting options: %s cannot be updated as %s has already been set"
+                            .formatted(id, wanted, present));
+        }
+    }
+
+    /// Values that the request omits stay unchanged.
+    private static ContainerLimits changed(Container container, Resources asked) throws IOException {
+        ContainerLimits before = container.plan().host().limits();
+        ContainerLimits wanted = ContainerCreation.share(asked, before.memoryBytes());
+        ExtraLimits fine = wanted.fine().over(before.fine());
+        long memory = wanted.memoryBytes() == 0 ? before.memoryBytes() : wanted.memoryBytes();
+        if (fine.swapBytes() > 0 && fine.swapBytes() < memory) {
+            throw new HttpRefusal(
+                    400,
+                    "Cannot update container %s: Memory limit should be smaller than already set memoryswap limit, update the memoryswap at the same time"
+                            .formatted(container.id()));
+        }
+        return new ContainerLimits(
+                wanted.nanoCpus() == 0 ? before.nanoCpus() : wanted.nanoCpus(),
+                memory,
+                asked.pidsLimit().isEmpty() ? before.pids() : wanted.pids(),
+                before.sharedMemoryBytes(),
+                before.ulimits(),
+                before.further().isEmpty() && fine.equals(ExtraLimits.none()) ? Optional.empty() : Optional.of(fine));
+    }
+
+    /// Stores what only the details contain: the restart policy, and the form of the CPU limit.
+    private void describe(Container container, UpdateContainer asked) throws IOException {
+        ContainerDetails details = ContainerDetails.of(container);
+        Optional<RestartPolicy> policy =
+                asked.restartPolicy().filter(wanted -> !wanted.name().isEmpty());
+        long quota = asked.resources().cpuQuota();
+        if (!details.isOfUser() && policy.isPresent()) {
+            throw new HttpRefusal(
+                    400,
+                    "container %s belongs to a service, which sets its restart policy: use docker service update --restart-condition"
+                            .formatted(container.plan().name()));
+        }
+        if (details.isOfUser() && (policy.isPresent() || quota != 0)) {
+            boolean _ = containers.betweenSteps(container.id(), () -> {
+                // Another request may have changed the container's networks meanwhile.
+                ContainerDetails now = ContainerDetails.of(lookup.require(container.id()));
+                containers.describe(container.id(), now.updated(policy, quota).text());
+                return true;
+            });
+        }
+    }
+}

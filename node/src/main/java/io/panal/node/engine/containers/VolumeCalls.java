@@ -1,0 +1,141 @@
+package io.panal.node.engine.containers;
+
+import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.specification.Volumes;
+import io.panal.core.api.Filters;
+import io.panal.core.codec.Codec;
+import io.panal.core.host.CreateVolume;
+import io.panal.http.Call;
+import io.panal.http.HttpRefusal;
+import io.panal.http.Router;
+import io.panal.node.engine.formats.JsonBodies;
+import io.panal.node.engine.formats.PruneFilters;
+import io.panal.node.host.ContainerVolumes;
+import io.panal.node.host.EventFeed;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// `/volumes`, with the driver `local`.
+public final class VolumeCalls {
+    private static final List<String> FILTERS = List.of("dangling", "driver", "label", "name");
+
+    private final Volumes volumes;
+    private final Containers containers;
+    private final ContainerVolumes own;
+    private final EventFeed events;
+
+    public VolumeCalls(Volumes volumes, ContainerVolumes own, Containers containers, EventFeed events) {
+        this.volumes = volumes;
+        this.own = own;
+        this.containers = containers;
+        this.events = events;
+    }
+
+    public void routes(Router router) {
+        router.on("GET", "/volumes", this::list)
+                .on("POST", "/volumes/create", this::create)
+                .on("POST", "/volumes/prune", this::prune)
+                .on("GET", "/volumes/{name}", this::inspect)
+                .on("DELETE", "/volumes/{name}", this::remove);
+    }
+
+    private void list(Call call) throws IOException {
+        Filters filters = Filters.of(call.query(), FILTERS);
+        ObjectNode node = JsonBodies.object();
+        ArrayNode list = node.putArray("Volumes");
+        Set<String> used =
+                containers.list().stream().flatMap(ContainerVolumes::sources).collect(Collectors.toSet());
+        for (Volumes.Volume volume : volumes.list()) {
+            boolean dangling = !used.contains(volume.data().toString());
+            if (filters.pattern("name", volume.name())
+                    && filters.labels("label", volume.labels())
+                    && filters.exact("driver", "local")
+                    && (filters.all("dangling").isEmpty()
+                            || filters.exact("dangling", String.valueOf(dangling))
+                            || filters.exact("dangling", dangling ? "1" : "0"))) {
+                list.add(shown(volume));
+            }
+        }
+        node.putNull("Warnings");
+        JsonBodies.json(call, 200, node);
+    }
+
+    private static ObjectNode shown(Volumes.Volume volume) {
+        ObjectNode node = JsonBodies.object();
+        node.set("CreatedAt", Codec.JSON.tree(volume.createdAt()));
+        node.put("Driver", "local");
+        node.set("Labels", Codec.JSON.tree(volume.labels()));
+        node.put("Mountpoint", volume.data().toString());
+        node.put("Name", volume.name());
+        node.set("Options", volume.options().isEmpty() ? node.nullNode() : Codec.JSON.tree(volume.options()));
+        node.put("Scope", "local");
+        return node;
+    }
+
+    private void create(Call call) throws IOException {
+        CreateVolume body = JsonBodies.read(call, CreateVolume.class);
+        String name = body.name().isEmpty() ? Volumes.freshName() : body.name();
+        var wish = new Volumes.Wish(name, body.driver(), body.driverOpts(), "");
+        JsonBodies.json(call, 201, shown(own.ensure(wish, body.labels())));
+    }
+
+    /// @throws Refusal if such a volume is impossible
+    private Volumes.Volume require(String name) throws IOException {
+        return volumes.find(name).orElseThrow(() -> new HttpRefusal(404, "get %s: no such volume".formatted(name)));
+    }
+
+    private void inspect(Call call) throws IOException {
+        JsonBodies.json(call, 200, shown(require(call.name("name"))));
+    }
+
+    private List<String> users(Volumes.Volume volume) {
+        String data = volume.data().toString();
+        return containers.list().stream()
+                .filter(container -> ContainerVolumes.uses(container, data))
+                .map(container -> container.id())
+                .toList();
+    }
+
+    private void remove(Call call) throws IOException {
+        String name = call.name("name");
+        if (call.query().isSet("force") && volumes.find(name).isEmpty()) {
+            JsonBodies.empty(call, 204);
+            return;
+        }
+        Volumes.Volume volume = require(name);
+        List<String> users = users(volume);
+        if (!users.isEmpty()) {
+            throw new HttpRefusal(409, "remove %s: volume is in use - [%s]".formatted(name, String.join(", ", users)));
+        }
+        own.remove(name);
+        JsonBodies.empty(call, 204);
+    }
+
+    /// Anonymous volumes have names of 64 digits; only these are removed, unless the request says `all`.
+    private void prune(Call call) throws IOException {
+        Filters filters = Filters.of(call.query(), List.of("all", "label", "label!"));
+        PruneFilters pruned = new PruneFilters(filters, Optional.empty());
+        boolean all = filters.all("all").contains("true") || filters.all("all").contains("1");
+        ObjectNode node = JsonBodies.object();
+        ArrayNode deleted = node.putArray("VolumesDeleted");
+        long reclaimed = 0;
+        for (Volumes.Volume volume : volumes.list()) {
+            if (users(volume).isEmpty()
+                    && (all || ContainerVolumes.isUnnamed(volume.name()))
+                    && pruned.fits(volume.labels(), Instant.EPOCH)) {
+                reclaimed += volume.bytes();
+                own.remove(volume.name());
+                deleted.add(volume.name());
+            }
+        }
+        events.publishPruned("volume", reclaimed);
+        node.put("SpaceReclaimed", reclaimed);
+        JsonBodies.json(call, 200, node);
+    }
+}

@@ -1,0 +1,161 @@
+package io.panal.node.engine.formats;
+
+import io.panal.core.api.ApiRefusal;
+import io.panal.core.api.ApiResult;
+import io.panal.core.api.HostRequests;
+import io.panal.core.api.SyntaxErrors;
+import io.panal.core.codec.Codec;
+import io.panal.http.Call;
+import io.panal.http.Exchange;
+import io.panal.http.HttpRefusal;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/// Reads JSON bodies and writes JSON answers.
+public final class JsonBodies {
+    private static final int BUFFERED_BYTES = 64 << 10;
+    private static final int ELEMENTS_IN_A_ROW = 500;
+    private static final byte[] LIST_END = {']', '\n'};
+
+    private JsonBodies() {}
+
+    public static ObjectNode object() {
+        return JsonNodeFactory.instance.objectNode();
+    }
+
+    public static void json(Call call, int status, Object value) throws IOException {
+        byte[] json = Codec.JSON.write(value);
+        byte[] line = Arrays.copyOf(json, json.length + 1);
+        line[json.length] = '\n';
+        call.exchange().respondJson(status, line);
+    }
+
+    public static void empty(Call call, int status) throws IOException {
+        call.exchange().respondEmpty(status);
+    }
+
+    public static void answer(Call call, ApiResult.Answered answered) throws IOException {
+        Optional<JsonNode> body = answered.body();
+        if (body.isPresent()) {
+            json(call, answered.status(), body.get());
+        } else {
+            empty(call, answered.status());
+        }
+    }
+
+    /// Answers with an array. Sends a long one while its elements are created, as fast as the client reads.
+    @SuppressWarnings("ThreadPriorityCheck") // yielding is defined for virtual threads
+    public static void list(Call call, Iterator<? extends JsonNode> elements) throws IOException {
+        var first = new ByteArrayOutputStream();
+        first.write('[');
+        while (elements.hasNext() && first.size() < BUFFERED_BYTES) {
+            writeNext(elements, first);
+        }
+        if (!elements.hasNext()) {
+            first.write(LIST_END);
+            call.exchange().respondJson(200, first.toByteArray());
+            return;
+        }
+        try (OutputStream out = call.exchange().stream(200, Exchange.JSON)) {
+            first.writeTo(out);
+            for (long count = 1; elements.hasNext(); count++) {
+                writeNext(elements, out);
+                if (count % ELEMENTS_IN_A_ROW == 0) {
+                    // Java does not preempt virtual threads, and those that receive heartbeats share its few carriers.
+                    Thread.yield();
+                }
+            }
+            out.write(LIST_END);
+        }
+    }
+
+    /// Makes an element of an array.
+    public interface Element<T> {
+        JsonNode of(T source) throws IOException;
+    }
+
+    /// Answers with an array that has one element for each source. The memory holds one element at a time.
+    public static <T> void list(Call call, List<T> sources, Element<T> element) throws IOException {
+        try {
+            list(
+                    call,
+                    sources.stream()
+                            .map(source -> {
+                                try {
+                                    return element.of(source);
+                                } catch (IOException failed) {
+                                    throw new UncheckedIOException(failed);
+                                }
+                            })
+                            .iterator());
+        } catch (UncheckedIOException failed) {
+            throw Objects.requireNonNull(failed.getCause());
+        }
+    }
+
+    private static void writeNext(Iterator<? extends JsonNode> elements, OutputStream to) throws IOException {
+        to.write(Codec.JSON.write(elements.next()));
+        if (elements.hasNext()) {
+            to.write(',');
+        }
+    }
+
+    /// Returns the body as text; refuses a content type other than JSON.
+    public static String text(Call call) throws IOException {
+        String type = call.exchange().header("Content-Type").orElse("");
+        byte[] body = call.exchange().bodyBytes();
+        String media = type.split(";", 2)[0].strip().toLowerCase(Locale.ROOT);
+        if (body.length > 0 && !media.isEmpty() && !media.equals(Exchange.JSON)) {
+            throw new HttpRefusal(
+                    400, "unsupported Content-Type header (%s): must be 'application/json'".formatted(type));
+        }
+        return new String(body, StandardCharsets.UTF_8);
+    }
+
+    /// Reads the body into a record.
+    ///
+    /// @throws ApiRefusal if a field is not supported or has the wrong type
+    public static <T extends Record> T read(Call call, Class<T> type) throws IOException {
+        return HostRequests.read(text(call), type).body();
+    }
+
+    /// Returns the body as an object; an empty body and `null` count as `{}`.
+    public static ObjectNode body(Call call) throws IOException {
+        String text = text(call);
+        if (text.isBlank()) {
+            return object();
+        }
+        Optional<String> wrong = SyntaxErrors.of(text);
+        if (wrong.isPresent()) {
+            throw new HttpRefusal(400, wrong.get());
+        }
+        try {
+            JsonNode tree = Codec.JSON.parse(text.getBytes(StandardCharsets.UTF_8));
+            if (tree instanceof ObjectNode object) {
+                return object;
+            }
+            if (tree.isNull()) {
+                return object();
+            }
+            throw new HttpRefusal(400, "the body must be a JSON object");
+        } catch (Codec.Malformed malformed) {
+            throw new HttpRefusal(400, String.valueOf(malformed.getMessage()));
+        }
+    }
+
+    public static List<String> texts(JsonNode list) {
+        return list.valueStream().map(node -> node.asString("")).toList();
+    }
+}

@@ -1,0 +1,97 @@
+package io.panal.node.engine.formats;
+
+import io.panal.containers.logs.LogStream;
+import io.panal.http.ClientGoneException;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.nio.channels.ClosedByInterruptException;
+import java.nio.charset.StandardCharsets;
+
+/// Writes output for Docker's clients: with a header of eight bytes before each piece, or unchanged for a terminal.
+///
+/// Thread-safe; pieces are never mixed.
+public final class LogFrames {
+    public static final String MULTIPLEXED = "application/vnd.docker.multiplexed-stream";
+    public static final String RAW = "application/vnd.docker.raw-stream";
+
+    private static final int OF_DAEMON = 3;
+
+    private final OutputStream out;
+    private final boolean raw;
+
+    public LogFrames(OutputStream out, boolean raw) {
+        this.out = out;
+        this.raw = raw;
+    }
+
+    /// The media type of a stream; clients before API 1.42 always get the raw one.
+    public static String mediaType(boolean raw, boolean knowsMultiplexed) {
+        return raw || !knowsMultiplexed ? RAW : MULTIPLEXED;
+    }
+
+    /// Sends one piece at once.
+    public synchronized void send(LogStream stream, byte[] bytes) throws IOException {
+        write(stream, bytes);
+        out.flush();
+    }
+
+    /// Writes a stream's content.
+    public interface Source {
+        void send() throws IOException;
+    }
+
+    /// Runs a source. If it fails, the client learns why, and fails too.
+    public void report(Source source) throws IOException {
+        try {
+            source.send();
+        } catch (ClientGoneException | InterruptedIOException gone) {
+            throw gone;
+        } catch (ClosedByInterruptException _) {
+            throw new InterruptedIOException("interrupted while reading a log");
+        } catch (IOException failed) {
+            fail("Error grabbing logs: " + failed.getMessage());
+        }
+    }
+
+    /// Ends the output with an error, which the client prints before it fails.
+    ///
+    /// @throws IOException for a terminal, whose stream has no frame for errors: the response must break off
+    public synchronized void fail(String why) throws IOException {
+        write(OF_DAEMON, (why + "\n").getBytes(StandardCharsets.UTF_8));
+        out.flush();
+        if (raw) {
+            throw new IOException(why);
+        }
+    }
+
+    /// Buffers a piece until [#flush] or until the buffer is full.
+    public synchronized void write(LogStream stream, byte[] bytes) throws IOException {
+        int kind = switch (stream) {
+            case STDOUT -> 1;
+            case STDERR -> 2;
+        };
+        write(kind, bytes);
+    }
+
+    private void write(int kind, byte[] bytes) throws IOException {
+        if (!raw) {
+            int length = bytes.length;
+            out.write(new byte[] {
+                (byte) kind,
+                0,
+                0,
+                0,
+                (byte) (length >>> 24),
+                (byte) (length >>> 16),
+                (byte) (length >>> 8),
+                (byte) length
+            });
+        }
+        out.write(bytes);
+    }
+
+    synchronized void flush() throws IOException {
+        out.flush();
+    }
+}

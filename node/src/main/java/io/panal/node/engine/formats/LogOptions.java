@@ -1,0 +1,50 @@
+package io.panal.node.engine.formats;
+
+import io.panal.containers.logs.LogQuery;
+import io.panal.core.api.Query;
+import io.panal.http.HttpRefusal;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+
+/// The options of a request for logs.
+///
+/// @param timestamps whether each line begins with its time
+/// @param details whether each line begins with its attributes
+public record LogOptions(LogQuery query, boolean timestamps, boolean details) {
+    public static LogOptions of(Query query) throws HttpRefusal {
+        boolean stdout = query.isSet("stdout");
+        boolean stderr = query.isSet("stderr");
+        if (!stdout && !stderr) {
+            throw new HttpRefusal(400, "Bad parameters: you must choose at least one stream");
+        }
+        return new LogOptions(
+                new LogQuery(
+                        stdout,
+                        stderr,
+                        Times.parse(query.text("since")),
+                        Times.parse(query.text("until")),
+                        tail(query.text("tail")),
+                        query.isSet("follow")),
+                query.isSet("timestamps"),
+                query.isSet("details"));
+    }
+
+    /// Anything but a number means all lines, as in Docker.
+    private static long tail(String text) {
+        boolean number = !text.isEmpty() && text.length() < 18 && text.chars().allMatch(c -> c >= '0' && c <= '9');
+        return number ? Long.parseLong(text) : -1;
+    }
+
+    /// Formats a line.
+    ///
+    /// @param attributes `name=value,...`, included if details are asked for
+    public byte[] shown(Instant time, String attributes, ByteBuffer text) {
+        String before = (timestamps ? Times.nanoseconds(time) + " " : "") + (details ? attributes + " " : "");
+        byte[] head = before.getBytes(StandardCharsets.UTF_8);
+        byte[] line = new byte[head.length + text.remaining()];
+        System.arraycopy(head, 0, line, 0, head.length);
+        text.duplicate().get(line, head.length, text.remaining());
+        return line;
+    }
+}

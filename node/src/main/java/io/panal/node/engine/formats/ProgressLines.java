@@ -1,0 +1,95 @@
+package io.panal.node.engine.formats;
+
+import io.panal.containers.plan.ContainersException;
+import io.panal.http.ClientGoneException;
+import io.panal.http.Exchange;
+import io.panal.http.HttpRefusal;
+import io.panal.images.client.RegistryException;
+import io.panal.images.transfer.PullProgress;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import tools.jackson.databind.node.ObjectNode;
+
+/// Sends progress as JSON lines. The response begins with the first line, so that an earlier error keeps its status.
+public final class ProgressLines {
+    private final Exchange exchange;
+    private Optional<OutputStream> out = Optional.empty();
+    private Optional<IOException> broken = Optional.empty();
+
+    public ProgressLines(Exchange exchange) {
+        this.exchange = exchange;
+    }
+
+    public void accept(PullProgress line) {
+        send(line.json());
+    }
+
+    private synchronized void send(String json) {
+        try {
+            if (broken.isEmpty()) {
+                OutputStream open = out.isPresent() ? out.get() : exchange.stream(200, Exchange.JSON);
+                out = Optional.of(open);
+                open.write((json + "\r\n").getBytes(StandardCharsets.UTF_8));
+                open.flush();
+            }
+        } catch (IOException gone) {
+            broken = Optional.of(gone);
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// Sends a text that the client prints unchanged.
+    public void text(String text) {
+        ObjectNode node = JsonBodies.object();
+        node.put("stream", text);
+        send(node.toString());
+    }
+
+    /// Sends data that the client stores but does not print.
+    public void aside(ObjectNode facts) {
+        ObjectNode node = JsonBodies.object();
+        node.set("aux", facts);
+        send(node.toString());
+    }
+
+    public void fail(HttpRefusal refusal) throws IOException {
+        fail(refusal, 0);
+    }
+
+    /// Sends the failure to the client, which otherwise would only see its stream end.
+    public void fail(IOException failure) throws IOException {
+        switch (failure) {
+            case ClientGoneException gone -> throw gone;
+            case InterruptedIOException stopped -> throw stopped;
+            case HttpRefusal refusal -> fail(refusal, 0);
+            case RegistryException refused -> fail(Refusals.of(refused), 0);
+            case ContainersException refused -> fail(Refusals.of(refused), 0);
+            default -> fail(new HttpRefusal(500, String.valueOf(failure.getMessage())), 0);
+        }
+    }
+
+    /// @param code exit code of the command that failed; 0 if there was none
+    public void fail(HttpRefusal refusal, int code) throws IOException {
+        if (out.isEmpty()) {
+            throw refusal;
+        }
+        ObjectNode node = JsonBodies.object();
+        ObjectNode detail = node.putObject("errorDetail");
+        if (code != 0) {
+            detail.put("code", code);
+        }
+        detail.put("message", refusal.message());
+        node.put("error", refusal.message());
+        send(node.toString());
+        close();
+    }
+
+    public void close() throws IOException {
+        if (out.isPresent()) {
+            out.get().close();
+        }
+    }
+}

@@ -1,0 +1,14 @@
+package io.panal.node.engine.formats;
+
+import io.panal.node.buildkit.Builds;
+import io.panal.node.host.BuildCaches;
+import java.io.IOException;
+import java.nio.file.Path;
+
+/// A client's archive on this host's disk, decompressed, until it is closed. [UploadedArchives] creates them.
+public record UploadedArchive(Path directory, Path archive) implements Builds.TemporaryDirectory {
+    @Override
+    public void close() throws IOException {
+        long _ = BuildCaches.delete(directory);
+    }
+}

@@ -1,0 +1,133 @@
+package io.panal.node.engine.images;
+
+import io.panal.containers.build.BuildException;
+import io.panal.containers.build.Commit;
+import io.panal.containers.plan.Container;
+import io.panal.containers.plan.ContainerState;
+import io.panal.containers.store.ImageStore;
+import io.panal.containers.store.StoredImage;
+import io.panal.http.Call;
+import io.panal.http.HttpRefusal;
+import io.panal.http.Router;
+import io.panal.images.manifest.Platform;
+import io.panal.images.reference.Reference;
+import io.panal.images.transfer.PullProgress;
+import io.panal.kernel.time.Stopwatch;
+import io.panal.node.engine.formats.JsonBodies;
+import io.panal.node.engine.formats.ProgressLines;
+import io.panal.node.engine.formats.UploadedArchive;
+import io.panal.node.engine.formats.UploadedArchives;
+import io.panal.node.host.ContainerServices;
+import io.panal.node.host.EventFeed;
+import io.panal.node.host.ImageNames;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import tools.jackson.databind.node.ObjectNode;
+
+/// `docker commit` and `docker import`.
+public final class CommitCalls {
+    private static final Logger LOG = System.getLogger(CommitCalls.class.getName());
+
+    private final ContainerServices host;
+    private final EventFeed events;
+    private final UploadedArchives uploads;
+
+    public CommitCalls(ContainerServices host, UploadedArchives uploads) {
+        this.host = host;
+        this.events = host.events();
+        this.uploads = uploads;
+    }
+
+    public void routes(Router router) {
+        router.on("POST", "/commit", this::commit);
+    }
+
+    private static List<String> names(String repository, String tag) throws HttpRefusal {
+        if (repository.isEmpty()) {
+            return List.of(unnamed());
+        }
+        Reference name = RegistryCalls.reference(tag.isEmpty() ? repository : repository + ":" + tag);
+        return List.of(ImageNames.stored(name));
+    }
+
+    /// Returns a name for an image that its user did not name.
+    public static String unnamed() {
+        return ImageStore.UNNAMED + UUID.randomUUID();
+    }
+
+    /// @param usual comment for the image if the request has none
+    private static Commit wanted(Call call, List<String> names, String usual) {
+        String said = call.query().text("comment") + call.query().text("message");
+        return new Commit(
+                said.isEmpty() ? usual : said,
+                call.query().text("author"),
+                call.query().all("changes").stream()
+                        .flatMap(String::lines)
+                        .filter(line -> !line.isBlank())
+                        .toList(),
+                names);
+    }
+
+    private void commit(Call call) throws IOException {
+        Stopwatch begin = Stopwatch.started();
+        Container container = host.lookup().require(call.query().text("container"));
+        List<String> names = names(call.query().text("repo"), call.query().text("tag"));
+        boolean pauses = call.query().isSet("pause", true)
+                && container.state() instanceof ContainerState.Running running
+                && !running.paused()
+                && isPausedNow(container.id());
+        try {
+            StoredImage image = wanted(call, names, "").of(host.containers(), container);
+            host.watch()
+                    .publishLater(
+                            container, "commit", Map.of("comment", call.query().text("comment")), Instant.now());
+            host.containers().times().done("commit", begin);
+            ObjectNode node = JsonBodies.object();
+            node.put("Id", image.configuration().id());
+            JsonBodies.json(call, 201, node);
+        } catch (BuildException wrong) {
+            throw new HttpRefusal(400, String.valueOf(wrong.getMessage()));
+        } finally {
+            if (pauses) {
+                host.containers().resume(container.id());
+            }
+        }
+    }
+
+    /// A container that has just ended cannot be paused and need not be.
+    private boolean isPausedNow(String id) {
+        try {
+            host.containers().pause(id);
+            return true;
+        } catch (IOException refused) {
+            LOG.log(Level.DEBUG, () -> "committed without a pause container=%s reason=%s".formatted(id, refused));
+            return false;
+        }
+    }
+
+    /// `POST /images/create` with an archive.
+    void load(Call call) throws IOException {
+        if (!call.query().text("fromSrc").equals("-")) {
+            throw new HttpRefusal(
+                    501, "importing from a URL is not supported; download it and give it to docker import -");
+        }
+        String architecture = Platforms.asked(call).orElse(Platform.here()).architecture();
+        List<String> names = names(call.query().text("repo"), call.query().text("tag"));
+        var lines = new ProgressLines(call.exchange());
+        try (UploadedArchive upload = uploads.of(call.exchange().body())) {
+            StoredImage image =
+                    wanted(call, names, "Imported from -").of(host.containers(), upload.archive(), architecture);
+            String id = image.configuration().id();
+            events.publishLocal("image", "import", id, Map.of("name", id), Instant.now());
+            lines.accept(PullProgress.line(id));
+            lines.close();
+        } catch (BuildException wrong) {
+            throw new HttpRefusal(400, String.valueOf(wrong.getMessage()));
+        }
+    }
+}

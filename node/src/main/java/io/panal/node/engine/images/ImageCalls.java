@@ -1,0 +1,441 @@
+package io.panal.node.engine.images;
+
+import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.plan.Container;
+import io.panal.containers.store.ImageStore;
+import io.panal.containers.store.StoredImage;
+import io.panal.core.api.Filters;
+import io.panal.core.codec.Codec;
+import io.panal.core.host.ImageParameters;
+import io.panal.http.Call;
+import io.panal.http.HttpRefusal;
+import io.panal.http.Router;
+import io.panal.images.client.RegistryCredentials;
+import io.panal.images.client.RegistryException;
+import io.panal.images.manifest.ConfigurationDocument;
+import io.panal.images.manifest.Descriptor;
+import io.panal.images.manifest.Platform;
+import io.panal.images.reference.Digest;
+import io.panal.images.reference.Reference;
+import io.panal.images.transfer.PullProgress;
+import io.panal.images.transfer.Puller;
+import io.panal.node.engine.formats.JsonBodies;
+import io.panal.node.engine.formats.ProgressLines;
+import io.panal.node.engine.formats.PruneFilters;
+import io.panal.node.host.EventFeed;
+import io.panal.node.host.ImageNames;
+import io.panal.node.images.LocalImages;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// `/images`.
+public final class ImageCalls {
+    private static final List<String> FILTERS = List.of("before", "dangling", "label", "reference", "since", "until");
+
+    private final LocalImages images;
+    private final ImageStore store;
+    private final Containers containers;
+    private final ImageNames names;
+    private final ImageJson imageJson;
+    private final ManifestJson manifests;
+    private final EventFeed events;
+    private final CommitCalls commits;
+    private final ServiceImages services;
+
+    public ImageCalls(
+            LocalImages images, ServiceImages services, Containers containers, EventFeed events, CommitCalls commits) {
+        this.commits = commits;
+        this.services = services;
+        this.images = images;
+        this.store = images.store();
+        this.containers = containers;
+        this.names = new ImageNames(store);
+        this.imageJson = new ImageJson(store);
+        this.manifests = new ManifestJson(images);
+        this.events = events;
+    }
+
+    public void routes(Router router) {
+        router.on("GET", "/images/json", this::list)
+                .on("POST", "/images/create", this::create)
+                .on("POST", "/images/prune", this::prune)
+                .on("GET", "/images/{name...}/json", this::inspect)
+                .on("GET", "/images/{name...}/history", this::history)
+                .on("POST", "/images/{name...}/tag", this::tag)
+                .on("POST", "/images/{name...}/push", this::push)
+                .on("DELETE", "/images/{name...}", this::remove);
+    }
+
+    private void publish(String action, String id, String name) {
+        events.publishLocal("image", action, id, Map.of("name", name), Instant.now());
+    }
+
+    private void list(Call call) throws IOException {
+        Filters filters = Filters.of(call.query(), FILTERS);
+        List<String> wanted = new ArrayList<>(filters.all("reference"));
+        ImageParameters.Listing asked = call.read(ImageParameters.Listing.class);
+        if (!asked.filter().isEmpty()) {
+            wanted.add(asked.filter());
+        }
+        List<ImageJson.Shown> listed = new ArrayList<>();
+        Instant before = made(filters, "before").min(Comparator.naturalOrder()).orElse(Instant.MAX);
+        Instant since = made(filters, "since").max(Comparator.naturalOrder()).orElse(Instant.MIN);
+        Instant until = PruneFilters.until(filters, Instant.now()).orElse(Instant.MAX);
+        List<ImageJson.Shown> all = imageJson.all();
+        boolean isWhole = asked.all();
+        Ancestry ancestry = new Ancestry(isWhole ? all : List.of());
+        ImageUsers users = ImageUsers.of(containers);
+        SharedLayers shared = SharedLayers.of(asked.sharedSize() ? all : List.of());
+        for (ImageJson.Shown shown : all) {
+            boolean dangling = shown.tags().isEmpty();
+            boolean fits = filters.labels("label", shown.image().configuration().labels())
+                    && (filters.all("dangling").isEmpty()
+                            || filters.exact("dangling", String.valueOf(dangling))
+                            || filters.exact("dangling", dangling ? "1" : "0"))
+                    && (wanted.isEmpty() || wanted.stream().anyMatch(pattern -> matches(pattern, shown)));
+            Instant made = shown.image().createdAt();
+            boolean isBetween = made.isAfter(since) && made.isBefore(before) && made.isBefore(until);
+            boolean hidden = shown.isStep() && (!isWhole || Ancestry.isCached(shown));
+            if (fits && isBetween && !hidden) {
+                listed.add(shown);
+            }
+        }
+        JsonBodies.list(call, listed, shown -> {
+            List<Container> own = users.of(shown.image());
+            ObjectNode node = ImageJson.listed(shown, own.size(), ancestry.parent(shown));
+            node.set("Descriptor", manifests.target(shown.image()));
+            if (asked.manifests()) {
+                node.set("Manifests", manifests.all(shown.image(), own));
+            }
+            if (asked.sharedSize()) {
+                node.put("SharedSize", shared.bytesOf(shown.image()));
+            }
+            narrow(node, wanted);
+            OlderImages.list(node, call.version());
+            return node;
+        });
+    }
+
+    private Stream<Instant> made(Filters filters, String key) throws IOException {
+        List<Instant> made = new ArrayList<>();
+        for (String name : filters.all(key)) {
+            made.add(requirePlainly(name).createdAt());
+        }
+        return made.stream();
+    }
+
+    /// Go's `path.Match`: a star matches anything but a slash.
+    private static boolean matches(String pattern, ImageJson.Shown shown) {
+        return shown.tags().stream().anyMatch(tag -> matches(pattern, tag));
+    }
+
+    private static boolean matches(String pattern, String tag) {
+        String expression =
+                "\\Q" + pattern.replace("\\E", "").replace("*", "\\E[^/]*\\Q").replace("?", "\\E[^/]\\Q") + "\\E";
+        return tag.matches(expression) || tag.replaceFirst(":[^:/]*$", "").matches(expression);
+    }
+
+    /// A filter by name also hides the image's other names.
+    private static void narrow(ObjectNode node, List<String> wanted) {
+        if (!wanted.isEmpty()) {
+            List<String> tags = JsonBodies.texts(node.path("RepoTags"));
+            node.set(
+                    "RepoTags",
+                    Codec.JSON.tree(tags.stream()
+                            .filter(tag -> wanted.stream().anyMatch(pattern -> matches(pattern, tag)))
+                            .toList()));
+        }
+    }
+
+    private StoredImage require(String name) throws IOException {
+        return names.find(name).orElseThrow(() -> new HttpRefusal(404, "No such image: " + ImageNames.familiar(name)));
+    }
+
+    private StoredImage requirePlainly(String name) throws IOException {
+        return names.find(name).orElseThrow(() -> new HttpRefusal(404, "No such image: " + ImageNames.familiar(name)));
+    }
+
+    private void inspect(Call call) throws IOException {
+        String name = call.name("name");
+        ImageParameters.Inspection asked = call.read(ImageParameters.Inspection.class);
+        if (asked.manifests() && asked.platform().isPresent()) {
+            throw new HttpRefusal(400, "conflicting options: manifests and platform options cannot both be set");
+        }
+        ImageJson.Shown shown = imageJson.shown(require(name));
+        RequestedPlatforms.require(
+                shown.image(), name, asked.platform().stream().toList());
+        ObjectNode node = ImageJson.inspected(shown, new Ancestry(imageJson.all()).parent(shown));
+        node.set("Descriptor", manifests.target(shown.image()));
+        if (asked.manifests()) {
+            node.set(
+                    "Manifests",
+                    manifests.all(shown.image(), ImageUsers.of(containers).of(shown.image())));
+        }
+        JsonNode source = ConfigurationDocument.read(
+                shown.image().configuration().source().getBytes(StandardCharsets.UTF_8));
+        OlderImages.inspect(node, source.path("container_config"), call.version());
+        JsonBodies.json(call, 200, node);
+    }
+
+    private void history(Call call) throws IOException {
+        String name = call.name("name");
+        ImageJson.Shown shown = imageJson.shown(requirePlainly(name));
+        RequestedPlatforms.require(
+                shown.image(),
+                ImageNames.familiar(name),
+                call.read(ImageParameters.History.class).platform().stream().toList());
+        JsonBodies.json(call, 200, ImageJson.history(shown, new Ancestry(imageJson.all()).line(shown)));
+    }
+
+    private void create(Call call) throws IOException {
+        String from = call.query().text("fromImage");
+        if (from.isEmpty()) {
+            commits.load(call);
+            return;
+        }
+        String tag = call.query().text("tag");
+        String separator = Digest.isDigest(tag) ? "@" : ":";
+        Reference name = RegistryCalls.reference(tag.isEmpty() ? from : from + separator + tag);
+        Platform platform = Platforms.asked(call).orElse(Platform.here());
+        var lines = new ProgressLines(call.exchange());
+        try {
+            for (Reference one : each(name, RegistryCalls.credentials(call))) {
+                images.pull(new Puller.Order(one, RegistryCalls.credentials(call), platform), lines::accept);
+                publish("pull", one.familiar(), one.familiarName());
+            }
+            lines.close();
+        } catch (IOException failure) {
+            lines.fail(failure);
+        }
+    }
+
+    /// Without a tag, returns all tags of the repository, for `docker pull --all-tags`; only the latest if no
+    /// registry answers.
+    private List<Reference> each(Reference name, RegistryCredentials credentials) throws IOException {
+        if (name.tag().isPresent() || name.digest().isPresent()) {
+            return List.of(name);
+        }
+        try {
+            return images.tags(new Puller.Order(name, credentials)).stream()
+                    .map(name::tagged)
+                    .toList();
+        } catch (RegistryException failure) {
+            if (failure.kind() != RegistryException.Kind.UNREACHABLE) {
+                throw failure;
+            }
+            return List.of(name.taggedByDefault());
+        }
+    }
+
+    private void tag(Call call) throws IOException {
+        String source = call.name("name");
+        StoredImage image = requirePlainly(source);
+        String tag = call.query().text("tag");
+        Reference target = RegistryCalls.reference(
+                tag.isEmpty() ? call.query().text("repo") : call.query().text("repo") + ":" + tag);
+        store.tag(image.names().getFirst(), ImageNames.stored(target));
+        publish("tag", image.configuration().id(), target.familiar());
+        JsonBodies.empty(call, 201);
+    }
+
+    private void push(Call call) throws IOException {
+        ImageParameters.Push asked = call.read(ImageParameters.Push.class);
+        String said = call.name("name");
+        Reference name = RegistryCalls.reference(asked.tag().isEmpty() ? said : said + ":" + asked.tag());
+        Optional<StoredImage> image = store.find(ImageNames.stored(name));
+        if (image.isPresent()) {
+            RequestedPlatforms.require(
+                    image.get(), name.familiar(), asked.platform().stream().toList());
+        }
+        var lines = new ProgressLines(call.exchange());
+        if (image.isEmpty()) {
+            lines.accept(PullProgress.line("The push refers to repository [%s]".formatted(name.name())));
+            lines.fail(new HttpRefusal(404, "An image does not exist locally with the tag: " + name.familiarName()));
+            return;
+        }
+        try {
+            Descriptor pushed = images.push(name, image.get(), RegistryCalls.credentials(call), lines::accept);
+            lines.aside(JsonBodies.object()
+                    .put("Tag", name.taggedByDefault().selector())
+                    .put("Digest", pushed.digest().toString())
+                    .put("Size", pushed.size()));
+            publish("push", name.familiar(), name.familiarName());
+            lines.close();
+        } catch (IOException failure) {
+            lines.fail(failure);
+        }
+    }
+
+    /// Given a name, removes only this name, and the image with its last one; given an id, removes all names.
+    private void remove(Call call) throws IOException {
+        String asked = call.name("name");
+        ImageParameters.Removal order = call.read(ImageParameters.Removal.class);
+        boolean force = order.force();
+        Optional<Map.Entry<String, List<String>>> damaged = force ? names.findDamaged(asked) : Optional.empty();
+        if (damaged.isPresent()) {
+            JsonBodies.json(
+                    call,
+                    200,
+                    deleteDamaged(damaged.get().getKey(), damaged.get().getValue()));
+            return;
+        }
+        StoredImage image = requirePlainly(asked);
+        ImageJson.Shown shown = imageJson.shown(image);
+        boolean byName = names.isName(asked);
+        boolean last = !byName || shown.tags().size() <= 1;
+        RequestedPlatforms.require(image, ImageNames.familiar(asked), order.platforms());
+        if (!force && !order.platforms().isEmpty()) {
+            throw new HttpRefusal(
+                    409,
+                    "Content will be removed from all images referencing this variant. Use --force to force delete.");
+        }
+        List<Container> users = ImageUsers.of(containers).of(image);
+        if (last && !force && !users.isEmpty()) {
+            throw inUse(asked, byName, image, users.getFirst());
+        }
+        if (!byName && shown.tags().size() > 1 && !force) {
+            throw new HttpRefusal(
+                    409,
+                    "conflict: unable to delete %s (must be forced) - image is referenced in multiple repositories"
+                            .formatted(brief(image)));
+        }
+        ArrayNode deleted = JsonBodies.object().putArray("deleted");
+        if (last) {
+            boolean isPruning = !order.noprune();
+            long _ = delete(shown, isPruning ? parents(shown) : List.of(), deleted);
+        } else {
+            Reference name = RegistryCalls.reference(asked);
+            untag(image, ImageNames.stored(name), deleted);
+            for (String rest : digestsLeft(shown.names(), name)) {
+                untag(image, rest, deleted);
+            }
+        }
+        JsonBodies.json(call, 200, deleted);
+    }
+
+    /// Removes all names, because any of them would keep the damaged blobs, and a pull would use these again.
+    private ArrayNode deleteDamaged(String digest, List<String> itsNames) throws IOException {
+        ArrayNode deleted = JsonBodies.object().putArray("deleted");
+        for (String name : itsNames) {
+            untag(digest, name, deleted);
+        }
+        deleted.addObject().put("Deleted", digest);
+        publish("delete", digest, digest);
+        return deleted;
+    }
+
+    /// The image's digest names in a repository, if its last tag there is removed.
+    private static List<String> digestsLeft(List<String> names, Reference gone) {
+        List<String> others = names.stream()
+                .filter(name -> !name.equals(ImageNames.stored(gone)))
+                .toList();
+        boolean hasTag = others.stream().anyMatch(name -> name.startsWith(gone.name() + ":"));
+        return gone.digest().isPresent() || hasTag
+                ? List.of()
+                : others.stream()
+                        .filter(name -> name.startsWith(gone.name() + "@"))
+                        .toList();
+    }
+
+    private void untag(StoredImage image, String name, ArrayNode deleted) throws IOException {
+        untag(image.configuration().id(), name, deleted);
+    }
+
+    private void untag(String id, String name, ArrayNode deleted) throws IOException {
+        store.remove(name);
+        if (!ImageStore.isInternal(name)) {
+            deleted.addObject().put("Untagged", ImageNames.brief(name));
+            publish("untag", id, ImageNames.brief(name));
+        }
+    }
+
+    /// The images of the classic builder's steps that led only to this image, nearest first.
+    private List<ImageJson.Shown> parents(ImageJson.Shown image) throws IOException {
+        List<ImageJson.Shown> left = new ArrayList<>(imageJson.all());
+        List<ImageJson.Shown> parents = new ArrayList<>();
+        ImageUsers users = ImageUsers.of(containers);
+        Optional<ImageJson.Shown> next = Optional.of(image);
+        while (next.isPresent()) {
+            Optional<ImageJson.Shown> parent = new Ancestry(left).parent(next.get());
+            left.remove(next.get());
+            Ancestry others = new Ancestry(left);
+            next = parent.filter(own -> own.isStep() && !others.hasChildren(own));
+            if (next.isPresent() && !users.of(next.get().image()).isEmpty()) {
+                next = Optional.empty();
+            }
+            next.ifPresent(parents::add);
+        }
+        return parents;
+    }
+
+    /// @return size in bytes of the files that only this image has
+    private long delete(ImageJson.Shown shown, List<ImageJson.Shown> parents, ArrayNode deleted) throws IOException {
+        List<ImageJson.Shown> all = new ArrayList<>(List.of(shown));
+        all.addAll(parents);
+        for (ImageJson.Shown each : all) {
+            String id = each.image().configuration().id();
+            for (String name : each.names()) {
+                untag(each.image(), name, deleted);
+            }
+            deleted.addObject().put("Deleted", id);
+            publish("delete", id, id);
+        }
+        return shown.image().sizeBytes();
+    }
+
+    private static String brief(StoredImage image) {
+        return image.configuration().id().replaceFirst("^sha256:", "").substring(0, 12);
+    }
+
+    private static HttpRefusal inUse(String asked, boolean byName, StoredImage image, Container user) {
+        String id = user.id().substring(0, 12);
+        if (byName) {
+            return new HttpRefusal(
+                    409,
+                    "conflict: unable to remove repository reference \"%s\" (must force) - container %s is using its referenced image %s"
+                            .formatted(asked, id, brief(image)));
+        }
+        String how = user.state().isRunning()
+                ? "cannot be forced) - image is being used by running"
+                : "must be forced) - image is being used by stopped";
+        return new HttpRefusal(409, "conflict: unable to delete %s (%s container %s".formatted(brief(image), how, id));
+    }
+
+    private void prune(Call call) throws IOException {
+        PruneFilters filters = PruneFilters.of(call.query(), Instant.now(), "dangling");
+        List<String> dangling = filters.filters().all("dangling");
+        boolean all = dangling.contains("false") || dangling.contains("0");
+        ObjectNode node = JsonBodies.object();
+        ArrayNode deleted = node.putArray("ImagesDeleted");
+        long reclaimed = store.prunePartialBlobs();
+        List<ImageJson.Shown> images = imageJson.all();
+        Ancestry ancestry = new Ancestry(images);
+        ImageUsers users = ImageUsers.of(containers);
+        for (ImageJson.Shown shown : images) {
+            // Images of steps belong to the build cache, or are removed with the final image.
+            boolean spare = !shown.isStep()
+                    && (shown.tags().isEmpty() ? !ancestry.hasChildren(shown) : all)
+                    && users.of(shown.image()).isEmpty()
+                    && !services.isWanted(shown.image());
+            if (spare
+                    && filters.fits(
+                            shown.image().configuration().labels(),
+                            shown.image().createdAt())) {
+                reclaimed += delete(shown, parents(shown), deleted);
+            }
+        }
+        events.publishPruned("image", reclaimed);
+        node.put("SpaceReclaimed", reclaimed);
+        JsonBodies.json(call, 200, node);
+    }
+}

@@ -1,0 +1,207 @@
+package io.panal.node.engine.images;
+
+import io.panal.containers.plan.ContainersException;
+import io.panal.containers.store.ImageConfiguration;
+import io.panal.containers.store.ImageStore;
+import io.panal.containers.store.StoredImage;
+import io.panal.core.codec.Codec;
+import io.panal.http.HttpRefusal;
+import io.panal.images.manifest.ConfigurationDocument;
+import io.panal.node.engine.formats.JsonBodies;
+import io.panal.node.engine.formats.Times;
+import io.panal.node.host.ImageNames;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// Images as the Engine API shows them. One image is one configuration, whatever names and manifests refer to it.
+public final class ImageJson {
+    private final ImageStore store;
+
+    public ImageJson(ImageStore store) {
+        this.store = store;
+    }
+
+    /// An image with all its names.
+    ///
+    /// @param names names in the store
+    public record Shown(StoredImage image, List<String> names) {
+        List<String> tags() {
+            return names.stream()
+                    .filter(name -> !name.contains("@") && !ImageStore.isInternal(name))
+                    .map(ImageNames::brief)
+                    .toList();
+        }
+
+        /// Whether this is only the result of a build's step.
+        boolean isStep() {
+            return names.stream().allMatch(name -> name.startsWith(ImageStore.BUILD_STEP));
+        }
+
+        List<String> digests() {
+            return names.stream()
+                    .filter(name -> name.contains("@"))
+                    .map(ImageNames::brief)
+                    .toList();
+        }
+    }
+
+    /// All images, newest first.
+    public List<Shown> all() throws ContainersException {
+        Map<String, List<StoredImage>> byId = new LinkedHashMap<>();
+        for (StoredImage image : store.list()) {
+            byId.computeIfAbsent(image.configuration().id(), _ -> new ArrayList<>())
+                    .add(image);
+        }
+        return byId.values().stream()
+                .map(same -> new Shown(
+                        same.getFirst(),
+                        List.copyOf(new TreeSet<>(same.stream()
+                                .flatMap(image -> image.names().stream())
+                                .toList()))))
+                .sorted((one, other) ->
+                        other.image().createdAt().compareTo(one.image().createdAt()))
+                .toList();
+    }
+
+    Shown shown(StoredImage image) throws ContainersException {
+        return all().stream()
+                .filter(one -> one.image()
+                        .configuration()
+                        .id()
+                        .equals(image.configuration().id()))
+                .findFirst()
+                .orElse(new Shown(image, image.names()));
+    }
+
+    /// An entry of `GET /images/json`.
+    public static ObjectNode listed(Shown shown, long containers, Optional<Shown> parent) {
+        StoredImage image = shown.image();
+        ObjectNode node = JsonBodies.object();
+        node.put("Containers", containers);
+        node.put("Created", image.createdAt().getEpochSecond());
+        node.put("Id", image.configuration().id());
+        node.set("Labels", labels(image.configuration()));
+        node.put("ParentId", id(parent));
+        node.set("RepoDigests", Codec.JSON.tree(shown.digests()));
+        node.set("RepoTags", Codec.JSON.tree(shown.tags()));
+        node.put("SharedSize", -1);
+        node.put("Size", image.sizeBytes());
+        return node;
+    }
+
+    private static String id(Optional<Shown> image) {
+        return image.map(own -> own.image().configuration().id()).orElse("");
+    }
+
+    private static JsonNode labels(ImageConfiguration image) {
+        return image.labels().isEmpty() ? Codec.JSON.tree(Optional.empty()) : Codec.JSON.tree(image.labels());
+    }
+
+    /// `GET /images/X/json`.
+    static ObjectNode inspected(Shown shown, Optional<Shown> parent) {
+        StoredImage image = shown.image();
+        ImageConfiguration configuration = image.configuration();
+        JsonNode source = ConfigurationDocument.read(configuration.source().getBytes(StandardCharsets.UTF_8));
+        ObjectNode node = JsonBodies.object();
+        node.put("Id", configuration.id());
+        node.set("RepoTags", Codec.JSON.tree(shown.tags()));
+        node.set("RepoDigests", Codec.JSON.tree(shown.digests()));
+        said(node, "Parent", id(parent));
+        said(node, "Comment", comment(source));
+        said(node, "Created", configuration.created());
+        said(node, "DockerVersion", source.path("docker_version").asString(""));
+        said(node, "Author", source.path("author").asString(""));
+        node.set("Config", config(configuration, source.path("config")));
+        node.put("Architecture", configuration.architecture());
+        node.put("Os", configuration.operatingSystem());
+        node.put("Size", image.sizeBytes());
+        ObjectNode root = node.putObject("RootFS");
+        root.put("Type", "layers");
+        root.set("Layers", Codec.JSON.tree(configuration.layers()));
+        node.putObject("Metadata").put("LastTagTime", "0001-01-01T00:00:00Z");
+        return node;
+    }
+
+    /// The image's own comment, or that of its last step.
+    private static String comment(JsonNode source) {
+        JsonNode history = source.path("history");
+        String own = source.path("comment").asString("");
+        return own.isEmpty() ? history.path(history.size() - 1).path("comment").asString("") : own;
+    }
+
+    private static void said(ObjectNode node, String key, String text) {
+        if (!text.isEmpty()) {
+            node.put(key, text);
+        }
+    }
+
+    /// The image's defaults for containers, without empty fields and without what older builders stored about
+    /// their own containers.
+    private static ObjectNode config(ImageConfiguration configuration, JsonNode source) {
+        ObjectNode node = source instanceof ObjectNode object ? object.deepCopy() : JsonBodies.object();
+        node.put("User", configuration.process().user());
+        node.set("Env", Codec.JSON.tree(configuration.process().environment()));
+        node.set("Cmd", Codec.JSON.tree(configuration.process().command()));
+        node.set("Entrypoint", Codec.JSON.tree(configuration.process().entrypoint()));
+        node.put("WorkingDir", configuration.process().directory());
+        node.set("Labels", labels(configuration));
+        node.remove(OlderImages.OF_CONTAINERS);
+        List<String> empty = node.properties().stream()
+                .filter(entry -> isEmpty(entry.getValue()))
+                .map(Map.Entry::getKey)
+                .toList();
+        node.remove(empty);
+        return node;
+    }
+
+    private static boolean isEmpty(JsonNode value) {
+        return value.isNull()
+                || (value.isContainer() && value.isEmpty())
+                || (value.isString() && value.asString("").isEmpty())
+                || (value.isBoolean() && !value.asBoolean(false));
+    }
+
+    /// `GET /images/X/history`, newest first.
+    ///
+    /// @param line images after each step, newest first
+    static ArrayNode history(Shown shown, List<Optional<Shown>> line) {
+        StoredImage image = shown.image();
+        JsonNode source =
+                ConfigurationDocument.read(image.configuration().source().getBytes(StandardCharsets.UTF_8));
+        List<JsonNode> steps =
+                new ArrayList<>(source.path("history").valueStream().toList());
+        Deque<StoredImage.Layer> layers = new ArrayDeque<>(image.layers());
+        ArrayNode list = JsonBodies.object().putArray("history");
+        for (JsonNode step : steps.reversed()) {
+            Optional<Shown> made = list.size() < line.size() ? line.get(list.size()) : Optional.empty();
+            ObjectNode node = list.addObject();
+            node.put("Comment", step.path("comment").asString(""));
+            node.put("Created", instant(step.path("created").asString("")));
+            node.put("CreatedBy", step.path("created_by").asString(""));
+            node.put("Id", made.isPresent() ? id(made) : "<missing>");
+            boolean bears = !step.path("empty_layer").asBoolean(false) && !layers.isEmpty();
+            node.put("Size", bears ? layers.removeLast().sizeBytes() : 0);
+            List<String> tags = made.map(Shown::tags).orElse(List.of());
+            node.set("Tags", tags.isEmpty() ? Codec.JSON.tree(Optional.empty()) : Codec.JSON.tree(tags));
+        }
+        return list;
+    }
+
+    private static long instant(String text) {
+        try {
+            return Times.parse(text).map(at -> at.getEpochSecond()).orElse(0L);
+        } catch (HttpRefusal unreadable) {
+            return 0;
+        }
+    }
+}

@@ -1,0 +1,42 @@
+package io.panal.node.engine.images;
+
+import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.plan.Container;
+import io.panal.containers.plan.ContainersException;
+import io.panal.containers.plan.MountPlan;
+import io.panal.containers.store.StoredImage;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// The containers that use each image, as their own or as a mount.
+///
+/// @param byId containers by image id
+public record ImageUsers(Map<String, List<Container>> byId) {
+    public static ImageUsers of(Containers containers) throws ContainersException {
+        Map<String, String> ids = new HashMap<>();
+        for (StoredImage image : containers.images().list()) {
+            ids.put(image.digest(), image.configuration().id());
+        }
+        Map<String, List<Container>> users = new HashMap<>();
+        for (Container container : containers.list()) {
+            List<String> digests = new ArrayList<>(List.of(container.image()));
+            for (MountPlan mount : container.plan().mounts()) {
+                if (mount instanceof MountPlan.Image image) {
+                    digests.add(image.digest());
+                }
+            }
+            digests.stream()
+                    .map(digest -> ids.getOrDefault(digest, digest))
+                    .distinct()
+                    .forEach(id ->
+                            users.computeIfAbsent(id, _ -> new ArrayList<>()).add(container));
+        }
+        return new ImageUsers(users);
+    }
+
+    public List<Container> of(StoredImage image) {
+        return byId.getOrDefault(image.configuration().id(), List.of());
+    }
+}

@@ -1,0 +1,122 @@
+package io.panal.node.engine.images;
+
+import io.panal.containers.plan.Container;
+import io.panal.containers.plan.ContainersException;
+import io.panal.containers.store.ImageLayer;
+import io.panal.containers.store.ImageManifest;
+import io.panal.containers.store.ImageStore;
+import io.panal.containers.store.StoredImage;
+import io.panal.images.manifest.Descriptor;
+import io.panal.images.manifest.Manifest;
+import io.panal.images.manifest.Platform;
+import io.panal.node.engine.formats.JsonBodies;
+import io.panal.node.images.LocalImages;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// Images' manifests; clients since 29 read an image's size from them.
+///
+/// Source of the names: Docker's Engine API 1.52, `OCIDescriptor` and `ImageManifestSummary`.
+public record ManifestJson(LocalImages images) {
+    private static final String KIND = "vnd.docker.reference.type";
+    private static final String SUBJECT = "vnd.docker.reference.digest";
+
+    /// `Descriptor`: the document that the image's names refer to.
+    ObjectNode target(StoredImage image) throws IOException {
+        return shown(images.descriptor(image));
+    }
+
+    private static ObjectNode shown(Descriptor descriptor) {
+        ObjectNode node = node(descriptor.mediaType(), descriptor.digest().toString(), descriptor.size());
+        descriptor.platform().ifPresent(platform -> node.set("platform", shown(platform)));
+        if (!descriptor.annotations().isEmpty()) {
+            ObjectNode annotations = node.putObject("annotations");
+            descriptor.annotations().forEach(annotations::put);
+        }
+        return node;
+    }
+
+    private static ObjectNode node(String mediaType, String digest, long size) {
+        return JsonBodies.object()
+                .put("mediaType", mediaType)
+                .put("digest", digest)
+                .put("size", size);
+    }
+
+    private static ObjectNode shown(Platform platform) {
+        ObjectNode node =
+                JsonBodies.object().put("architecture", platform.architecture()).put("os", platform.os());
+        return platform.variant().isEmpty() ? node : node.put("variant", platform.variant());
+    }
+
+    /// `ImageManifestDescriptor` of a container: the manifest of its image.
+    public static ObjectNode own(ImageStore store, StoredImage image) throws ContainersException {
+        ImageManifest manifest = store.manifest(image);
+        ObjectNode node = node(manifest.mediaType(), manifest.digest(), manifest.sizeBytes());
+        node.set("platform", shown(RequestedPlatforms.own(image)));
+        return node;
+    }
+
+    /// `Manifests`: all manifests in the image's index, of which one is stored here, or its only manifest.
+    ///
+    /// @param users containers that use the image
+    ArrayNode all(StoredImage image, List<Container> users) throws IOException {
+        ArrayNode all = JsonBodies.object().putArray("Manifests");
+        ImageManifest own = images.store().manifest(image);
+        byte[] document = images.store().readAll(image.digest());
+        Descriptor root = images.descriptor(image);
+        if (Manifest.parse(document, root.mediaType()) instanceof Manifest.Index index) {
+            for (Descriptor each : index.manifests()) {
+                boolean isOwn = each.digest().toString().equals(own.digest());
+                ObjectNode node = add(all, each, isOwn);
+                if (each.annotations().containsKey(SUBJECT)) {
+                    node.put(
+                            "Kind",
+                            each.annotations().getOrDefault(KIND, "").startsWith("attestation")
+                                    ? "attestation"
+                                    : "unknown");
+                    node.putObject("AttestationData")
+                            .put("For", each.annotations().getOrDefault(SUBJECT, ""));
+                } else if (isOwn) {
+                    describe(node, image, own, users);
+                } else {
+                    describe(node, each.platform().orElse(Platform.here()), 0, 0);
+                }
+            }
+        } else {
+            describe(add(all, root, true), image, own, users);
+        }
+        return all;
+    }
+
+    private static ObjectNode add(ArrayNode all, Descriptor descriptor, boolean isHere) {
+        ObjectNode node = all.addObject().put("ID", descriptor.digest().toString());
+        node.set("Descriptor", shown(descriptor));
+        node.put("Available", isHere);
+        node.putObject("Size").put("Content", 0).put("Total", 0);
+        return node;
+    }
+
+    private static ObjectNode describe(ObjectNode node, Platform platform, long content, long unpacked) {
+        node.put("Kind", "image");
+        node.putObject("Size").put("Content", content).put("Total", content + unpacked);
+        ObjectNode data = node.putObject("ImageData");
+        data.set("Platform", shown(platform));
+        data.putArray("Containers");
+        data.putObject("Size").put("Unpacked", unpacked);
+        return data;
+    }
+
+    private void describe(ObjectNode node, StoredImage image, ImageManifest own, List<Container> users)
+            throws IOException {
+        long content = own.sizeBytes() + image.configuration().source().getBytes(StandardCharsets.UTF_8).length;
+        for (ImageLayer layer : images.store().layers(image)) {
+            content += layer.sizeBytes();
+        }
+        ObjectNode data = describe(node, RequestedPlatforms.own(image), content, image.sizeBytes());
+        users.forEach(user -> data.withArrayProperty("Containers").add(user.id()));
+    }
+}

@@ -1,0 +1,121 @@
+package io.panal.node.engine.images;
+
+import io.panal.core.codec.Codec;
+import io.panal.http.Call;
+import io.panal.http.HttpRefusal;
+import io.panal.http.Router;
+import io.panal.images.client.RegistryClient;
+import io.panal.images.client.RegistryCredentials;
+import io.panal.images.client.RegistryException;
+import io.panal.images.manifest.Platform;
+import io.panal.images.reference.InvalidReferenceException;
+import io.panal.images.reference.Reference;
+import io.panal.images.transfer.Puller;
+import io.panal.node.engine.formats.JsonBodies;
+import io.panal.node.engine.formats.Refusals;
+import java.io.IOException;
+import java.util.Base64;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// `/distribution` and `/auth`: requests that a registry answers.
+public final class RegistryCalls {
+    private final Puller puller;
+    private final RegistryClient registries;
+    private final ServiceImages services;
+
+    public RegistryCalls(RegistryClient registries, ServiceImages services) {
+        this.services = services;
+        this.registries = registries;
+        this.puller = new Puller(registries, new NoContent());
+    }
+
+    public void routes(Router router) {
+        router.on("GET", "/distribution/{name...}/json", this::distribution).on("POST", "/auth", this::login);
+    }
+
+    /// The image that a name means in its registry, or else on this manager.
+    ///
+    /// @throws HttpRefusal if neither has it
+    public Puller.Resolved resolve(Reference name, String registryAuth) throws IOException {
+        try {
+            return puller.resolve(new Puller.Order(name, credentials(registryAuth)));
+        } catch (RegistryException failure) {
+            return services.resolve(name).orElseThrow(() -> Refusals.of(failure));
+        }
+    }
+
+    private void distribution(Call call) throws IOException {
+        Puller.Resolved resolved = resolve(
+                reference(call.name("name")),
+                call.exchange().header("X-Registry-Auth").orElse(""));
+        ObjectNode node = JsonBodies.object();
+        ObjectNode descriptor = node.putObject("Descriptor");
+        descriptor.put("mediaType", resolved.target().mediaType());
+        descriptor.put("digest", resolved.target().digest().toString());
+        descriptor.put("size", resolved.target().size());
+        ArrayNode platforms = node.putArray("Platforms");
+        for (Platform platform : resolved.platforms()) {
+            ObjectNode one = platforms.addObject();
+            one.put("architecture", platform.architecture());
+            one.put("os", platform.os());
+            if (!platform.variant().isEmpty()) {
+                one.put("variant", platform.variant());
+            }
+        }
+        JsonBodies.json(call, 200, node);
+    }
+
+    private void login(Call call) throws IOException {
+        ObjectNode body = JsonBodies.body(call);
+        String server = body.path("serveraddress").asString("");
+        String host = server.replaceFirst("^https?://", "").replaceFirst("/.*$", "");
+        boolean hub = host.isEmpty() || host.equals("index." + Reference.DEFAULT_DOMAIN);
+        try {
+            registries.ping(hub ? "registry-1." + Reference.DEFAULT_DOMAIN : host, credentials(body));
+        } catch (RegistryException failure) {
+            throw Refusals.of(failure);
+        }
+        ObjectNode node = JsonBodies.object();
+        node.put("Status", "Login Succeeded");
+        node.put("IdentityToken", "");
+        JsonBodies.json(call, 200, node);
+    }
+
+    /// @throws Refusal if the text is no reference
+    public static Reference reference(String text) throws HttpRefusal {
+        try {
+            return Reference.parse(text);
+        } catch (InvalidReferenceException wrong) {
+            throw new HttpRefusal(400, String.valueOf(wrong.getMessage()));
+        }
+    }
+
+    /// Reads the header `X-Registry-Auth`: base 64 of JSON. An unreadable one counts as none, as in dockerd.
+    static RegistryCredentials credentials(Call call) {
+        return credentials(call.exchange().header("X-Registry-Auth").orElse(""));
+    }
+
+    /// Reads the text of `X-Registry-Auth`.
+    public static RegistryCredentials credentials(String header) {
+        if (header.isBlank()) {
+            return RegistryCredentials.anonymous();
+        }
+        try {
+            byte[] json = Base64.getUrlDecoder()
+                    .decode(header.strip().replace('+', '-').replace('/', '_'));
+            return credentials(Codec.JSON.parse(json));
+        } catch (IllegalArgumentException | Codec.Malformed unreadable) {
+            return RegistryCredentials.anonymous();
+        }
+    }
+
+    private static RegistryCredentials credentials(JsonNode body) {
+        return RegistryCredentials.of(
+                body.path("username").asString(""),
+                body.path("password").asString(""),
+                body.path("identitytoken").asString(""),
+                body.path("registrytoken").asString(""));
+    }
+}

@@ -1,0 +1,50 @@
+package io.panal.node.engine.images;
+
+import io.panal.containers.store.StoredImage;
+import io.panal.core.host.PlatformSpec;
+import io.panal.http.HttpRefusal;
+import io.panal.images.manifest.Platform;
+import java.util.List;
+
+/// Checks the platforms that a client asks for against a stored image, which has a single platform.
+final class RequestedPlatforms {
+    private RequestedPlatforms() {}
+
+    /// @param name the image's name for messages
+    /// @throws Refusal 404 with dockerd's message if the image has another platform
+    static void require(StoredImage image, String name, Iterable<PlatformSpec> wanted) throws HttpRefusal {
+        for (PlatformSpec each : wanted) {
+            if (!platform(each).runs(own(image))) {
+                throw new HttpRefusal(
+                        404,
+                        "image with reference %s was found but does not provide the specified platform (%s)"
+                                .formatted(name, each));
+            }
+        }
+    }
+
+    /// @throws Refusal 400 if the platform is incomplete
+    static Platform platform(PlatformSpec wanted) throws HttpRefusal {
+        if (wanted.os().isEmpty() || wanted.architecture().isEmpty()) {
+            throw new HttpRefusal(400, "both OS and Architecture must be provided");
+        }
+        return new Platform(wanted.os(), wanted.architecture(), wanted.variant());
+    }
+
+    static Platform own(StoredImage image) {
+        return new Platform(
+                image.configuration().operatingSystem(), image.configuration().architecture(), "");
+    }
+
+    /// @throws Refusal 400 for more than one platform: API versions before 1.52 do not have that, and this host
+    ///   stores only one
+    static void refuseSeveral(List<PlatformSpec> wanted, boolean isKnown) throws HttpRefusal {
+        if (wanted.size() > 1) {
+            throw new HttpRefusal(
+                    400,
+                    isKnown
+                            ? "multi-platform images are not supported: specify one platform"
+                            : "multiple platform parameters are not supported in this API version; use API version 1.52 or later");
+        }
+    }
+}

@@ -1,0 +1,170 @@
+package io.panal.node.engine.images;
+
+import io.panal.containers.plan.ContainersException;
+import io.panal.containers.store.ImageStore;
+import io.panal.containers.store.StoredImage;
+import io.panal.core.host.ImageParameters;
+import io.panal.core.host.PlatformSpec;
+import io.panal.http.Call;
+import io.panal.http.HttpRefusal;
+import io.panal.http.Router;
+import io.panal.images.manifest.Platform;
+import io.panal.images.reference.Digest;
+import io.panal.images.reference.InvalidReferenceException;
+import io.panal.images.reference.Reference;
+import io.panal.node.engine.formats.ProgressLines;
+import io.panal.node.engine.formats.Refusals;
+import io.panal.node.engine.formats.UploadedArchive;
+import io.panal.node.engine.formats.UploadedArchives;
+import io.panal.node.host.EventFeed;
+import io.panal.node.host.ImageNames;
+import io.panal.node.images.ArchiveLoad;
+import io.panal.node.images.ArchiveSave;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// `docker save` and `docker load`.
+public final class SaveCalls {
+    private static final int WITH_SEVERAL = 52;
+
+    private final ImageStore store;
+    private final ImageNames names;
+    private final UploadedArchives uploads;
+    private final EventFeed events;
+
+    public SaveCalls(ImageStore store, UploadedArchives uploads, EventFeed events) {
+        this.uploads = uploads;
+        this.store = store;
+        this.names = new ImageNames(store);
+        this.events = events;
+    }
+
+    public void routes(Router router) {
+        router.on(
+                        "GET",
+                        "/images/get",
+                        call -> save(
+                                call, call.read(ImageParameters.Archive.class).names()))
+                .on("GET", "/images/{name...}/get", call -> save(call, List.of(call.name("name"))))
+                .on("POST", "/images/load", this::load);
+    }
+
+    /// Images for one archive, with the tags to store.
+    private static final class Chosen {
+        private final Map<String, StoredImage> images = new LinkedHashMap<>();
+        private final Map<String, Set<Reference>> tags = new LinkedHashMap<>();
+
+        void add(StoredImage image, Optional<Reference> tag) {
+            String id = image.configuration().id();
+            images.putIfAbsent(id, image);
+            tag.ifPresent(tags.computeIfAbsent(id, _ -> new LinkedHashSet<>())::add);
+        }
+
+        List<ArchiveSave.Wanted> all() {
+            return images.entrySet().stream()
+                    .map(entry -> new ArchiveSave.Wanted(
+                            entry.getValue(), List.copyOf(tags.getOrDefault(entry.getKey(), Set.of()))))
+                    .toList();
+        }
+    }
+
+    private void save(Call call, List<String> asked) throws IOException {
+        call.exchange().outlastInput();
+        Chosen chosen = new Chosen();
+        for (String text : asked) {
+            choose(chosen, text);
+        }
+        List<ArchiveSave.Wanted> images = chosen.all();
+        List<PlatformSpec> platforms = platforms(call);
+        for (ArchiveSave.Wanted one : images) {
+            String name = one.tags().isEmpty()
+                    ? one.image().configuration().id()
+                    : one.tags().getFirst().familiar();
+            RequestedPlatforms.require(one.image(), name, platforms);
+        }
+        try (OutputStream out = call.exchange().stream(200, "application/x-tar")) {
+            ArchiveSave.save(store, images, out);
+        }
+        for (ArchiveSave.Wanted one : images) {
+            String id = one.image().configuration().id();
+            events.publishLocal("image", "save", id, Map.of("name", id), Instant.now());
+        }
+    }
+
+    private static List<PlatformSpec> platforms(Call call) throws HttpRefusal {
+        List<PlatformSpec> platforms = call.read(ImageParameters.Archive.class).platforms();
+        RequestedPlatforms.refuseSeveral(platforms, call.version().isAtLeast(WITH_SEVERAL));
+        return platforms;
+    }
+
+    /// A name without a tag means all tags of its repository; an id means the image without tags.
+    private void choose(Chosen chosen, String text) throws IOException {
+        Optional<Reference> reference = reference(text);
+        boolean every = reference.isPresent()
+                && reference.get().tag().isEmpty()
+                && reference.get().digest().isEmpty();
+        List<Reference> tags = every ? tagsOf(reference.get()) : List.of();
+        for (Reference tag : tags) {
+            chosen.add(names.require(tag.toString()), Optional.of(tag));
+        }
+        if (tags.isEmpty()) {
+            StoredImage image = names.find(text).orElseThrow(() -> new HttpRefusal(404, "No such image: " + text));
+            chosen.add(image, reference.filter(name -> name.tag().isPresent()));
+        }
+    }
+
+    private static Optional<Reference> reference(String text) {
+        if (Digest.isDigest(text)) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(Reference.parse(text));
+        } catch (InvalidReferenceException anId) {
+            return Optional.empty();
+        }
+    }
+
+    private List<Reference> tagsOf(Reference repository) throws ContainersException {
+        List<Reference> tags = new ArrayList<>();
+        for (StoredImage image : store.list()) {
+            for (String name : image.names()) {
+                if (name.startsWith(repository.name() + ":") && !ImageStore.isInternal(name)) {
+                    tags.add(repository.tagged(name.substring(repository.name().length() + 1)));
+                }
+            }
+        }
+        return tags;
+    }
+
+    private void load(Call call) throws IOException {
+        List<PlatformSpec> asked = platforms(call);
+        Platform platform = asked.isEmpty() ? Platform.here() : RequestedPlatforms.platform(asked.getFirst());
+        var lines = new ProgressLines(call.exchange());
+        try (UploadedArchive upload = uploads.of(call.exchange().body())) {
+            for (ArchiveLoad.Loaded loaded : ArchiveLoad.load(store, upload.archive(), platform)) {
+                String id = loaded.image().configuration().id();
+                RequestedPlatforms.require(loaded.image(), id, asked);
+                for (Reference tag : loaded.tags()) {
+                    lines.text("Loaded image: %s\n".formatted(tag.familiar()));
+                }
+                if (loaded.tags().isEmpty()) {
+                    lines.text("Loaded image ID: %s\n".formatted(id));
+                }
+                events.publishLocal("image", "load", id, Map.of("name", id), Instant.now());
+            }
+            lines.close();
+        } catch (ContainersException failed) {
+            lines.fail(Refusals.of(failed));
+        } catch (IOException unreadable) {
+            lines.fail(new HttpRefusal(400, String.valueOf(unreadable.getMessage())));
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package io.panal.node.engine.images;
+
+import io.panal.containers.store.ImageConfiguration;
+import io.panal.containers.store.StoredImage;
+import io.panal.core.model.ContainerSpec;
+import io.panal.core.store.View;
+import io.panal.images.manifest.Platform;
+import io.panal.images.reference.Reference;
+import io.panal.images.transfer.Puller;
+import io.panal.node.images.LocalImages;
+import io.panal.node.swarm.Swarm;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// This node's images as used by the swarm's services; only managers know the services.
+public final class ServiceImages {
+    private final Swarm swarm;
+    private final LocalImages images;
+
+    public ServiceImages(Swarm swarm, LocalImages images) {
+        this.swarm = swarm;
+        this.images = images;
+    }
+
+    /// Resolves a name to a digest on this manager. Clients ask for the digest to store in a service; for an image
+    /// that was built or loaded here, no registry knows it.
+    Optional<Puller.Resolved> resolve(Reference name) throws IOException {
+        Optional<StoredImage> here =
+                swarm.copy().isEmpty() ? Optional.empty() : images.store().find(LocalImages.storeName(name));
+        if (here.isEmpty()) {
+            return Optional.empty();
+        }
+        ImageConfiguration image = here.get().configuration();
+        // The scheduler may place an image without a platform on any node.
+        List<Platform> platforms = image.architecture().isEmpty()
+                ? List.of()
+                : List.of(new Platform(image.operatingSystem(), image.architecture(), ""));
+        return Optional.of(new Puller.Resolved(images.descriptor(here.get()), platforms));
+    }
+
+    /// Whether a service refers to the image by its digest: this may be the only node that has it.
+    boolean isWanted(StoredImage image) {
+        String pinned = "@" + image.digest();
+        return swarm.copy().stream().flatMap(ServiceImages::named).anyMatch(name -> name.endsWith(pinned));
+    }
+
+    private static Stream<String> named(View view) {
+        return view.revisions().all().stream()
+                .flatMap(revision -> revision.spec().containerSpec().stream())
+                .map(ContainerSpec::image);
+    }
+}

@@ -1,0 +1,29 @@
+package io.panal.node.engine.images;
+
+import io.panal.containers.store.StoredImage;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/// How many bytes images share.
+///
+/// @param counts number of images that contain a layer
+public record SharedLayers(Map<StoredImage.Layer, Long> counts) {
+    public static SharedLayers of(List<ImageJson.Shown> images) {
+        return new SharedLayers(images.stream()
+                .flatMap(shown -> shown.image().layers().stream().distinct())
+                .collect(Collectors.groupingBy(layer -> layer, Collectors.counting())));
+    }
+
+    /// The size of all layers, each counted once.
+    public long bytes() {
+        return counts.keySet().stream().mapToLong(StoredImage.Layer::sizeBytes).sum();
+    }
+
+    public long bytesOf(StoredImage image) {
+        return image.layers().stream()
+                .filter(layer -> counts.getOrDefault(layer, 0L) > 1)
+                .mapToLong(StoredImage.Layer::sizeBytes)
+                .sum();
+    }
+}

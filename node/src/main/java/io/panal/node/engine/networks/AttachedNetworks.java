@@ -1,0 +1,238 @@
+package io.panal.node.engine.networks;
+
+import io.panal.containers.plan.Container;
+import io.panal.containers.plan.NetworkPlan;
+import io.panal.core.agent.NetworkOrders;
+import io.panal.core.api.Lookup;
+import io.panal.core.api.Standing;
+import io.panal.core.codec.Codec;
+import io.panal.core.model.Id;
+import io.panal.core.store.View;
+import io.panal.http.HttpRefusal;
+import io.panal.network.dataplane.Sandbox;
+import io.panal.network.local.LocalNetwork;
+import io.panal.network.local.NetworkIds;
+import io.panal.node.engine.formats.JsonBodies;
+import io.panal.node.host.ContainerDetails;
+import io.panal.node.host.ContainerNetworks;
+import io.panal.node.host.EndpointSettings;
+import io.panal.node.swarm.Swarm;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.node.ObjectNode;
+
+/// The networks of a container, as `docker inspect` shows them.
+public final class AttachedNetworks {
+    private static final Logger LOG = System.getLogger(AttachedNetworks.class.getName());
+    private static final String GATEWAY = "docker_gwbridge";
+
+    private final ContainerNetworks networks;
+    private final Swarm swarm;
+    /// Names by id, cached: a network keeps its name, and reading the state costs a round trip between managers.
+    private final Map<String, String> names = new ConcurrentHashMap<>();
+
+    public AttachedNetworks(ContainerNetworks networks, Swarm swarm) {
+        this.networks = networks;
+        this.swarm = swarm;
+    }
+
+    /// Returns endpoints by network name. Leaves out the bridge that only leads outside if there are other
+    /// networks, as dockerd does; alone it counts as `bridge`.
+    Map<String, Sandbox.Endpoint> of(Container container) {
+        Map<String, String> names = ContainerDetails.of(container).taskNetworks().stream()
+                .collect(Collectors.toMap(ContainerDetails.TaskNetwork::id, ContainerDetails.TaskNetwork::name));
+        List<Sandbox.Endpoint> endpoints = container.state().isRunning() ? networks.endpoints(container) : List.of();
+        Map<String, Sandbox.Endpoint> named = new LinkedHashMap<>();
+        for (Sandbox.Endpoint endpoint : endpoints) {
+            if (!endpoint.networkId().equals(GATEWAY)) {
+                String known = names.get(endpoint.networkId());
+                named.put(known == null ? name(endpoint.networkId()) : known, endpoint);
+            } else if (endpoints.size() == 1) {
+                named.put(LocalNetwork.DEFAULT, endpoint);
+            }
+        }
+        return named;
+    }
+
+    /// A worker knows the names of the networks that it is part of.
+    private String name(String id) {
+        Optional<LocalNetwork> local = networks.local().find(id);
+        if (local.isPresent()) {
+            return local.get().name();
+        }
+        Optional<String> carried = networks.attachments().network(id).map(NetworkOrders.Overlay::name);
+        if (carried.isPresent()) {
+            return carried.get();
+        }
+        String known = names.get(id);
+        if (known != null) {
+            return known;
+        }
+        Optional<String> name = view().flatMap(state -> state.networks().find(new Id<>(id)))
+                .map(network -> network.spec().name());
+        name.ifPresent(own -> names.put(id, own));
+        return name.orElse(id);
+    }
+
+    /// Like [ContainerNetworks#publishedOn]. A task's ports are published on all addresses, because its networks
+    /// do not belong to this host alone.
+    public Optional<String> publishedOn(ContainerDetails details) {
+        return details.endpoints().isEmpty() ? Optional.of("") : networks.publishedOn(details);
+    }
+
+    /// Returns the name of a network that containers can join, of this host or of the swarm.
+    ///
+    /// A worker cannot check names of the swarm's networks; it accepts them until a manager answers.
+    ///
+    /// @throws Refusal if there is none
+    String required(String text) throws IOException {
+        Optional<String> here = networks.here(text).map(LocalNetwork::name);
+        Optional<String> known = here.or(() -> networks.attachments()
+                .network(text)
+                .map(NetworkOrders.Overlay::name)
+                .or(() -> shared(text)));
+        if (known.isEmpty() && !(swarm.standing() instanceof Standing.Worker)) {
+            throw new HttpRefusal(404, "network %s not found".formatted(text));
+        }
+        return known.orElse(text);
+    }
+
+    private Optional<String> shared(String text) {
+        return view().flatMap(state -> Lookup.networkCalled(state, text))
+                .filter(network -> !network.isPredefined())
+                .map(network -> network.spec().name());
+    }
+
+    private Optional<View> view() {
+        try {
+            return swarm.standing() instanceof Standing.Manager ? Optional.of(swarm.view()) : Optional.empty();
+        } catch (IOException noLeader) {
+            LOG.log(Level.DEBUG, () -> "networks shown by id reason=" + noLeader.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    /// Returns `NetworkSettings.Networks`; for a container without addresses, the settings that its user asked
+    /// for.
+    public ObjectNode shown(Container container, ContainerDetails details) {
+        ObjectNode shown = JsonBodies.object();
+        Map<String, Sandbox.Endpoint> attached = of(container);
+        for (EndpointSettings asked : details.endpoints()) {
+            describe(shown.putObject(asked.network()), container, asked, attached.get(asked.network()));
+        }
+        for (ContainerDetails.TaskNetwork network : details.taskNetworks()) {
+            describe(shown.putObject(network.name()), container, network, attached.get(network.name()));
+        }
+        attached.forEach((name, endpoint) -> {
+            if (!shown.has(name)) {
+                describe(shown.putObject(name), container, Optional.of(endpoint), name);
+            }
+        });
+        // A task without networks uses the tasks' bridge to reach outside, which counts as the default network.
+        if (!details.task().isEmpty() && shown.path(LocalNetwork.DEFAULT) instanceof ObjectNode bridge) {
+            bridge.put("NetworkID", NetworkIds.derived(LocalNetwork.DEFAULT));
+        }
+        String mode = details.networkMode();
+        boolean isOfHost = mode.equals("host") || (mode.equals("none") && details.isOfUser());
+        if (shown.isEmpty() && isOfHost) {
+            describe(shown.putObject(mode), container, Optional.empty(), mode);
+        }
+        return shown;
+    }
+
+    private void describe(
+            ObjectNode node, Container container, EndpointSettings asked, Sandbox.@Nullable Endpoint endpoint) {
+        describe(node, container, Optional.ofNullable(endpoint), asked.network());
+        networks.local().find(asked.network()).ifPresent(network -> node.put("NetworkID", network.id()));
+        if (endpoint == null) {
+            node.put("MacAddress", asked.mac());
+        }
+        if (!asked.asked().links().isEmpty()) {
+            node.set("Links", Codec.JSON.tree(asked.asked().links()));
+        }
+        asked.asked().ipamConfig().ifPresent(wish -> node.set("IPAMConfig", Codec.JSON.tree(wish)));
+        String hostname = container.plan().host().names().hostname();
+        List<String> names = asked.names(container.id(), container.plan().name(), hostname);
+        if (!asked.asked().aliases().isEmpty()) {
+            node.set("Aliases", Codec.JSON.tree(asked.asked().aliases()));
+        }
+        if (!names.isEmpty()) {
+            node.set("DNSNames", Codec.JSON.tree(names));
+        }
+        node.put("GwPriority", asked.asked().gwPriority());
+        if (!asked.asked().driverOpts().isEmpty()) {
+            node.set("DriverOpts", Codec.JSON.tree(asked.asked().driverOpts()));
+        }
+    }
+
+    /// A task's default route does not lead through these networks, whatever gateway they have.
+    private static void describe(
+            ObjectNode node,
+            Container container,
+            ContainerDetails.TaskNetwork network,
+            Sandbox.@Nullable Endpoint endpoint) {
+        describe(node, container, Optional.ofNullable(endpoint), network.name());
+        node.setAll(network.asked());
+        node.put("Gateway", "");
+        List<String> names = new ArrayList<>(List.of(container.plan().name()));
+        names.addAll(JsonBodies.texts(network.asked().path("Aliases")));
+        node.set("DNSNames", Codec.JSON.tree(names));
+    }
+
+    private static void describe(
+            ObjectNode node, Container container, Optional<Sandbox.Endpoint> endpoint, String network) {
+        node.putNull("IPAMConfig");
+        node.putNull("Links");
+        node.putNull("Aliases");
+        node.put("MacAddress", endpoint.map(Sandbox.Endpoint::mac).orElse(""));
+        node.putNull("DriverOpts");
+        node.put("GwPriority", 0);
+        node.put("NetworkID", endpoint.map(Sandbox.Endpoint::networkId).orElse(""));
+        node.put(
+                "EndpointID",
+                endpoint.map(_ -> ContainerNetworks.endpointId(container.id(), network))
+                        .orElse(""));
+        describeAddresses(node, endpoint);
+        node.putNull("DNSNames");
+    }
+
+    private static void describeAddresses(ObjectNode node, Optional<Sandbox.Endpoint> endpoint) {
+        String[] address =
+                endpoint.map(Sandbox.Endpoint::addressCidr).orElse("").split("/", 2);
+        String[] ipv6 = endpoint.flatMap(Sandbox.Endpoint::ipv6)
+                .map(Sandbox.Ipv6::addressCidr)
+                .orElse("")
+                .split("/", 2);
+        node.put("Gateway", endpoint.map(Sandbox.Endpoint::gateway).orElse(""));
+        node.put("IPAddress", address[0]);
+        node.put("IPPrefixLen", address.length == 2 ? Integer.parseInt(address[1]) : 0);
+        node.put(
+                "IPv6Gateway",
+                endpoint.flatMap(Sandbox.Endpoint::ipv6)
+                        .map(Sandbox.Ipv6::gateway)
+                        .orElse(""));
+        node.put("GlobalIPv6Address", ipv6[0]);
+        node.put("GlobalIPv6PrefixLen", ipv6.length == 2 ? Integer.parseInt(ipv6[1]) : 0);
+    }
+
+    /// The path of the container's network namespace; empty if it has stopped or has no namespace of its own.
+    public String namespace(Container container) {
+        return container.state().isRunning() && container.plan().host().network() instanceof NetworkPlan.Joined joined
+                ? joined.path()
+                : "";
+    }
+
+    /// 64 digits if there is a namespace, otherwise empty.
+    public String sandboxId(Container container) {
+        return namespace(container).isEmpty() ? "" : NetworkIds.derived("sandbox " + container.id());
+    }
+}

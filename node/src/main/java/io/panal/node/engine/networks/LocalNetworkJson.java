@@ -1,0 +1,116 @@
+package io.panal.node.engine.networks;
+
+import io.panal.core.codec.Codec;
+import io.panal.network.local.LocalNetwork;
+import io.panal.network.local.LocalNetworks;
+import io.panal.network.local.NetworkRequest;
+import io.panal.network.local.SubnetUsage;
+import io.panal.network.plan.Cidr;
+import io.panal.node.engine.formats.JsonBodies;
+import io.panal.node.host.BuiltInNetworks;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// This host's networks as the API shows them (Docker 20.10).
+final class LocalNetworkJson {
+    private LocalNetworkJson() {}
+
+    static ObjectNode shown(LocalNetwork network, ObjectNode users) {
+        ObjectNode node = base(network.name(), network.id(), network.driver());
+        node.set("Created", Codec.JSON.tree(network.createdAt()));
+        node.put("EnableIPv4", !network.kind().withoutIpv4());
+        node.put("EnableIPv6", network.kind().ipv6());
+        node.withObjectProperty("ConfigFrom").put("Network", network.kind().like());
+        node.put("ConfigOnly", network.isConfigOnly());
+        ObjectNode addresses = node.withObjectProperty("IPAM");
+        if (!network.isDefault()) {
+            addresses.set("Options", Codec.JSON.tree(network.addressOptions()));
+        }
+        ArrayNode config = addresses.putArray("Config");
+        for (LocalNetwork.Subnet subnet : network.subnets()) {
+            describe(config.addObject(), subnet.told());
+        }
+        node.put("Internal", network.kind().internal());
+        node.put("Attachable", network.kind().attachable());
+        node.set("Containers", users);
+        node.set("Options", Codec.JSON.tree(network.options()));
+        node.set("Labels", Codec.JSON.tree(network.labels()));
+        return node;
+    }
+
+    /// `Status` since API 1.52: how many addresses of each subnet are in use.
+    static ObjectNode status(List<SubnetUsage> rooms) {
+        ObjectNode status = JsonBodies.object();
+        ObjectNode addresses = status.putObject("IPAM");
+        for (SubnetUsage room : rooms) {
+            addresses
+                    .withObjectProperty("Subnets")
+                    .putObject(room.subnet())
+                    .put("IPsInUse", room.taken())
+                    .put("DynamicIPsAvailable", room.free());
+        }
+        return status;
+    }
+
+    private static void describe(ObjectNode node, NetworkRequest.Subnet subnet) {
+        node.put("Subnet", subnet.subnet());
+        put(node, "IPRange", subnet.ipRange());
+        put(node, "Gateway", subnet.gateway());
+        Map<String, String> auxiliary = subnet.auxiliary();
+        if (!auxiliary.isEmpty()) {
+            node.set("AuxiliaryAddresses", Codec.JSON.tree(auxiliary));
+        }
+    }
+
+    private static void put(ObjectNode node, String key, String text) {
+        if (!text.isEmpty()) {
+            node.put(key, text);
+        }
+    }
+
+    /// The fields of every local network, in dockerd's order.
+    static ObjectNode base(String name, String id, String driver) {
+        ObjectNode node = JsonBodies.object();
+        node.put("Name", name);
+        node.put("Id", id);
+        node.put("Created", "1970-01-01T00:00:00Z");
+        node.put("Scope", "local");
+        node.put("Driver", driver);
+        node.put("EnableIPv4", true);
+        node.put("EnableIPv6", false);
+        ObjectNode ipam = node.putObject("IPAM");
+        ipam.put("Driver", "default");
+        ipam.putNull("Options");
+        ipam.putArray("Config");
+        node.put("Internal", false);
+        node.put("Attachable", false);
+        node.put("Ingress", false);
+        node.putObject("ConfigFrom").put("Network", "");
+        node.put("ConfigOnly", false);
+        node.putObject("Containers");
+        node.putObject("Options");
+        node.putObject("Labels");
+        return node;
+    }
+
+    static ObjectNode shown(BuiltInNetworks.Own own, ObjectNode users, LocalNetworks local) throws IOException {
+        ObjectNode node = base(own.name(), own.id(), own.driver());
+        node.set("Containers", users);
+        Optional<Cidr> outside = own.name().equals(BuiltInNetworks.GATEWAY) ? local.gatewayAddress() : Optional.empty();
+        if (outside.isPresent()) {
+            ObjectNode config =
+                    node.withObjectProperty("IPAM").withArrayProperty("Config").addObject();
+            config.put("Subnet", outside.get().network().toString());
+            config.put("Gateway", Cidr.shown(outside.get().address()));
+            ObjectNode options = node.withObjectProperty("Options");
+            options.put("com.docker.network.bridge.enable_icc", "false");
+            options.put("com.docker.network.bridge.enable_ip_masquerade", "true");
+            options.put("com.docker.network.bridge.name", BuiltInNetworks.GATEWAY);
+        }
+        return node;
+    }
+}

@@ -1,0 +1,345 @@
+package io.panal.node.engine.networks;
+
+import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.plan.Container;
+import io.panal.core.api.ApiJson;
+import io.panal.core.api.ClusterNetworkCalls;
+import io.panal.core.api.Filters;
+import io.panal.core.api.HostRequests;
+import io.panal.core.api.Lookup;
+import io.panal.core.api.Parameters;
+import io.panal.core.api.Standing;
+import io.panal.core.host.CreateNetwork;
+import io.panal.core.manager.control.Answer;
+import io.panal.core.manager.control.Command;
+import io.panal.core.model.Network;
+import io.panal.core.store.View;
+import io.panal.http.Call;
+import io.panal.http.HttpRefusal;
+import io.panal.http.Router;
+import io.panal.network.dataplane.Sandbox;
+import io.panal.network.local.LocalNetwork;
+import io.panal.network.local.LocalNetworks;
+import io.panal.network.local.NetworkIds;
+import io.panal.network.local.NetworkRequest;
+import io.panal.network.local.SwarmAttachments;
+import io.panal.node.engine.cluster.ClusterCalls;
+import io.panal.node.engine.formats.JsonBodies;
+import io.panal.node.engine.formats.PruneFilters;
+import io.panal.node.host.BuiltInNetworks;
+import io.panal.node.host.ContainerNetworks;
+import io.panal.node.host.ContainerServices;
+import io.panal.node.host.EventFeed;
+import io.panal.node.swarm.Swarm;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// `/networks`: networks of the swarm and of this host.
+public final class NetworkCalls {
+    private static final int WITH_STATUS = 52;
+    private static final List<String> SCOPES = List.of("", "local", "swarm", "global");
+
+    private final Swarm swarm;
+    private final ClusterCalls cluster;
+    private final Containers containers;
+    private final AttachedNetworks attached;
+    private final LocalNetworks local;
+    private final BuiltInNetworks builtIn;
+    private final SwarmAttachments attachments;
+    private final EventFeed events;
+
+    public NetworkCalls(ContainerServices host, Swarm swarm, ClusterCalls cluster, AttachedNetworks attached) {
+        this.attached = attached;
+        this.swarm = swarm;
+        this.events = host.events();
+        this.cluster = cluster;
+        this.containers = host.containers();
+        this.local = host.networks().local();
+        this.builtIn = new BuiltInNetworks(local);
+        this.attachments = host.networks().attachments();
+    }
+
+    public void routes(Router router) {
+        router.on("GET", "/networks", this::list)
+                .on("GET", "/networks/", this::list)
+                .on("POST", "/networks/create", this::create)
+                .on("POST", "/networks/prune", this::prune)
+                .on("GET", "/networks/{name...}", this::inspect)
+                .on("DELETE", "/networks/{name...}", this::remove);
+    }
+
+    private ObjectNode shown(LocalNetwork network, boolean hasStatus) {
+        ObjectNode node = LocalNetworkJson.shown(network, users(network.name()));
+        if (hasStatus) {
+            node.set("Status", LocalNetworkJson.status(local.usage(network)));
+        }
+        return node;
+    }
+
+    /// Finds a network of this host, including the default one, but none of the swarm.
+    private Optional<LocalNetwork> local(String text) throws IOException {
+        if (text.equals(LocalNetwork.DEFAULT)) {
+            return Optional.of(local.defaultNetwork());
+        }
+        return local.find(text);
+    }
+
+    private ObjectNode users(String network) {
+        return users(_ -> true, network);
+    }
+
+    /// The containers of this host on a network, with their addresses. The endpoint's own network id decides,
+    /// because a removed network with the same name may still have tasks that are ending.
+    private ObjectNode users(Predicate<Sandbox.Endpoint> right, String network) {
+        ObjectNode users = JsonBodies.object();
+        for (Container container : containers.list()) {
+            Sandbox.Endpoint endpoint = attached.of(container).get(network);
+            if (endpoint != null && right.test(endpoint)) {
+                ObjectNode user = users.putObject(container.id());
+                user.put("Name", container.plan().name());
+                user.put("EndpointID", ContainerNetworks.endpointId(container.id(), network));
+                user.put("MacAddress", endpoint.mac());
+                user.put("IPv4Address", endpoint.addressCidr());
+                user.put(
+                        "IPv6Address",
+                        endpoint.ipv6().map(Sandbox.Ipv6::addressCidr).orElse(""));
+            }
+        }
+        return users;
+    }
+
+    /// Without a leader, returns the last known state, so that the host's own networks can still be shown, as in
+    /// Docker.
+    private Optional<View> view() throws IOException {
+        try {
+            return swarm.standing() instanceof Standing.Manager ? Optional.of(swarm.view()) : Optional.empty();
+        } catch (HttpRefusal _) {
+            return swarm.copy();
+        }
+    }
+
+    private void list(Call call) throws IOException {
+        Filters filters = ClusterNetworkCalls.filters(call.query());
+        ArrayNode list = JsonBodies.object().putArray("list");
+        Optional<View> view = view();
+        if (view.isPresent()) {
+            for (Network network : view.get().networks().all()) {
+                if (ClusterNetworkCalls.isShown(network, view.get(), filters)) {
+                    add(list, ApiJson.network(network), filters);
+                }
+            }
+        }
+        for (Network network : view.isPresent() ? List.<Network>of() : attachments.known()) {
+            if (ClusterNetworkCalls.isAsAsked(filters, false)) {
+                add(list, ApiJson.network(network), filters);
+            }
+        }
+        if (local.find(LocalNetwork.DEFAULT).isEmpty()) {
+            // Showing the default network does not create it.
+            String id = NetworkIds.derived(LocalNetwork.DEFAULT);
+            add(list, LocalNetworkJson.base(LocalNetwork.DEFAULT, id, "bridge"), filters);
+        }
+        for (LocalNetwork network : local.list()) {
+            if (ClusterNetworkCalls.isAsAsked(filters, !network.isDefault() && !local.isUsed(network))) {
+                add(list, LocalNetworkJson.shown(network, JsonBodies.object()), filters);
+            }
+        }
+        for (BuiltInNetworks.Own own : builtIn.all()) {
+            if (ClusterNetworkCalls.isAsAsked(filters, false)) {
+                add(list, LocalNetworkJson.shown(own, users(own.name()), local), filters);
+            }
+        }
+        JsonBodies.json(call, 200, list);
+    }
+
+    private static void add(ArrayNode list, ObjectNode network, Filters filters) {
+        if (ClusterNetworkCalls.fits(network, filters)) {
+            list.add(network);
+        }
+    }
+
+    private void inspect(Call call) throws IOException {
+        String name = call.name("name");
+        String scope = call.query().text("scope");
+        if (!List.of("", "local", "swarm").contains(scope)) {
+            throw new HttpRefusal(404, "network %s not found".formatted(name));
+        }
+        Optional<BuiltInNetworks.Own> found = builtIn.called(name);
+        boolean hasStatus = call.version().isAtLeast(WITH_STATUS);
+        Optional<ObjectNode> own = found.isPresent()
+                ? Optional.of(
+                        LocalNetworkJson.shown(found.get(), users(found.get().name()), local))
+                : Optional.empty();
+        if (own.isEmpty() && !scope.equals("swarm")) {
+            own = local(name).map(network -> shown(network, hasStatus));
+        }
+        Optional<View> view = view();
+        Optional<Network> shared = view.flatMap(state -> Lookup.networkCalled(state, name));
+        Optional<Network> known = view.isPresent() ? Optional.empty() : known(name);
+        boolean ownFirst = own.isPresent() && shared.map(Network::isPredefined).orElse(true);
+        if (view.isPresent() && shared.isPresent() && !scope.equals("local") && !(ownFirst && scope.isEmpty())) {
+            Network network = shared.get();
+            ObjectNode users = users(
+                    endpoint -> endpoint.networkId().equals(network.id().value()),
+                    network.spec().name());
+            String verbose = call.query().text("verbose");
+            ObjectNode node = OverlayJson.shown(
+                    view.get(), network, users, !verbose.isEmpty() && Parameters.isYes("verbose", verbose));
+            if (hasStatus) {
+                node.set("Status", LocalNetworkJson.status(OverlayJson.subnetUsage(view.get(), network)));
+            }
+            JsonBodies.json(call, 200, node);
+        } else if (own.isPresent() && !scope.equals("swarm")) {
+            JsonBodies.json(call, 200, own.get());
+        } else if (known.isPresent() && !scope.equals("local")) {
+            ObjectNode node = ApiJson.network(known.get());
+            node.set("Containers", users(known.get().spec().name()));
+            JsonBodies.json(call, 200, node);
+        } else {
+            throw new HttpRefusal(404, "network %s not found".formatted(name));
+        }
+    }
+
+    /// A worker shows the swarm's networks that it is part of.
+    private Optional<Network> known(String text) {
+        return attachments.known().stream()
+                .filter(network -> network.spec().name().equals(text)
+                        || (text.length() > 3 && network.id().value().startsWith(text)))
+                .findFirst();
+    }
+
+    private void create(Call call) throws IOException {
+        String text = JsonBodies.text(call);
+        CreateNetwork body = HostRequests.network(text, call.version().minor());
+        String name = body.name();
+        String driver = body.driver();
+        String scope = body.scope();
+        boolean shared = driver.equals("overlay") || scope.equals("swarm");
+        // `default` is the network mode that stands for the default network.
+        if (name.equals("default")
+                || BuiltInNetworks.predefined(name)
+                        .filter(own -> shared || !own.equals(BuiltInNetworks.GATEWAY))
+                        .isPresent()) {
+            throw new HttpRefusal(403, "operation is not permitted on predefined %s network ".formatted(name));
+        }
+        NetworkBodies.refuseUnsupported(body);
+        if (!SCOPES.contains(scope)) {
+            throw new HttpRefusal(400, "invalid scope %s: use swarm or local".formatted(scope));
+        }
+        if (shared && scope.equals("local")) {
+            throw new HttpRefusal(403, "cannot downgrade network scope for overlay networks");
+        }
+        if (local.list().stream().anyMatch(network -> network.name().equals(name))) {
+            throw new HttpRefusal(409, "network with name %s already exists".formatted(name));
+        }
+        if (!shared && !scope.equals("global")) {
+            createHere(call, body);
+            return;
+        }
+        switch (swarm.standing()) {
+            case Standing.Manager _ -> cluster.answer(call, text);
+            case Standing.Worker _ ->
+                throw new HttpRefusal(
+                        403,
+                        "Cannot create a multi-host network from a worker node. Please create the network from a manager node.");
+            case Standing.Outside outside ->
+                throw new HttpRefusal(500, outside.refusal().orElseThrow());
+            case Standing.Locked locked ->
+                throw new HttpRefusal(503, locked.refusal().orElseThrow());
+            case Standing.Unusable(String why) -> throw new HttpRefusal(503, why);
+        }
+    }
+
+    private void createHere(Call call, CreateNetwork body) throws IOException {
+        NetworkRequest request = NetworkBodies.own(body);
+        Optional<View> view = view();
+        if (view.isPresent() && view.get().networkNamed(request.name()).isPresent()) {
+            throw new HttpRefusal(409, "network with name %s already exists".formatted(request.name()));
+        }
+        LocalNetwork made = local.create(request);
+        publish(made, "create");
+        ObjectNode node = JsonBodies.object();
+        node.put("Id", made.id());
+        node.put("Warning", "");
+        JsonBodies.json(call, 201, node);
+    }
+
+    private void publish(LocalNetwork network, String action) {
+        publish(network.id(), network.name(), network.driver(), action);
+    }
+
+    private void publish(String id, String name, String driver, String action) {
+        events.publishLocal("network", action, id, Map.of("name", name, "type", driver), Instant.now());
+    }
+
+    /// Removes a network and publishes the event.
+    private void removeHere(LocalNetwork network) throws IOException {
+        local.remove(network);
+        publish(network, "destroy");
+    }
+
+    private void remove(Call call) throws IOException {
+        String name = call.name("name");
+        Optional<String> own = BuiltInNetworks.predefined(name);
+        if (own.filter(BuiltInNetworks.GATEWAY::equals).isPresent()) {
+            local.removeGateway();
+            publish(NetworkIds.derived(own.get()), own.get(), "bridge", "destroy");
+            JsonBodies.empty(call, 204);
+            return;
+        }
+        if (own.isPresent()) {
+            throw new HttpRefusal(403, "%s is a pre-defined network and cannot be removed".formatted(own.get()));
+        }
+        Optional<View> state = view();
+        // The full name of a swarm's network takes precedence over the beginning of an id.
+        Optional<LocalNetwork> here = local.find(name)
+                .filter(network -> network.name().equals(name)
+                        || state.flatMap(known -> known.networkNamed(name)).isEmpty());
+        if (here.isPresent()) {
+            removeHere(here.get());
+            JsonBodies.empty(call, 204);
+            return;
+        }
+        if (swarm.standing() instanceof Standing.Manager) {
+            cluster.answer(call, "");
+        } else {
+            throw new HttpRefusal(404, "network %s not found".formatted(name));
+        }
+    }
+
+    /// Removes the host's networks without containers, and the swarm's networks without services.
+    private void prune(Call call) throws IOException {
+        PruneFilters filters = PruneFilters.of(call.query(), Instant.now());
+        ObjectNode node = JsonBodies.object();
+        ArrayNode gone = node.putArray("NetworksDeleted");
+        for (LocalNetwork network : local.list()) {
+            if (!network.isDefault() && !local.isUsed(network) && filters.fits(network.labels(), network.createdAt())) {
+                removeHere(network);
+                gone.add(network.name());
+            }
+        }
+        Optional<View> view = view();
+        if (view.isPresent()) {
+            for (Network network : view.get().networks().all()) {
+                // The leader refuses to remove a network in use, including one that came into use meanwhile.
+                if (!network.spec().ingress()
+                        && ClusterNetworkCalls.isShown(network)
+                        && filters.fits(network.spec().labels(), network.meta().createdAt())
+                        && swarm.submit(new Command.RemoveNetwork(network.id())) instanceof Answer.Done) {
+                    gone.add(network.spec().name());
+                }
+            }
+        }
+        events.publishPruned("network", 0);
+        if (gone.isEmpty()) {
+            node.putNull("NetworksDeleted");
+        }
+        JsonBodies.json(call, 200, node);
+    }
+}

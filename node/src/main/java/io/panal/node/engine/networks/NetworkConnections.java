@@ -1,0 +1,170 @@
+package io.panal.node.engine.networks;
+
+import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.plan.Container;
+import io.panal.core.host.ConnectContainer;
+import io.panal.core.host.DisconnectContainer;
+import io.panal.core.host.EndpointConfig;
+import io.panal.http.Call;
+import io.panal.http.HttpRefusal;
+import io.panal.http.Router;
+import io.panal.network.local.LocalNetwork;
+import io.panal.node.engine.formats.JsonBodies;
+import io.panal.node.host.ConnectEvents;
+import io.panal.node.host.ContainerDetails;
+import io.panal.node.host.ContainerLookup;
+import io.panal.node.host.ContainerNetworks;
+import io.panal.node.host.ContainerServices;
+import io.panal.node.host.ContainerStarts;
+import io.panal.node.host.ContainerWatch;
+import io.panal.node.host.EndpointOptions;
+import io.panal.node.host.EndpointSettings;
+import io.panal.node.host.UnsupportedCombinations;
+import java.io.IOException;
+import java.util.Optional;
+
+/// `POST /networks/X/connect` and `disconnect`, for containers that run and those that do not.
+public final class NetworkConnections {
+    private final Containers containers;
+    private final ContainerLookup lookup;
+    private final ContainerNetworks networks;
+    private final ContainerStarts starts;
+    private final ContainerWatch watch;
+    private final AttachedNetworks attached;
+
+    public NetworkConnections(ContainerServices host, ContainerStarts starts, AttachedNetworks attached) {
+        this.attached = attached;
+        this.containers = host.containers();
+        this.lookup = host.lookup();
+        this.networks = host.networks();
+        this.watch = host.watch();
+        this.starts = starts;
+    }
+
+    public void routes(Router router) {
+        router.on("POST", "/networks/{name...}/connect", this::connect)
+                .on("POST", "/networks/{name...}/disconnect", this::disconnect);
+    }
+
+    @FunctionalInterface
+    private interface Change {
+        ContainerDetails of(Container container, ContainerDetails details) throws IOException;
+    }
+
+    private void connect(Call call) throws IOException {
+        ConnectContainer body = JsonBodies.read(call, ConnectContainer.class);
+        String id = lookup.require(body.container()).id();
+        String name = call.name("name");
+        refuseHost(name);
+        if (name.equals("none")) {
+            throw new HttpRefusal(
+                    400,
+                    "container cannot be connected to multiple networks with one of the networks in private (none) mode");
+        }
+        String network = attached.required(name);
+        EndpointConfig settings = body.endpointConfig().orElse(EndpointConfig.USUAL);
+        UnsupportedCombinations.refuseMac(settings.macAddress());
+        var _ = EndpointOptions.of(settings.driverOpts());
+        change(id, (container, details) -> {
+            refuseMode(details);
+            if (container.state().isRunning() && details.networks().containsKey(network)) {
+                throw networks.here(network).isEmpty()
+                        ? new HttpRefusal(
+                                409, "%s is already attached to network %s".formatted(container.id(), network))
+                        : new HttpRefusal(
+                                403,
+                                "endpoint with name %s already exists in network %s"
+                                        .formatted(container.plan().name(), network));
+            }
+            return details.connected(network, settings);
+        });
+        networks.joined(network).ifPresent(joined -> watch.publishNetwork(joined, "connect", id));
+        JsonBodies.empty(call, 200);
+    }
+
+    private static void refuseHost(String network) throws HttpRefusal {
+        if (network.equals("host")) {
+            throw new HttpRefusal(
+                    400, "container cannot be disconnected from host network or connected to host network");
+        }
+    }
+
+    /// A task's networks belong to its service: the agent would undo a change within seconds.
+    private static void refuseTask(Container container, ContainerDetails details) throws HttpRefusal {
+        if (!details.task().isEmpty()) {
+            throw new HttpRefusal(
+                    400,
+                    ("container %s belongs to a service: change its networks with docker service"
+                                    + " update --network-add and --network-rm")
+                            .formatted(container.plan().name()));
+        }
+    }
+
+    private static void refuseMode(ContainerDetails details) throws HttpRefusal {
+        if (details.isOnBridges()) {
+            return;
+        }
+        String mode = details.networkMode();
+        refuseHost(mode);
+        throw new HttpRefusal(
+                400,
+                mode.startsWith("container:")
+                        ? "container sharing network namespace with another container or host cannot be connected to any other network"
+                        : "container cannot be connected to multiple networks with one of the networks in private (none) mode");
+    }
+
+    private void disconnect(Call call) throws IOException {
+        DisconnectContainer body = JsonBodies.read(call, DisconnectContainer.class);
+        String who = body.container();
+        String name = call.name("name");
+        refuseHost(name);
+        if (body.force() && containers.find(who).or(() -> containers.named(who)).isEmpty()) {
+            throw new HttpRefusal(404, "endpoint %s not found".formatted(who));
+        }
+        Container found = lookup.require(who);
+        String id = found.id();
+        if (name.equals("none") && ContainerDetails.of(found).networkMode().equals("none")) {
+            throw new HttpRefusal(
+                    400, "a container cannot leave the network none: create it again with --network NAME");
+        }
+        String network = attached.required(name);
+        Optional<ConnectEvents.Joined> joined = networks.joined(network);
+        change(id, (container, details) -> {
+            if (!details.networks().containsKey(network)) {
+                throw new HttpRefusal(
+                        500,
+                        "container %s is not connected to %snetwork %s"
+                                .formatted(id, container.state().isRunning() ? "" : "the ", network));
+            }
+            return details.disconnected(network);
+        });
+        joined.ifPresent(own -> watch.publishNetwork(own, "disconnect", id));
+        JsonBodies.empty(call, 200);
+    }
+
+    /// Stores the change with the container, then applies it if the container runs; undoes it if that fails.
+    private void change(String id, Change change) throws IOException {
+        boolean _ = containers.betweenSteps(id, () -> {
+            Container container = lookup.require(id);
+            ContainerDetails before = ContainerDetails.of(container);
+            refuseTask(container, before);
+            ContainerDetails next = change.of(container, before);
+            for (EndpointSettings endpoint : next.endpoints()) {
+                Optional<LocalNetwork> here = networks.here(endpoint.network());
+                if (here.isPresent()) {
+                    endpoint.addresses().check(here.get());
+                }
+            }
+            containers.describe(id, next.text());
+            if (container.state().isRunning()) {
+                try {
+                    var _ = starts.attach(lookup.require(id));
+                } catch (IOException failed) {
+                    containers.describe(id, before.text());
+                    throw failed;
+                }
+            }
+            return true;
+        });
+    }
+}

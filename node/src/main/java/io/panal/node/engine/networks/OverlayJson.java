@@ -1,0 +1,169 @@
+package io.panal.node.engine.networks;
+
+import io.panal.core.api.ApiJson;
+import io.panal.core.manager.allocator.Subnet;
+import io.panal.core.model.Id;
+import io.panal.core.model.Network;
+import io.panal.core.model.Node;
+import io.panal.core.model.Service;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskStatus;
+import io.panal.core.store.View;
+import io.panal.network.local.SubnetUsage;
+import io.panal.node.engine.formats.JsonBodies;
+import io.panal.node.host.ContainerNetworks;
+import java.util.HashSet;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// A network of the swarm as `docker network inspect` shows it.
+final class OverlayJson {
+    private OverlayJson() {}
+
+    /// @param containers this host's containers on it
+    /// @param verbose whether to add its services and their tasks on all nodes
+    static ObjectNode shown(View view, Network network, ObjectNode containers, boolean verbose) {
+        ObjectNode node = ApiJson.network(network);
+        if (network.isPredefined()) {
+            return node;
+        }
+        node.set("Containers", containers);
+        ArrayNode peers = JsonBodies.object().putArray("Peers");
+        for (Id<Node> id : members(view, network)) {
+            view.nodes()
+                    .find(id)
+                    .ifPresent(member -> peers.addObject()
+                            .put("Name", member.hostname())
+                            .put("IP", member.status().addr()));
+        }
+        if (!peers.isEmpty()) {
+            node.set("Peers", peers);
+        }
+        if (verbose) {
+            node.set("Services", services(view, network));
+        }
+        return node;
+    }
+
+    /// How many addresses of its IPv4 subnets are in use on all nodes.
+    static List<SubnetUsage> subnetUsage(View view, Network network) {
+        return network.allocation().map(Network.Allocation::subnets).orElse(List.of()).stream()
+                .flatMap(each -> Subnet.parse(each.subnet()).map(whole -> usage(view, network, each, whole)).stream())
+                .toList();
+    }
+
+    private static SubnetUsage usage(View view, Network network, Network.Subnet told, Subnet whole) {
+        Subnet part = Subnet.parse(told.ipRange()).orElse(whole);
+        Set<Long> reserved = new HashSet<>(List.of(whole.base(), whole.base() + whole.size() - 1));
+        Subnet.address(told.gateway()).ifPresent(reserved::add);
+        told.auxiliaryAddresses().values().forEach(text -> Subnet.address(text).ifPresent(reserved::add));
+        return SubnetUsage.of(
+                told.subnet(),
+                reserved.size() + given(view, network, whole),
+                Integer.SIZE - part.bits(),
+                reserved.stream().filter(part::contains).count() + given(view, network, part));
+    }
+
+    private static long given(View view, Network network, Subnet subnet) {
+        return view.leases().count(network.id(), subnet.base(), subnet.base() + subnet.size() - 1);
+    }
+
+    /// The nodes with an endpoint in the network.
+    private static NavigableSet<Id<Node>> members(View view, Network network) {
+        NavigableSet<Id<Node>> members = new TreeSet<>();
+        for (Node node : view.nodes().all()) {
+            if (node.attachments().stream().anyMatch(own -> own.network().equals(network.id()))) {
+                members.add(node.id());
+            }
+        }
+        view.guestsIn(network.id()).forEach(guest -> members.add(guest.node()));
+        for (Task task : view.tasksIn(network.id())) {
+            if (task.isAssigned()) {
+                task.nodeId().ifPresent(members::add);
+            }
+        }
+        return members;
+    }
+
+    private static ObjectNode services(View view, Network network) {
+        NavigableMap<String, Service> named = new TreeMap<>();
+        for (Service service : view.services().all()) {
+            boolean hasAddress = service.endpoint().virtualIps().stream()
+                    .anyMatch(own -> own.networkId().equals(network.id()));
+            if (hasAddress) {
+                named.put(service.spec().name(), service);
+            }
+        }
+        for (Task task : view.tasksIn(network.id())) {
+            view.services()
+                    .find(task.serviceId())
+                    .ifPresent(service -> named.put(service.spec().name(), service));
+        }
+        ObjectNode services = JsonBodies.object();
+        named.forEach((name, service) -> describe(services.putObject(name), service, view, network));
+        return services;
+    }
+
+    private static void describe(ObjectNode node, Service service, View view, Network network) {
+        node.put(
+                "VIP",
+                service.endpoint().virtualIps().stream()
+                        .filter(own -> own.networkId().equals(network.id()))
+                        .map(own -> bare(own.addr()))
+                        .findFirst()
+                        .orElse("<nil>"));
+        ArrayNode ports = node.putArray("Ports");
+        if (network.spec().ingress()) {
+            service.endpoint()
+                    .ports()
+                    .forEach(port ->
+                            ports.add("Target: %d, Publish: %d".formatted(port.targetPort(), port.publishedPort())));
+        }
+        node.put("LocalLBIndex", 0);
+        ArrayNode tasks = node.putArray("Tasks");
+        for (Task task : view.tasksIn(network.id())) {
+            if (task.serviceId().equals(service.id()) && task.isAssigned()) {
+                describe(tasks.addObject(), task, view, network);
+            }
+        }
+    }
+
+    private static void describe(ObjectNode node, Task task, View view, Network network) {
+        String container = task.status()
+                .containerStatus()
+                .map(TaskStatus.ContainerStatus::containerId)
+                .orElse("");
+        node.put("Name", ApiJson.name(view, task));
+        node.put(
+                "EndpointID",
+                container.isEmpty()
+                        ? ""
+                        : ContainerNetworks.endpointId(container, network.spec().name()));
+        node.put(
+                "EndpointIP",
+                task.networksAttachments().stream()
+                        .filter(own -> own.network().equals(network.id()))
+                        .flatMap(own -> own.addresses().stream())
+                        .map(OverlayJson::bare)
+                        .findFirst()
+                        .orElse(""));
+        node.putObject("Info")
+                .put(
+                        "Host IP",
+                        task.nodeId()
+                                .flatMap(view.nodes()::find)
+                                .map(own -> own.status().addr())
+                                .orElse(""));
+    }
+
+    private static String bare(String cidr) {
+        int slash = cidr.indexOf('/');
+        return slash < 0 ? cidr : cidr.substring(0, slash);
+    }
+}

@@ -1,0 +1,195 @@
+package io.panal.node.engine.system;
+
+import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.plan.Container;
+import io.panal.containers.specification.Volumes;
+import io.panal.core.api.Parameters;
+import io.panal.core.codec.Codec;
+import io.panal.core.host.SystemParameters;
+import io.panal.http.Call;
+import io.panal.http.HttpRefusal;
+import io.panal.http.Router;
+import io.panal.node.engine.containers.ContainerJson;
+import io.panal.node.engine.containers.OlderContainers;
+import io.panal.node.engine.formats.JsonBodies;
+import io.panal.node.engine.images.ImageJson;
+import io.panal.node.engine.images.ImageUsers;
+import io.panal.node.engine.images.OlderImages;
+import io.panal.node.engine.images.SharedLayers;
+import io.panal.node.host.ContainerServices;
+import io.panal.node.host.ContainerVolumes;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.ToLongFunction;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// `/system/df`: disk usage.
+public final class DiskUsageCalls {
+    private static final int WITH_SUMS = 52;
+    private static final List<String> TYPES = List.of("container", "image", "volume", "build-cache");
+    private static final List<String> ENDED = List.of("created", "exited", "dead");
+
+    private final Containers containers;
+    private final Volumes volumes;
+    private final ContainerJson containerJson;
+
+    public DiskUsageCalls(ContainerServices host, ContainerJson containerJson, Volumes volumes) {
+        this.containers = host.containers();
+        this.containerJson = containerJson;
+        this.volumes = volumes;
+    }
+
+    public void routes(Router router) {
+        router.on("GET", "/system/df", this::usage);
+    }
+
+    /// How to show a kind of objects.
+    ///
+    /// @param sums     whether to add sums, for API 1.52 and later
+    /// @param isListed whether to list each object
+    /// @param isOlder  whether to use the older fields
+    private record Form(boolean sums, boolean isListed, boolean isOlder) {}
+
+    /// A kind of objects.
+    ///
+    /// @param sum     its field since API 1.52
+    /// @param list    its older field
+    /// @param bytes   size of all of them
+    /// @param free    size of an object if it is unused, otherwise 0
+    private record Kind(
+            String sum, String list, long bytes, Predicate<JsonNode> isActive, ToLongFunction<JsonNode> free) {
+        void describe(ObjectNode node, ArrayNode all, Form form) {
+            if (form.isOlder()) {
+                node.set(list, all);
+            }
+            if (form.sums()) {
+                ObjectNode told = node.putObject(sum);
+                told.put("ActiveCount", all.valueStream().filter(isActive).count());
+                told.put("TotalCount", all.size());
+                told.put("TotalSize", bytes);
+                told.put(
+                        "Reclaimable",
+                        all.valueStream()
+                                .filter(isActive.negate())
+                                .mapToLong(free)
+                                .sum());
+                if (form.isListed()) {
+                    told.set("Items", all);
+                }
+            }
+        }
+    }
+
+    private void usage(Call call) throws IOException {
+        SystemParameters.Usage asked = call.read(SystemParameters.Usage.class);
+        for (String type : asked.types()) {
+            if (!TYPES.contains(type)) {
+                throw new HttpRefusal(400, "unknown object type: " + type);
+            }
+        }
+        List<String> types = asked.types().isEmpty() ? TYPES : asked.types();
+        boolean isOlder = asked.verbose().isEmpty();
+        boolean isListed = !isOlder && Parameters.isYes("verbose", asked.verbose());
+        Form form = new Form(call.version().isAtLeast(WITH_SUMS), isListed, isOlder);
+        ObjectNode node = JsonBodies.object();
+        if (types.contains("image")) {
+            images(call, node, form);
+        }
+        if (types.contains("container")) {
+            ArrayNode all = containers(call);
+            long bytes = sum(all, "SizeRw");
+            new Kind(
+                            "ContainerUsage",
+                            "Containers",
+                            bytes,
+                            DiskUsageCalls::isActive,
+                            one -> one.path("SizeRw").asLong(0))
+                    .describe(node, all, form);
+        }
+        if (types.contains("volume")) {
+            ArrayNode all = volumes();
+            long bytes = all.valueStream()
+                    .mapToLong(one -> one.at("/UsageData/Size").asLong(0))
+                    .sum();
+            new Kind(
+                            "VolumeUsage",
+                            "Volumes",
+                            bytes,
+                            one -> one.at("/UsageData/RefCount").asLong(0) > 0,
+                            one -> one.at("/UsageData/Size").asLong(0))
+                    .describe(node, all, form);
+        }
+        if (types.contains("build-cache")) {
+            new Kind("BuildCacheUsage", "BuildCache", 0, _ -> false, _ -> 0)
+                    .describe(node, JsonBodies.object().putArray("all"), form);
+        }
+        JsonBodies.json(call, 200, node);
+    }
+
+    private static long sum(ArrayNode all, String field) {
+        return all.valueStream().mapToLong(one -> one.path(field).asLong(0)).sum();
+    }
+
+    private static boolean isActive(JsonNode container) {
+        return !ENDED.contains(container.path("State").asString(""));
+    }
+
+    private void images(Call call, ObjectNode node, Form form) throws IOException {
+        List<ImageJson.Shown> images = new ImageJson(containers.images()).all();
+        SharedLayers shared = SharedLayers.of(images);
+        ImageUsers users = ImageUsers.of(containers);
+        ArrayNode all = JsonBodies.object().putArray("all");
+        for (ImageJson.Shown shown : images) {
+            int count = users.of(shown.image()).size();
+            ObjectNode one =
+                    ImageJson.listed(shown, count, Optional.empty()).put("SharedSize", shared.bytesOf(shown.image()));
+            OlderImages.list(one, call.version());
+            all.add(one.put("Containers", count));
+        }
+        if (form.isOlder()) {
+            node.put("LayersSize", shared.bytes());
+        }
+        new Kind(
+                        "ImageUsage",
+                        "Images",
+                        shared.bytes(),
+                        one -> one.path("Containers").asLong(0) > 0,
+                        one -> one.path("Size").asLong(0)
+                                - one.path("SharedSize").asLong(0))
+                .describe(node, all, form);
+    }
+
+    private ArrayNode containers(Call call) throws IOException {
+        ArrayNode all = JsonBodies.object().putArray("all");
+        for (Container container : containers.list()) {
+            ObjectNode one = containerJson.listed(container);
+            containerJson.measure(one, container);
+            OlderContainers.list(one, call.version());
+            all.add(one);
+        }
+        return all;
+    }
+
+    private ArrayNode volumes() throws IOException {
+        ArrayNode all = JsonBodies.object().putArray("all");
+        for (Volumes.Volume volume : volumes.list()) {
+            ObjectNode one = all.addObject();
+            one.put("Name", volume.name());
+            one.put("Driver", "local");
+            one.put("Mountpoint", volume.data().toString());
+            one.put("Scope", "local");
+            one.set("CreatedAt", Codec.JSON.tree(volume.createdAt()));
+            one.set("Labels", Codec.JSON.tree(volume.labels()));
+            String data = volume.data().toString();
+            long users = containers.list().stream()
+                    .filter(container -> ContainerVolumes.uses(container, data))
+                    .count();
+            one.putObject("UsageData").put("Size", volume.bytes()).put("RefCount", users);
+        }
+        return all;
+    }
+}

@@ -1,0 +1,163 @@
+package io.panal.node.engine.system;
+
+import io.panal.core.api.Filters;
+import io.panal.http.ApiVersion;
+import io.panal.http.Call;
+import io.panal.http.Exchange;
+import io.panal.http.HttpRefusal;
+import io.panal.http.Router;
+import io.panal.node.engine.formats.Times;
+import io.panal.node.host.EngineEvent;
+import io.panal.node.host.EventFeed;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Clock;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// `/events`.
+public final class EventCalls {
+    private static final List<String> FILTERS = List.of(
+            "config",
+            "container",
+            "daemon",
+            "event",
+            "image",
+            "label",
+            "network",
+            "node",
+            "plugin",
+            "scope",
+            "secret",
+            "service",
+            "type",
+            "volume");
+    private static final List<String> TYPES =
+            List.of("config", "container", "image", "network", "node", "secret", "service", "volume");
+    private static final long LOOK_UP_MILLIS = 1000;
+    private static final int WITH_NEW_IMAGES = 46;
+    private static final int WITHOUT_OLD_FIELDS = 52;
+    private static final String LINES = "application/x-ndjson";
+    private static final String SEQUENCE = "application/json-seq";
+    /// First character of each record in a JSON sequence (RFC 7464).
+    private static final String RECORD = "\u001e";
+
+    private final EventFeed feed;
+    private final Clock clock;
+
+    public EventCalls(EventFeed feed, Clock clock) {
+        this.feed = feed;
+        this.clock = clock;
+    }
+
+    public void routes(Router router) {
+        router.on("GET", "/events", this::events);
+    }
+
+    private void events(Call call) throws IOException {
+        Filters filters = Filters.of(call.query(), FILTERS);
+        Optional<Instant> until = Times.parse(call.query().text("until"));
+        // `since=0`, or `until` alone, asks for all stored events.
+        boolean isAll = !call.query().text("since").isEmpty() || until.isPresent();
+        Instant since = Times.parse(call.query().text("since")).orElse(isAll ? Instant.EPOCH : clock.instant());
+        if (until.filter(since::isAfter).isPresent()
+                && !call.query().text("since").isEmpty()) {
+            throw new HttpRefusal(
+                    400,
+                    "`since` time (%s) cannot be after `until` time (%s)"
+                            .formatted(call.query().text("since"), call.query().text("until")));
+        }
+        try (EventFeed.Listener listener =
+                        feed.listen(since, filters.all("type").contains("task"));
+                OutputStream out = call.exchange().stream(200, form(call))) {
+            pass(
+                    listener,
+                    event -> fits(event, filters) && isKnown(event, call.version()),
+                    until,
+                    new Lines(call, out));
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the client has left");
+        }
+    }
+
+    /// Writes events in the format that the client wants.
+    private record Lines(Call call, OutputStream out) {
+        void write(EngineEvent event) throws IOException {
+            String begin = form(call).equals(SEQUENCE) ? RECORD : "";
+            String json = event.json(!call.version().isAtLeast(WITHOUT_OLD_FIELDS));
+            out.write((begin + json + "\n").getBytes(StandardCharsets.UTF_8));
+            out.flush();
+        }
+    }
+
+    /// Returns the first of the two special media types that the client accepts, otherwise JSON.
+    private static String form(Call call) {
+        String accepted = call.exchange().header("Accept").orElse("");
+        return Stream.of(accepted.split(","))
+                .map(each -> each.split(";", 2)[0].strip().toLowerCase(Locale.ROOT))
+                .filter(each -> each.equals(LINES) || each.equals(SEQUENCE))
+                .findFirst()
+                .orElse(Exchange.JSON);
+    }
+
+    /// Whether this version of the API has events of this kind.
+    private static boolean isKnown(EngineEvent event, ApiVersion version) {
+        return version.isAtLeast(WITH_NEW_IMAGES)
+                || !event.type().equals("image")
+                || !event.action().equals("create");
+    }
+
+    private void pass(EventFeed.Listener listener, Predicate<EngineEvent> wanted, Optional<Instant> until, Lines lines)
+            throws IOException, InterruptedException {
+        while (true) {
+            if (listener.isBehind()) {
+                throw new IOException("the client read its events too slowly: some are lost");
+            }
+            EngineEvent event = listener.next(LOOK_UP_MILLIS);
+            boolean over = until.filter(end -> clock.instant().isAfter(end)).isPresent();
+            if (event == null && over) {
+                return;
+            }
+            if (event != null && until.filter(event.at()::isAfter).isPresent()) {
+                return;
+            }
+            if (event != null && wanted.test(event)) {
+                lines.write(event);
+            }
+        }
+    }
+
+    private static boolean fits(EngineEvent event, Filters filters) {
+        return filters.exact("type", event.type())
+                && filters.exact("scope", event.scope())
+                && action(event, filters)
+                && filters.labels("label", event.attributes())
+                && TYPES.stream().allMatch(type -> called(type, event, filters));
+    }
+
+    private static boolean action(EngineEvent event, Filters filters) {
+        String word = event.action().split(":", 2)[0];
+        return filters.exact("event", event.action()) || filters.exact("event", word);
+    }
+
+    /// Matches `--filter service=web` by id or name.
+    private static boolean called(String type, EngineEvent event, Filters filters) {
+        if (filters.all(type).isEmpty()) {
+            return true;
+        }
+        String image = event.attributes().getOrDefault("image", "");
+        boolean ofType = event.type().equals(type)
+                || (type.equals("image") && event.type().equals("container"));
+        return ofType
+                && (filters.prefix(type, event.id())
+                        || filters.exact(type, event.attributes().getOrDefault("name", event.id()))
+                        || (type.equals("image") && filters.exact(type, image)));
+    }
+}

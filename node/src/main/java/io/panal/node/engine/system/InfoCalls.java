@@ -1,0 +1,248 @@
+package io.panal.node.engine.system;
+
+import io.panal.containers.devices.CdiDevices;
+import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.plan.Container;
+import io.panal.containers.plan.ContainerState;
+import io.panal.core.api.ApiJson;
+import io.panal.core.api.Standing;
+import io.panal.core.store.View;
+import io.panal.http.Call;
+import io.panal.http.HttpRefusal;
+import io.panal.http.Router;
+import io.panal.node.engine.formats.JsonBodies;
+import io.panal.node.engine.images.ImageJson;
+import io.panal.node.host.ContainerServices;
+import io.panal.node.host.EventFeed;
+import io.panal.node.host.HostFacts;
+import io.panal.node.swarm.Swarm;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// `/info`.
+public final class InfoCalls {
+    private static final String HUB = "https://index.docker.io/v1/";
+
+    private final EngineFacts facts;
+    private final Swarm swarm;
+    private final Containers containers;
+    private final EventFeed events;
+
+    public InfoCalls(EngineFacts facts, Swarm swarm, ContainerServices host, EventFeed events) {
+        this.facts = facts;
+        this.swarm = swarm;
+        this.containers = host.containers();
+        this.events = events;
+    }
+
+    public void routes(Router router) {
+        router.on("GET", "/info", this::info);
+    }
+
+    private void info(Call call) throws IOException {
+        HostFacts host = HostFacts.read();
+        ObjectNode node = JsonBodies.object();
+        node.put("ID", facts.engineId());
+        count(node);
+        node.put("Images", new ImageJson(containers.images()).all().size());
+        node.put("Driver", "overlayfs");
+        node.putArray("DriverStatus").addArray().add("driver-type").add("io.containerd.snapshotter.v1");
+        plugins(node.putObject("Plugins"));
+        for (String able : List.of(
+                "MemoryLimit",
+                "SwapLimit",
+                "CpuCfsPeriod",
+                "CpuCfsQuota",
+                "CPUShares",
+                "CPUSet",
+                "PidsLimit",
+                "IPv4Forwarding",
+                "OomKillDisable")) {
+            node.put(able, true);
+        }
+        node.put("Debug", false);
+        node.put("NFd", openFiles());
+        node.put("NGoroutines", Thread.activeCount());
+        node.put("SystemTime", Instant.now().toString());
+        node.put("LoggingDriver", "json-file");
+        node.put("CgroupDriver", "cgroupfs");
+        node.put("CgroupVersion", HostFacts.isCgroupUnified() ? "2" : "1");
+        node.put("NEventsListener", events.listening());
+        describe(node, host);
+        ids(node);
+        node.set("Swarm", swarm());
+        node.put("LiveRestoreEnabled", true);
+        node.put("Isolation", "");
+        node.put("InitBinary", "tini");
+        ArrayNode security = node.putArray("SecurityOptions");
+        if (containers.hasAppArmor()) {
+            security.add("name=apparmor");
+        }
+        security.add("name=seccomp,profile=builtin");
+        if (HostFacts.isCgroupUnified()) {
+            security.add("name=cgroupns");
+        }
+        devices(node);
+        warn(node);
+        node.putObject("FirewallBackend").put("Driver", "nftables");
+        OlderInfo.adapt(node, call.version());
+        JsonBodies.json(call, 200, node);
+    }
+
+    /// CDI devices, and the directories with their descriptions.
+    private void devices(ObjectNode node) throws IOException {
+        CdiDevices devices = new CdiDevices(containers.defaults().deviceDirectories());
+        ArrayNode directories = node.putArray("CDISpecDirs");
+        devices.directories().forEach(directory -> directories.add(directory.toString()));
+        List<String> names = devices.names();
+        if (!names.isEmpty()) {
+            ArrayNode discovered = node.putArray("DiscoveredDevices");
+            names.forEach(name -> discovered.addObject().put("Source", "cdi").put("ID", name));
+        }
+    }
+
+    private void warn(ObjectNode node) {
+        long free = facts.dataRoot().toFile().getUsableSpace() >> 20;
+        if (free < NodeHealth.FREE_MEBIBYTES_MIN) {
+            node.putArray("Warnings")
+                    .add(
+                            ("WARNING: the disk of %s is full: %d MiB free. Containers keep running, but nothing new can be stored until there"
+                                            + " is room")
+                                    .formatted(facts.dataRoot(), free));
+        } else {
+            node.putNull("Warnings");
+        }
+    }
+
+    private static long openFiles() throws IOException {
+        try (Stream<Path> open = Files.list(Path.of("/proc/self/fd"))) {
+            return open.count();
+        }
+    }
+
+    private void count(ObjectNode node) {
+        int running = 0;
+        int paused = 0;
+        List<Container> all = containers.list();
+        for (Container container : all) {
+            if (container.state() instanceof ContainerState.Running state) {
+                running += state.paused() ? 0 : 1;
+                paused += state.paused() ? 1 : 0;
+            }
+        }
+        node.put("Containers", all.size());
+        node.put("ContainersRunning", running);
+        node.put("ContainersPaused", paused);
+        node.put("ContainersStopped", all.size() - running - paused);
+    }
+
+    private static void plugins(ObjectNode node) {
+        node.putArray("Volume").add("local");
+        ArrayNode network = node.putArray("Network");
+        List.of("bridge", "host", "ipvlan", "macvlan", "null", "overlay").forEach(network::add);
+        node.putNull("Authorization");
+        ArrayNode drivers = node.putArray("Log");
+        List.of("fluentd", "gelf", "journald", "json-file", "local", "syslog").forEach(drivers::add);
+    }
+
+    private void describe(ObjectNode node, HostFacts host) {
+        node.put("KernelVersion", host.kernel());
+        node.put("OperatingSystem", host.system());
+        node.put("OSVersion", host.systemVersion());
+        node.put("OSType", "linux");
+        node.put("Architecture", HostFacts.machine());
+        node.put("IndexServerAddress", HUB);
+        ObjectNode registries = node.putObject("RegistryConfig");
+        ArrayNode ranges = registries.putArray("InsecureRegistryCIDRs");
+        EngineFacts.Settings settings = facts.settings().get();
+        settings.insecureRegistries().forEach(ranges::add);
+        ObjectNode hub = registries.putObject("IndexConfigs").putObject("docker.io");
+        hub.put("Name", "docker.io");
+        ArrayNode mirrors = hub.putArray("Mirrors");
+        hub.put("Secure", true);
+        hub.put("Official", true);
+        ArrayNode all = registries.putArray("Mirrors");
+        // Like dockerd, shows mirrors with a slash at the end.
+        settings.registryMirrors().stream()
+                .map(mirror -> mirror.replaceFirst("/*$", "/"))
+                .forEach(mirror -> {
+                    mirrors.add(mirror);
+                    all.add(mirror);
+                });
+        node.put("NCPU", host.cpus());
+        node.put("MemTotal", host.memoryBytes());
+        node.putNull("GenericResources");
+        node.put("DockerRootDir", facts.dataRoot().toString());
+        node.put("HttpProxy", withoutLogin(settings, "http-proxy"));
+        node.put("HttpsProxy", withoutLogin(settings, "https-proxy"));
+        node.put("NoProxy", withoutLogin(settings, "no-proxy"));
+        node.put("Name", host.hostname());
+        ArrayNode labels = node.putArray("Labels");
+        settings.labels().forEach((name, value) -> labels.add(name + "=" + value));
+        node.put("ExperimentalBuild", false);
+        node.put("ServerVersion", facts.version());
+    }
+
+    /// Hides the password in a proxy's URL, like dockerd.
+    private static String withoutLogin(EngineFacts.Settings settings, String proxy) {
+        return settings.proxies().getOrDefault(proxy, "").replaceFirst("//[^/@]*@", "//xxxxx:xxxxx@");
+    }
+
+    private void ids(ObjectNode node) {
+        ObjectNode runtimes = node.putObject("Runtimes");
+        containers
+                .defaults()
+                .runtimes()
+                .present()
+                .forEach((name, program) -> runtimes.putObject(name)
+                        .put(program.startsWith("io.containerd.") ? "runtimeType" : "path", program));
+        node.put("DefaultRuntime", containers.defaults().runtimes().usual());
+        node.putObject("ContainerdCommit").put("ID", facts.containerdVersion());
+        node.putObject("RuncCommit").put("ID", facts.runcVersion());
+        node.putObject("InitCommit").put("ID", "");
+    }
+
+    /// Answers without a quorum too: omits what cannot be read, and gives the reason.
+    private ObjectNode swarm() {
+        // Read first, because it waits until the membership has been restored after a restart.
+        Standing standing = swarm.standing();
+        Swarm.Membership membership = swarm.membership();
+        ObjectNode node = JsonBodies.object();
+        node.put("NodeID", membership.nodeId());
+        node.put("NodeAddr", membership.nodeAddress());
+        node.put("LocalNodeState", membership.state());
+        node.put("ControlAvailable", membership.control());
+        node.put("Error", membership.error());
+        if (membership.managers().isEmpty()) {
+            node.putNull("RemoteManagers");
+        } else {
+            ArrayNode managers = node.putArray("RemoteManagers");
+            membership
+                    .managers()
+                    .forEach(peer ->
+                            managers.addObject().put("NodeID", peer.nodeId()).put("Addr", peer.address()));
+        }
+        if (standing instanceof Standing.Manager && membership.error().isEmpty()) {
+            try {
+                addState(node, swarm.view());
+            } catch (HttpRefusal refusal) {
+                node.put("Error", refusal.message());
+            } catch (IOException failure) {
+                node.put("Error", String.valueOf(failure.getMessage()));
+            }
+        }
+        return node;
+    }
+
+    private static void addState(ObjectNode node, View view) {
+        node.put("Nodes", view.nodes().size());
+        node.put("Managers", view.managers().size());
+        view.cluster().ifPresent(cluster -> node.set("Cluster", ApiJson.cluster(cluster)));
+    }
+}

@@ -1,0 +1,195 @@
+package io.panal.node.host;
+
+import io.panal.containers.build.Build;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+
+/// Directories for `RUN --mount=type=cache`: one for each id, kept until they are pruned.
+///
+/// A new cache is filled under a temporary name, so that an existing one is always complete. Thread-safe.
+public final class BuildCaches {
+    private static final String NEW = "new-";
+    private static final int ALONE = -1;
+
+    private final Path root;
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Condition freed = lock.newCondition();
+    /// How many builds use each cache; [#ALONE] for exclusive use.
+    private final Map<String, Integer> users = new HashMap<>();
+
+    /// @param root created with the first cache
+    public BuildCaches(Path root) {
+        this.root = root;
+    }
+
+    Path root() {
+        return root;
+    }
+
+    /// A cache in use; close it to release it.
+    final class Use implements AutoCloseable {
+        private final String name;
+
+        private Use(String name) {
+            this.name = name;
+        }
+
+        Path files() {
+            return root.resolve(name);
+        }
+
+        @Override
+        public void close() {
+            lock.lock();
+            try {
+                users.merge(name, ALONE, (now, _) -> now <= 1 ? 0 : now - 1);
+                users.remove(name, 0);
+                freed.signalAll();
+            } finally {
+                lock.unlock();
+            }
+        }
+    }
+
+    /// Waits until the cache is free for the requested kind of sharing.
+    Use use(Build.Mount.Cache wanted) throws IOException, InterruptedException {
+        Use use = new Use(claimed(hash(wanted.id()), wanted.sharing()));
+        try {
+            if (!Files.exists(use.files())) {
+                make(wanted, use.files());
+            }
+            return use;
+        } catch (IOException | RuntimeException failed) {
+            use.close();
+            throw failed;
+        }
+    }
+
+    private String claimed(String name, Build.Sharing sharing) throws InterruptedException {
+        lock.lockInterruptibly();
+        try {
+            String claimed = name;
+            if (sharing == Build.Sharing.PRIVATE) {
+                for (int i = 1; users.containsKey(claimed); i++) {
+                    claimed = name + "-" + i;
+                }
+            }
+            while (sharing == Build.Sharing.SHARED
+                    ? users.getOrDefault(claimed, 0) == ALONE
+                    : users.containsKey(claimed)) {
+                freed.await();
+            }
+            users.put(claimed, sharing == Build.Sharing.SHARED ? users.getOrDefault(claimed, 0) + 1 : ALONE);
+            return claimed;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void make(Build.Mount.Cache wanted, Path place) throws IOException {
+        Path begun = Files.createDirectories(root.resolve(NEW + UUID.randomUUID()));
+        try {
+            wanted.fill().into(begun);
+            Files.setAttribute(begun, "unix:uid", (int) wanted.access().user());
+            Files.setAttribute(begun, "unix:gid", (int) wanted.access().group());
+            Files.setAttribute(begun, "unix:mode", wanted.access().mode());
+            if (!Files.exists(place)) {
+                // Of several builds that share a new cache, the first one fills it.
+                lock.lock();
+                try {
+                    if (!Files.exists(place)) {
+                        Files.move(begun, place, StandardCopyOption.ATOMIC_MOVE);
+                    }
+                } finally {
+                    lock.unlock();
+                }
+            }
+        } finally {
+            delete(begun);
+        }
+    }
+
+    private static String hash(String id) {
+        try {
+            byte[] hash = MessageDigest.getInstance("SHA-256").digest(id.getBytes(StandardCharsets.UTF_8));
+            return HexFormat.of().formatHex(hash);
+        } catch (NoSuchAlgorithmException absent) {
+            throw new IllegalStateException("every Java has SHA-256", absent);
+        }
+    }
+
+    /// Deletes the caches that no build uses.
+    ///
+    /// @param deleted receives their names
+    /// @return size of their files in bytes
+    public long prune(List<String> deleted) throws IOException {
+        long bytes = 0;
+        for (Path place : places()) {
+            String name = String.valueOf(place.getFileName());
+            Path gone = root.resolve(NEW + UUID.randomUUID());
+            lock.lock();
+            try {
+                if (name.startsWith(NEW) || users.containsKey(name)) {
+                    continue;
+                }
+                Files.move(place, gone, StandardCopyOption.ATOMIC_MOVE);
+            } finally {
+                lock.unlock();
+            }
+            bytes += delete(gone);
+            deleted.add(name);
+        }
+        return bytes;
+    }
+
+    /// Deletes incomplete caches that a killed daemon left. Call it before the first use.
+    void clearLeftovers() throws IOException {
+        for (Path place : places()) {
+            if (String.valueOf(place.getFileName()).startsWith(NEW)) {
+                long _ = delete(place);
+            }
+        }
+    }
+
+    private List<Path> places() throws IOException {
+        List<Path> places = new ArrayList<>();
+        if (Files.isDirectory(root)) {
+            try (DirectoryStream<Path> all = Files.newDirectoryStream(root)) {
+                all.forEach(places::add);
+            }
+        }
+        return places;
+    }
+
+    /// Deletes a directory and its contents.
+    ///
+    /// @return size of its files in bytes
+    public static long delete(Path directory) throws IOException {
+        long bytes = 0;
+        if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
+            try (var files = Files.walk(directory)) {
+                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
+                    bytes += Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) ? Files.size(file) : 0;
+                    Files.deleteIfExists(file);
+                }
+            }
+        }
+        return bytes;
+    }
+}

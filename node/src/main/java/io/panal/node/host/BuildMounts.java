@@ -1,0 +1,112 @@
+package io.panal.node.host;
+
+import io.panal.containers.build.Build;
+import io.panal.containers.build.BuildException;
+import io.panal.containers.plan.MountPlan;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// The mounts of one command of a build, released when it ends. Not thread-safe.
+public final class BuildMounts implements AutoCloseable {
+    private final Path secrets;
+    private final List<MountPlan> plans = new ArrayList<>();
+    private final Map<String, BuildCaches.Use> caches = new HashMap<>();
+
+    /// Waits for caches that other builds use exclusively.
+    static BuildMounts of(List<Build.Mount> wanted, BuildCaches caches, Path secrets)
+            throws IOException, InterruptedException {
+        BuildMounts mounts = new BuildMounts(secrets);
+        try {
+            mounts.take(wanted, caches);
+            for (Build.Mount each : wanted) {
+                mounts.plans.add(mounts.plan(each));
+            }
+            return mounts;
+        } catch (IOException | InterruptedException | RuntimeException failed) {
+            mounts.close();
+            throw failed;
+        }
+    }
+
+    private BuildMounts(Path secrets) {
+        this.secrets = secrets;
+    }
+
+    List<MountPlan> plans() {
+        return List.copyOf(plans);
+    }
+
+    /// All builds lock caches in the same order, which prevents deadlocks.
+    private void take(List<Build.Mount> wanted, BuildCaches caches) throws IOException, InterruptedException {
+        List<Build.Mount.Cache> sorted = new ArrayList<>();
+        for (Build.Mount each : wanted) {
+            if (each instanceof Build.Mount.Cache cache) {
+                sorted.add(cache);
+            }
+        }
+        // If a cache is mounted twice, the stricter sharing mode applies.
+        sorted.sort(Comparator.comparing(Build.Mount.Cache::id)
+                .thenComparing(Build.Mount.Cache::sharing, Comparator.reverseOrder()));
+        for (Build.Mount.Cache cache : sorted) {
+            if (!this.caches.containsKey(cache.id())) {
+                this.caches.put(cache.id(), caches.use(cache));
+            }
+        }
+    }
+
+    private MountPlan plan(Build.Mount wanted) throws IOException {
+        return switch (wanted) {
+            case Build.Mount.Files(Path source, String target, boolean readOnly) ->
+                new MountPlan.Bind(source.toString(), target, readOnly, "");
+            case Build.Mount.Memory(String target, long sizeBytes) -> new MountPlan.Memory(target, sizeBytes, 0);
+            case Build.Mount.Cache cache -> {
+                BuildCaches.Use use = caches.get(cache.id());
+                if (use == null) {
+                    throw new IllegalStateException("not taken: " + cache.id());
+                }
+                yield new MountPlan.Bind(use.files().toString(), cache.target(), cache.readOnly(), "");
+            }
+            case Build.Mount.Secret secret -> new MountPlan.Bind(write(secret).toString(), secret.target(), true, "");
+        };
+    }
+
+    private Path write(Build.Mount.Secret secret) throws IOException {
+        if (!Files.getFileStore(inMemory()).type().equals("tmpfs")) {
+            throw new BuildException("cannot mount the build secret: %s is not a tmpfs".formatted(inMemory()));
+        }
+        Path directory = Files.createDirectories(
+                secrets, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        Path file = Files.createTempFile(directory, "secret-", "");
+        try (FileChannel out = FileChannel.open(file, StandardOpenOption.WRITE)) {
+            ByteBuffer content = secret.content().duplicate();
+            while (content.hasRemaining()) {
+                int _ = out.write(content);
+            }
+        }
+        Files.setAttribute(file, "unix:uid", (int) secret.access().user());
+        Files.setAttribute(file, "unix:gid", (int) secret.access().group());
+        Files.setAttribute(file, "unix:mode", secret.access().mode());
+        return file;
+    }
+
+    /// Returns a directory in memory, for files that must never be written to a disk.
+    public static Path inMemory() {
+        return Path.of("/dev/shm");
+    }
+
+    @Override
+    public void close() throws IOException {
+        caches.values().forEach(BuildCaches.Use::close);
+        long _ = BuildCaches.delete(secrets);
+    }
+}

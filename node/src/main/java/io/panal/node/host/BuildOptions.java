@@ -1,0 +1,56 @@
+package io.panal.node.host;
+
+import io.panal.containers.plan.ContainersException;
+import io.panal.containers.plan.HostPlan;
+import io.panal.core.api.HostRequests;
+import io.panal.core.codec.Codec;
+import io.panal.core.host.BuildParameters;
+import io.panal.core.host.HostConfig;
+import java.util.List;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/// Converts options of `docker build` to the `HostConfig` of the containers that run its commands.
+public final class BuildOptions {
+    private BuildOptions() {}
+
+    /// @throws ContainersException for an option that builds do not support
+    public static HostConfig of(BuildParameters.Commands asked) throws ContainersException {
+        if (!asked.securityopt().isEmpty()) {
+            throw ContainersException.invalid("security options are not supported on linux");
+        }
+        if (!List.of("", "default").contains(asked.isolation())) {
+            throw ContainersException.invalid("unsupported isolation: \"%s\"".formatted(asked.isolation()));
+        }
+        BuildParameters.Room room = asked.room();
+        ObjectNode host = JsonNodeFactory.instance
+                .objectNode()
+                .put("Memory", room.memory())
+                .put("MemorySwap", room.memswap())
+                .put("ShmSize", room.shmsize())
+                .put("CpuShares", room.cpushares())
+                .put("CpuPeriod", room.cpuperiod())
+                .put("CpuQuota", room.cpuquota())
+                .put("CpusetCpus", room.cpusetcpus())
+                .put("CpusetMems", room.cpusetmems())
+                .put("CgroupParent", asked.cgroupparent());
+        ArrayNode hosts = host.putArray("ExtraHosts");
+        List.of(asked.extrahosts().split(",", -1)).forEach(hosts::add);
+        host.set("Ulimits", Codec.JSON.tree(asked.ulimits()));
+        HostConfig options =
+                HostRequests.read(host.toString(), HostConfig.class).body();
+        // Fails before the build begins, not at its first command.
+        var _ = ContainerCreation.limits(options);
+        var _ = IsolationOptions.of(options, SecurityOptions.of(List.of()));
+        return options;
+    }
+
+    /// Applies the options to the plan of a build's container.
+    static HostPlan applied(HostConfig host, HostPlan plan) throws ContainersException {
+        return plan.named(plan.names()
+                        .knowing(ContainerCreation.hosts(host.names().extraHosts())))
+                .limited(ContainerCreation.limits(host))
+                .confined(IsolationOptions.of(host, SecurityOptions.of(List.of())));
+    }
+}

@@ -1,0 +1,181 @@
+package io.panal.node.host;
+
+import io.panal.containers.build.Build;
+import io.panal.containers.build.BuildException;
+import io.panal.containers.lifecycle.Attachment;
+import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.lifecycle.OutputReceiver;
+import io.panal.containers.plan.Container;
+import io.panal.containers.plan.ContainerPlan;
+import io.panal.containers.plan.HealthPlan;
+import io.panal.containers.plan.HostPlan;
+import io.panal.containers.plan.LogPlan;
+import io.panal.containers.plan.NetworkPlan;
+import io.panal.containers.plan.ProcessPlan;
+import io.panal.core.host.HostConfig;
+import io.panal.kernel.system.SingleUseThread;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Runs the commands of builds, each in its own container, which is removed after its files have been read.
+public final class BuildRuns implements Build.Runs {
+    private static final Logger LOG = System.getLogger(BuildRuns.class.getName());
+    private static final HealthPlan NO_HEALTH_CHECK =
+            new HealthPlan(List.of("NONE"), Duration.ZERO, Duration.ZERO, Duration.ZERO, Duration.ZERO, 0);
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    private final ContainerServices host;
+    private final Containers containers;
+    private final String mode;
+    private final boolean hasHostNetwork;
+    private final HostConfig options;
+
+    /// For builds whose client can allow the host's network only through the network mode.
+    public BuildRuns(ContainerServices host, String mode, HostConfig options) {
+        this(host, mode, false, options);
+    }
+
+    /// @param mode network mode, as in `docker build --network`
+    /// @param hasHostNetwork whether a command may use the host's network, as with the mode `host`
+    /// @param options see [BuildOptions]
+    public BuildRuns(ContainerServices host, String mode, boolean hasHostNetwork, HostConfig options) {
+        this.hasHostNetwork = hasHostNetwork || mode.equals("host");
+        this.host = host;
+        this.containers = host.containers();
+        this.mode = mode;
+        this.options = options;
+    }
+
+    @Override
+    public <T> T run(Build.Command command, Build.Step step, Build.After<T> after)
+            throws IOException, InterruptedException {
+        byte[] bytes = new byte[32];
+        RANDOM.nextBytes(bytes);
+        String id = HexFormat.of().formatHex(bytes);
+        String brief = id.substring(0, 12);
+        Path secrets = BuildMounts.inMemory().resolve(secrets(host) + brief);
+        try (BuildMounts mounts = BuildMounts.of(command.mounts(), host.caches(), secrets);
+                var name = containers.reserveName(id, ContainerNames.candidates(RANDOM))) {
+            try {
+                Container _ =
+                        containers.create(plan(id, name.name(), brief, command).mounting(mounts.plans()));
+                step.note(" ---> Running in " + brief);
+                int code = runs(id, step.output());
+                if (code != 0) {
+                    throw new BuildException(
+                            "The command '%s' returned a non-zero code: %d"
+                                    .formatted(String.join(" ", command.arguments()), code),
+                            code);
+                }
+                T seen = after.look(id);
+                step.note(" ---> Removed intermediate container " + brief);
+                return seen;
+            } finally {
+                remove(host, id);
+            }
+        }
+    }
+
+    /// Returns the beginning of the names of directories that hold secrets while a build's command runs.
+    public static String secrets(ContainerServices host) {
+        String own = host.caches().root().toAbsolutePath().toString();
+        return "panal-build-%08x-".formatted(own.hashCode());
+    }
+
+    /// Removes containers and secrets that a killed daemon left. Call it before the first build.
+    public static void clearLeftovers(ContainerServices host) {
+        for (Container container : host.containers().list()) {
+            if (OwnContainers.isOfBuild(container)) {
+                remove(host, container.id());
+            }
+        }
+        try {
+            host.caches().clearLeftovers();
+            try (DirectoryStream<Path> left = Files.newDirectoryStream(BuildMounts.inMemory(), secrets(host) + "*")) {
+                for (Path each : left) {
+                    long _ = BuildCaches.delete(each);
+                }
+            }
+        } catch (IOException failed) {
+            LOG.log(Level.WARNING, "could not remove what a build left", failed);
+        }
+    }
+
+    private ContainerPlan plan(String id, String name, String brief, Build.Command command) throws IOException {
+        ProcessPlan process = new ProcessPlan(
+                Optional.of(List.of()),
+                Optional.of(command.arguments()),
+                command.environment(),
+                Optional.of(command.directory().isEmpty() ? "/" : command.directory()),
+                Optional.of(command.user()),
+                Optional.empty(),
+                false,
+                false,
+                Optional.empty());
+        NetworkPlan network = switch (command.network().isEmpty() ? mode : command.network()) {
+            case "none" -> new NetworkPlan.Isolated();
+            case "host" -> {
+                // The author of the Dockerfile may be a stranger to the user who builds it.
+                if (!hasHostNetwork) {
+                    throw new BuildException(
+                            "network.host is not allowed: build with --allow network.host if the Dockerfile may use this host's network");
+                }
+                yield new NetworkPlan.Host();
+            }
+            case "", "default", "bridge", "sandbox" -> host.networks().attachByDefault(id, brief);
+            default ->
+                throw new BuildException(
+                        "a build on network %s is not supported: leave it out, or use none or host".formatted(mode));
+        };
+        return ContainerPlan.of(id, name, command.image())
+                .running(process)
+                .labelled(Map.of(OwnContainers.BUILD_LABEL, ""))
+                .on(BuildOptions.applied(options, HostPlan.standard(id))
+                        .connected(network)
+                        .logging(new LogPlan(false, 0, 1))
+                        .watched(Optional.of(NO_HEALTH_CHECK)));
+    }
+
+    private int runs(String id, OutputReceiver output) throws IOException, InterruptedException {
+        try (Attachment attachment = containers.attach(id)) {
+            Thread reader = Thread.ofVirtual().name("build-output").start(() -> forward(attachment, output));
+            boolean _ = containers.start(id);
+            int code = containers.await(id);
+            reader.join();
+            return code;
+        }
+    }
+
+    private static void forward(Attachment attachment, OutputReceiver output) {
+        try {
+            attachment.forward(output);
+        } catch (IOException failed) {
+            LOG.log(Level.DEBUG, "could not send a build step's output", failed);
+        }
+    }
+
+    /// Also runs after an interruption, because nothing else would remove the container.
+    private static void remove(ContainerServices host, String id) {
+        try {
+            boolean _ = SingleUseThread.run(() -> {
+                if (host.containers().find(id).isPresent()) {
+                    host.containers().remove(id, true);
+                }
+                host.networks().detach(id);
+                return true;
+            });
+        } catch (IOException failed) {
+            LOG.log(Level.WARNING, "could not remove a build's container id=" + id, failed);
+        }
+    }
+}

@@ -1,0 +1,53 @@
+package io.panal.node.host;
+
+import io.panal.network.local.LocalNetwork;
+import io.panal.network.local.LocalNetworks;
+import io.panal.network.local.NetworkIds;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/// The networks that exist without anybody having created them.
+public final class BuiltInNetworks {
+    public static final String GATEWAY = "docker_gwbridge";
+    private static final List<Own> ALL =
+            List.of(new Own(GATEWAY, "bridge"), new Own("host", "host"), new Own("none", "null"));
+
+    private final LocalNetworks local;
+
+    public BuiltInNetworks(LocalNetworks local) {
+        this.local = local;
+    }
+
+    /// One of these networks, other than the default bridge.
+    public record Own(String name, String driver) {
+        public String id() {
+            return NetworkIds.derived(name);
+        }
+
+        private boolean isCalled(String text) {
+            return name.equals(text) || (text.length() > 3 && id().startsWith(text));
+        }
+    }
+
+    /// Returns the networks that exist now: the tasks' bridge to the outside exists only after a task has needed
+    /// it.
+    public List<Own> all() throws IOException {
+        boolean isMade = local.gatewayAddress().isPresent();
+        return ALL.stream().filter(own -> isMade || !own.name().equals(GATEWAY)).toList();
+    }
+
+    public Optional<Own> called(String text) throws IOException {
+        return all().stream().filter(own -> own.isCalled(text)).findFirst();
+    }
+
+    /// Returns the name of a network that users can neither create nor remove, including the default bridge.
+    public static Optional<String> predefined(String text) {
+        boolean isDefault = text.equals(LocalNetwork.DEFAULT)
+                || (text.length() > 3
+                        && NetworkIds.derived(LocalNetwork.DEFAULT).startsWith(text));
+        return isDefault
+                ? Optional.of(LocalNetwork.DEFAULT)
+                : ALL.stream().filter(own -> own.isCalled(text)).map(Own::name).findFirst();
+    }
+}

@@ -1,0 +1,96 @@
+package io.panal.node.host;
+
+import io.panal.containers.plan.Container;
+import io.panal.network.local.LocalNetwork;
+import io.panal.network.local.LocalNetworks;
+import io.panal.network.local.NetworkIds;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Remembers the networks for which a connect event was published, to publish the matching disconnect events.
+///
+/// Used only by [ContainerWatch], on the thread of the containers' listener.
+public final class ConnectEvents {
+    private final EventFeed feed;
+    /// Networks by container id and network id.
+    private final Map<String, Map<String, Joined>> joined = new HashMap<>();
+
+    /// @param type bridge or overlay
+    public record Joined(String id, String name, String type) {}
+
+    ConnectEvents(EventFeed feed) {
+        this.feed = feed;
+    }
+
+    static EngineEvent event(Joined network, String action, String container, Instant at) {
+        return new EngineEvent(
+                "network",
+                action,
+                network.id(),
+                Map.of("container", container, "name", network.name(), "type", network.type()),
+                "local",
+                at);
+    }
+
+    /// Registers a container that already runs since an earlier daemon.
+    void register(Container container, LocalNetworks local) {
+        ContainerDetails details = ContainerDetails.of(container);
+        ofTask(details).forEach(network -> add(container.id(), network));
+        for (EndpointSettings endpoint : details.endpoints()) {
+            local.find(endpoint.network())
+                    .ifPresent(network -> add(container.id(), new Joined(network.id(), network.name(), "bridge")));
+        }
+    }
+
+    /// Handles a container's start. For a user's container, connect events were published before.
+    void started(Container container, Instant at) {
+        for (Joined network : ofTask(ContainerDetails.of(container))) {
+            add(container.id(), network);
+            feed.publish(event(network, "connect", container.id(), at));
+        }
+    }
+
+    private static List<Joined> ofTask(ContainerDetails details) {
+        if (details.task().isEmpty() || details.networkMode().equals("host")) {
+            return List.of();
+        }
+        List<Joined> overlays = details.taskNetworks().stream()
+                .map(network -> new Joined(network.id(), network.name(), "overlay"))
+                .toList();
+        // The default network may not exist yet; its name and id are always the same.
+        var bridge = new Joined(NetworkIds.derived(LocalNetwork.DEFAULT), LocalNetwork.DEFAULT, "bridge");
+        return overlays.isEmpty() ? List.of(bridge) : overlays;
+    }
+
+    /// Handles a published network event.
+    void published(EngineEvent event) {
+        String container = event.attributes().getOrDefault("container", "");
+        if (!event.type().equals("network") || container.isEmpty()) {
+            return;
+        }
+        Joined network = new Joined(
+                event.id(),
+                event.attributes().getOrDefault("name", ""),
+                event.attributes().getOrDefault("type", ""));
+        if (event.action().equals("connect")) {
+            add(container, network);
+        } else {
+            joined.getOrDefault(container, new HashMap<>()).remove(network.id());
+        }
+    }
+
+    private void add(String container, Joined network) {
+        joined.computeIfAbsent(container, _ -> new LinkedHashMap<>()).put(network.id(), network);
+    }
+
+    /// Publishes disconnect events for all networks of a container.
+    void ended(String container, Instant at) {
+        Map<String, Joined> left = joined.remove(container);
+        if (left != null) {
+            left.values().forEach(network -> feed.publish(event(network, "disconnect", container, at)));
+        }
+    }
+}

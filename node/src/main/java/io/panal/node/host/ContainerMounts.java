@@ -1,0 +1,276 @@
+package io.panal.node.host;
+
+import io.panal.containers.plan.Container;
+import io.panal.containers.plan.ContainersException;
+import io.panal.containers.plan.MountPlan;
+import io.panal.containers.specification.KernelVersion;
+import io.panal.containers.specification.Volumes;
+import io.panal.containers.store.ImageConfiguration;
+import io.panal.containers.store.StoredImage;
+import io.panal.core.host.HostConfig;
+import io.panal.core.model.ContainerSpec;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// The mounts of a container: `-v`, `--mount`, `--tmpfs`, and the volumes that its image asks for.
+///
+/// An instance serves one request.
+final class ContainerMounts {
+    /// Options that may follow the target of a bind mount.
+    private static final Pattern OPTION =
+            Pattern.compile("ro|rw|z|Z|nocopy|r?(private|shared|slave)|consistent|cached|delegated");
+
+    private static final ContainerSpec.Mount.BindOptions USUAL =
+            new ContainerSpec.Mount.BindOptions("", false, false, false, false);
+
+    private static final Path ROOT = Path.of("/");
+
+    private final ContainerVolumes volumes;
+    private final ContainerLookup lookup;
+    private final ImageNames images;
+    private final List<Volumes.Volume> anonymous = new ArrayList<>();
+
+    ContainerMounts(ContainerVolumes volumes, ContainerLookup lookup, ImageNames images) {
+        this.images = images;
+        this.volumes = volumes;
+        this.lookup = lookup;
+    }
+
+    List<MountPlan> of(ContainerDetails details, ImageConfiguration image) throws IOException {
+        Map<String, MountPlan> mounts = new LinkedHashMap<>();
+        HostConfig.Files files = details.hostConfig().files();
+        for (String bind : files.binds()) {
+            MountPlan mount = bind(bind);
+            Optional<String> mistake = mistake(mount);
+            if (mistake.isPresent()) {
+                String type = mount instanceof MountPlan.Bind ? "bind" : "volume";
+                throw ContainersException.invalid(
+                        "invalid volume specification: '%s': invalid mount config for type \"%s\": %s"
+                                .formatted(bind, type, mistake.get()));
+            }
+            add(mounts, mount);
+        }
+        for (ContainerSpec.Mount mount : files.mounts()) {
+            add(mounts, mount(mount));
+        }
+        for (var entry : files.tmpfs().entrySet()) {
+            add(mounts, memory(entry.getKey(), entry.getValue()));
+        }
+        for (String from : files.volumesFrom()) {
+            others(from).forEach(mount -> mounts.putIfAbsent(mount.target(), mount));
+        }
+        for (String target : details.config().volumes().keySet()) {
+            anonymous(mounts, target);
+        }
+        for (String target : image.volumes()) {
+            anonymous(mounts, target);
+        }
+        return List.copyOf(mounts.values());
+    }
+
+    /// Removes the anonymous volumes that [#of] has created, unless one of these containers uses them.
+    void discard(List<Container> existing) throws IOException {
+        for (Volumes.Volume volume : anonymous) {
+            String data = volume.data().toString();
+            if (existing.stream().noneMatch(container -> ContainerVolumes.uses(container, data))) {
+                volumes.remove(volume.name());
+            }
+        }
+    }
+
+    /// Returns the volumes and bind mounts of another container.
+    ///
+    /// @param from its name or id, optionally followed by `:ro` to mount them read-only, or by `:rw`
+    private List<MountPlan> others(String from) throws ContainersException {
+        String[] parts = from.split(":", 2);
+        if (parts.length == 2 && !List.of("ro", "rw", "z", "Z").contains(parts[1])) {
+            throw ContainersException.invalid("invalid mode for volumes-from: " + parts[1]);
+        }
+        boolean readOnly = parts.length == 2 && parts[1].equals("ro");
+        return lookup.beside(parts[0]).plan().mounts().stream()
+                .<MountPlan>flatMap(mount -> switch (mount) {
+                    case MountPlan.Volume own ->
+                        Stream.of(new MountPlan.Volume(
+                                own.source(), own.target(), readOnly || own.readOnly(), own.copy(), own.subpath()));
+                    case MountPlan.Bind own ->
+                        Stream.of(new MountPlan.Bind(
+                                own.source(),
+                                own.target(),
+                                readOnly || own.readOnly(),
+                                own.propagation(),
+                                own.below()));
+                    case MountPlan.Image own -> Stream.of(own);
+                    case MountPlan.Memory _ -> Stream.empty();
+                })
+                .toList();
+    }
+
+    /// @param options mount(8) options, separated by commas
+    private static MountPlan memory(String target, String options) {
+        return new MountPlan.Memory(target, 0, 0, options.isEmpty() ? List.of() : List.of(options.split(",")));
+    }
+
+    private static Optional<String> mistake(MountPlan mount) {
+        String target = mount.target();
+        if (!target.startsWith("/")) {
+            return Optional.of("invalid mount path: '%s' mount path must be absolute".formatted(target));
+        }
+        return Path.of(target).normalize().equals(ROOT)
+                ? Optional.of("invalid specification: destination can't be '/'")
+                : Optional.empty();
+    }
+
+    private static void add(Map<String, MountPlan> mounts, MountPlan mount) throws ContainersException {
+        Optional<String> mistake = mistake(mount);
+        if (mistake.isPresent()) {
+            throw ContainersException.invalid(mistake.get());
+        }
+        if (mounts.putIfAbsent(mount.target(), mount) != null) {
+            throw ContainersException.invalid("Duplicate mount point: " + mount.target());
+        }
+    }
+
+    private void anonymous(Map<String, MountPlan> mounts, String target) throws IOException {
+        if (!mounts.containsKey(target)) {
+            mounts.put(target, new MountPlan.Volume(fresh(), target, false, true));
+        }
+    }
+
+    private String fresh() throws IOException {
+        Volumes.Volume volume = volumes.ensure(Volumes.Wish.of(Volumes.freshName()), Map.of());
+        anonymous.add(volume);
+        return volume.data().toString();
+    }
+
+    /// Reads `source:target[:options]`; a source that is not a path is a volume's name.
+    private MountPlan bind(String text) throws IOException {
+        String[] parts = text.split(":", 3);
+        if (parts.length == 1) {
+            return new MountPlan.Volume(fresh(), parts[0], false, true);
+        }
+        List<String> options = parts.length == 3 ? List.of(parts[2].split(",")) : List.of();
+        if (!options.stream().allMatch(option -> OPTION.matcher(option).matches())) {
+            throw ContainersException.invalid("invalid mode: " + parts[2]);
+        }
+        boolean readOnly = options.contains("ro");
+        if (parts[0].startsWith("/")) {
+            // With `-v`, dockerd creates a missing directory.
+            Path source = volumes.found(parts[0]);
+            Files.createDirectories(existing(source));
+            return new MountPlan.Bind(source.toString(), parts[1], readOnly, propagation(options));
+        }
+        var wish = Volumes.Wish.of(parts[0]);
+        String data = volumes.ensure(wish, Map.of()).data().toString();
+        return new MountPlan.Volume(data, parts[1], readOnly, !options.contains("nocopy"));
+    }
+
+    /// Returns the path if it is missing, otherwise the root: creating that has no effect, even if the path is a
+    /// file.
+    private static Path existing(Path path) {
+        return Files.exists(path) ? Path.of("/") : path;
+    }
+
+    private static String propagation(List<String> options) {
+        return options.stream()
+                .filter(option -> option.endsWith("private") || option.endsWith("shared") || option.endsWith("slave"))
+                .findFirst()
+                .orElse("");
+    }
+
+    private static MountPlan.Below below(ContainerSpec.Mount.BindOptions options) throws ContainersException {
+        if (options.readOnlyForceRecursive() && !KernelVersion.hasDeepReadOnly()) {
+            throw ContainersException.invalid(
+                    "ReadOnlyForceRecursive needs Linux 5.12 or later: this kernel would leave submounts writable");
+        }
+        if (options.nonRecursive()) {
+            return MountPlan.Below.ABSENT;
+        }
+        return options.readOnlyNonRecursive() ? MountPlan.Below.WRITABLE : MountPlan.Below.SAME;
+    }
+
+    private MountPlan image(ContainerSpec.Mount mount) throws IOException {
+        String subpath = mount.imageOptions()
+                .map(ContainerSpec.Mount.ImageOptions::subpath)
+                .orElse("");
+        if (mount.source().isEmpty()) {
+            throw wrong(mount, "field Source must not be empty");
+        }
+        if (!subpath.isEmpty() && !isWithin(Path.of(subpath))) {
+            throw wrong(mount, "subpath must be a relative path within the volume");
+        }
+        StoredImage image = images.require(mount.source());
+        return new MountPlan.Image(
+                mount.source(),
+                image.digest(),
+                image.layers().isEmpty() ? "" : image.layers().getLast().chain(),
+                mount.target(),
+                subpath.isEmpty() ? Optional.empty() : Optional.of(subpath));
+    }
+
+    private static boolean isWithin(Path subpath) {
+        return !subpath.isAbsolute() && !subpath.normalize().startsWith("..");
+    }
+
+    private static ContainersException wrong(ContainerSpec.Mount mount, String why) {
+        return ContainersException.invalid("invalid mount config for type \"%s\": %s".formatted(mount.type(), why));
+    }
+
+    private MountPlan mount(ContainerSpec.Mount mount) throws IOException {
+        if (mount.imageOptions().isPresent() && !mount.type().equals("image")) {
+            throw wrong(mount, "field ImageOptions must not be specified");
+        }
+        return switch (mount.type()) {
+            case "bind" -> bind(mount, mount.bindOptions().orElse(USUAL));
+            case "volume" -> volume(mount);
+            case "image" -> image(mount);
+            case "tmpfs" -> {
+                var options = mount.tmpfsOptions().orElse(new ContainerSpec.Mount.TmpfsOptions(0, 0, List.of()));
+                yield new MountPlan.Memory(
+                        mount.target(),
+                        options.sizeBytes(),
+                        options.mode(),
+                        options.options().stream()
+                                .map(pair -> String.join("=", pair))
+                                .toList());
+            }
+            default -> throw wrong(mount, "mount type unknown");
+        };
+    }
+
+    private MountPlan bind(ContainerSpec.Mount mount, ContainerSpec.Mount.BindOptions options) throws IOException {
+        Path source = volumes.found(mount.source());
+        if (options.createMountpoint()) {
+            Files.createDirectories(existing(source));
+        }
+        if (!Files.exists(source)) {
+            throw ContainersException.invalid(
+                    "invalid mount config for type \"bind\": bind source path does not exist: " + mount.source());
+        }
+        return new MountPlan.Bind(
+                source.toString(),
+                mount.target(),
+                mount.readOnly(),
+                options.propagation(),
+                Optional.of(below(options)));
+    }
+
+    private MountPlan volume(ContainerSpec.Mount mount) throws IOException {
+        var wish = Volumes.Wish.of(mount.source(), mount.volumeOptions());
+        Map<String, String> labels = mount.volumeOptions()
+                .map(ContainerSpec.Mount.VolumeOptions::labels)
+                .orElse(Map.of());
+        Volumes.Volume volume = volumes.ensure(wish, labels);
+        if (mount.source().isEmpty()) {
+            anonymous.add(volume);
+        }
+        return wish.mounted(volume, mount);
+    }
+}

@@ -1,0 +1,53 @@
+package io.panal.node.host;
+
+import java.util.Iterator;
+import java.util.List;
+import java.util.random.RandomGenerator;
+import java.util.stream.Stream;
+
+/// Random names for containers: an adjective and a bee.
+public final class ContainerNames {
+    private static final List<String> ADJECTIVES = List.of(
+            "amber", "brave", "bright", "busy", "calm", "clever", "eager", "fair", "gentle", "golden", "happy", "keen",
+            "kind", "lively", "merry", "nimble", "patient", "quick", "quiet", "ready", "steady", "sunny", "swift",
+            "tidy", "warm", "wise");
+    private static final List<String> NOUNS = List.of(
+            "acacia",
+            "apiary",
+            "aster",
+            "bee",
+            "bloom",
+            "borage",
+            "clover",
+            "comb",
+            "drone",
+            "fennel",
+            "heather",
+            "hive",
+            "honey",
+            "lavender",
+            "linden",
+            "meadow",
+            "mint",
+            "nectar",
+            "orchard",
+            "petal",
+            "pollen",
+            "queen",
+            "rosemary",
+            "sage",
+            "thyme",
+            "wax");
+
+    private ContainerNames() {}
+
+    /// An endless sequence of names to try. All but the first end with a number, because there are few pairs.
+    public static Iterator<String> candidates(RandomGenerator random) {
+        return Stream.iterate(pair(random), _ -> pair(random) + random.nextInt(10_000))
+                .iterator();
+    }
+
+    private static String pair(RandomGenerator random) {
+        return ADJECTIVES.get(random.nextInt(ADJECTIVES.size())) + "_" + NOUNS.get(random.nextInt(NOUNS.size()));
+    }
+}

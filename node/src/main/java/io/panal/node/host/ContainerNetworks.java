@@ -1,0 +1,326 @@
+package io.panal.node.host;
+
+import io.panal.containers.plan.Container;
+import io.panal.containers.plan.ContainersException;
+import io.panal.containers.plan.NamesPlan;
+import io.panal.containers.plan.NetworkPlan;
+import io.panal.core.api.Filters;
+import io.panal.core.host.EndpointConfig;
+import io.panal.core.model.Id;
+import io.panal.network.dataplane.Dataplane;
+import io.panal.network.dataplane.Sandbox;
+import io.panal.network.local.LocalNetwork;
+import io.panal.network.local.LocalNetworks;
+import io.panal.network.local.NetworkIds;
+import io.panal.network.local.SwarmAttachments;
+import io.panal.network.plan.Cidr;
+import io.panal.network.plan.TaskNetwork;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The networks of users' own containers: bridges of this host, and published ports.
+public final class ContainerNetworks {
+    private final Optional<Dataplane> dataplane;
+    private final LocalNetworks local;
+    private final SwarmAttachments attachments;
+
+    private ContainerNetworks(Optional<Dataplane> dataplane, LocalNetworks local, SwarmAttachments attachments) {
+        this.dataplane = dataplane;
+        this.local = local;
+        this.attachments = attachments;
+    }
+
+    public ContainerNetworks(Dataplane dataplane, LocalNetworks local, SwarmAttachments attachments) {
+        this(Optional.of(dataplane), local, attachments);
+    }
+
+    /// For a host without a data plane: containers get only a loopback device.
+    public static ContainerNetworks none(LocalNetworks local) {
+        return new ContainerNetworks(Optional.empty(), local, SwarmAttachments.none(local));
+    }
+
+    public LocalNetworks local() {
+        return local;
+    }
+
+    public SwarmAttachments attachments() {
+        return attachments;
+    }
+
+    private static String name(String containerId) {
+        return TaskNetwork.standaloneId(containerId);
+    }
+
+    /// 64 digits; stays the same while the container is on the network.
+    public static String endpointId(String containerId, String network) {
+        return NetworkIds.derived("endpoint " + containerId + " " + network);
+    }
+
+    /// The path that a container's network namespace will have once it is attached.
+    NetworkPlan planned(String containerId) {
+        return dataplane
+                .<NetworkPlan>map(plane -> new NetworkPlan.Joined(
+                        plane.namespace(name(containerId)).toString()))
+                .orElse(new NetworkPlan.Isolated());
+    }
+
+    /// Attaches a container without a user's settings to the default network. Safe to repeat.
+    NetworkPlan attachByDefault(String containerId, String hostname) throws IOException {
+        if (dataplane.isPresent()) {
+            LocalNetwork network = local.defaultNetwork();
+            var settings = new EndpointSettings(network.name(), EndpointConfig.USUAL);
+            var _ = attach(containerId, hostname, NamesPlan.of(hostname), List.of(settings), List.of());
+        }
+        return planned(containerId);
+    }
+
+    /// Attaches a container to its networks and detaches it from all others, before its start or while it runs.
+    ///
+    /// @param linked lines for its hosts file, from [DefaultLinks]
+    /// @return contents for its name files; empty if none of its networks resolves names, and the host's files
+    ///   apply
+    Optional<NamesPlan> attach(Container container, List<String> linked) throws IOException {
+        ContainerDetails details = ContainerDetails.of(container);
+        List<EndpointSettings> endpoints = details.endpoints();
+        for (EndpointSettings endpoint : dataplane.isEmpty() ? endpoints : List.<EndpointSettings>of()) {
+            if (here(endpoint.network()).isEmpty()) {
+                throw ContainersException.missing("network %s not found".formatted(endpoint.network()));
+            }
+        }
+        if (dataplane.isEmpty() || !details.isOnBridges()) {
+            return Optional.empty();
+        }
+        NamesPlan asked = details.names(container.plan().host().names());
+        NamesPlan own = asked.knowing(
+                Stream.concat(asked.hosts().stream(), linked.stream()).toList());
+        Sandbox sandbox = attach(container.id(), container.plan().name(), own, endpoints, ports(details));
+        for (EndpointSettings endpoint : endpoints) {
+            String id = here(endpoint.network()).map(LocalNetwork::id).orElse("");
+            for (Sandbox.Endpoint made : sandbox.endpoints()) {
+                if (made.networkId().equals(id)) {
+                    endpoint.options().apply(sandbox.namespace(), made.device());
+                }
+            }
+        }
+        boolean named = endpoints.stream().anyMatch(each -> !each.network().equals(LocalNetwork.DEFAULT));
+        return Optional.of(named ? resolving(own, sandbox) : listed(own, sandbox));
+    }
+
+    private Sandbox attach(
+            String id, String name, NamesPlan own, List<EndpointSettings> endpoints, List<TaskNetwork.HostPort> ports)
+            throws IOException {
+        Dataplane plane = dataplane.orElseThrow();
+        int asked = 0;
+        try {
+            Map<String, List<Cidr>> leases = lease(id, endpoints);
+            List<TaskNetwork.Attachment> attachments = new ArrayList<>();
+            List<TaskNetwork.Link> links = new ArrayList<>();
+            boolean leadsOut = false;
+            for (EndpointSettings endpoint : endpoints) {
+                List<String> called = endpoint.names(id, name, own.hostname());
+                Optional<LocalNetwork> here = here(endpoint.network());
+                if (here.isPresent()) {
+                    refuseMac(endpoint, here.get());
+                    List<String> addresses = leases.getOrDefault(here.get().id(), List.of()).stream()
+                            .map(Cidr::toString)
+                            .toList();
+                    attachments.add(new TaskNetwork.Attachment(
+                            here.get().id(),
+                            addresses.getFirst(),
+                            called,
+                            addresses.subList(1, addresses.size()),
+                            here.get().onLinkSubnets(),
+                            endpoint.mac(),
+                            endpoint.asked().gwPriority(),
+                            endpoint.options().device()));
+                } else {
+                    asked++;
+                    refuseMac(endpoint);
+                    refuseForSwarm(endpoint);
+                    SwarmAttachments.Lease lease =
+                            this.attachments.lease(name(id), endpoint.network(), endpoint.addresses(), called);
+                    leadsOut |= !lease.internal();
+                    List<String> addresses = lease.addresses();
+                    attachments.add(new TaskNetwork.Attachment(
+                            lease.networkId(),
+                            addresses.getFirst(),
+                            called,
+                            addresses.subList(1, addresses.size()),
+                            lease.onLinkSubnets()));
+                }
+                links.addAll(endpoint.links(attachments.getLast().networkId()));
+            }
+            var names = new TaskNetwork.Names(own.nameservers(), own.searches(), own.options(), own.hosts(), links);
+            return plane.attach(new TaskNetwork(name(id), own.wholeName(), attachments, ports, leadsOut, names));
+        } finally {
+            // Even after a failure, the container keeps the addresses of exactly the networks that it is on.
+            Set<String> kept = plane.attached(name(id)).stream()
+                    .flatMap(sandbox -> sandbox.endpoints().stream())
+                    .map(Sandbox.Endpoint::networkId)
+                    .collect(Collectors.toSet());
+            local.releaseOthers(name(id), kept);
+            for (; asked > 0; asked--) {
+                attachments.attached(name(id));
+            }
+            attachments.release(name(id), kept);
+        }
+    }
+
+    private static void refuseMac(EndpointSettings endpoint, LocalNetwork network) throws ContainersException {
+        if (!endpoint.mac().isEmpty() && network.driver().equals("ipvlan")) {
+            throw ContainersException.invalid(
+                    "failed to create endpoint on network %s: ipvlan interfaces do not support custom mac address assignment"
+                            .formatted(network.name()));
+        }
+    }
+
+    /// All nodes derive an endpoint's MAC address in a swarm's network from its IP address.
+    private static void refuseMac(EndpointSettings endpoint) throws ContainersException {
+        String mac = endpoint.mac();
+        if (!mac.isEmpty() && !mac.startsWith("02:42:")) {
+            throw ContainersException.invalid(
+                    "a MAC address cannot be chosen on swarm network %s: leave it out".formatted(endpoint.network()));
+        }
+    }
+
+    /// Traffic from the swarm's networks to the outside uses one bridge that all of them share.
+    private static void refuseForSwarm(EndpointSettings endpoint) throws ContainersException {
+        if (!endpoint.asked().driverOpts().isEmpty()) {
+            throw ContainersException.invalid(
+                    "driver options are for networks of this host, and %s is a swarm network: leave them out"
+                            .formatted(endpoint.network()));
+        }
+        if (endpoint.asked().gwPriority() != 0) {
+            throw ContainersException.invalid(
+                    "--gw-priority is for networks of this host, and %s is a swarm network: leave it out"
+                            .formatted(endpoint.network()));
+        }
+    }
+
+    private Map<String, List<Cidr>> lease(String id, List<EndpointSettings> endpoints) throws IOException {
+        List<LocalNetworks.LeaseRequest> wishes = new ArrayList<>();
+        for (EndpointSettings endpoint : endpoints) {
+            here(endpoint.network())
+                    .ifPresent(network -> wishes.add(new LocalNetworks.LeaseRequest(network, endpoint.addresses())));
+        }
+        return local.lease(name(id), wishes);
+    }
+
+    /// Finds a network of this host, not of the swarm, by its name or id.
+    public Optional<LocalNetwork> here(String text) throws IOException {
+        return text.equals(LocalNetwork.DEFAULT) ? Optional.of(local.defaultNetwork()) : local.find(text);
+    }
+
+    /// A container's network as events show it; empty if the network does not exist here now.
+    public Optional<ConnectEvents.Joined> joined(String text) throws IOException {
+        return here(text)
+                .map(network -> new ConnectEvents.Joined(network.id(), network.name(), network.driver()))
+                .or(() -> attachments
+                        .network(text)
+                        .map(overlay -> new ConnectEvents.Joined(overlay.id().value(), overlay.name(), "overlay")));
+    }
+
+    /// Replaces ids of networks of this host by their names.
+    public Filters byNames(Filters filters) {
+        Map<String, List<String>> values = new TreeMap<>(filters.values());
+        values.computeIfPresent(
+                "network",
+                (_, asked) -> asked.stream()
+                        .map(text -> local.find(text).map(LocalNetwork::name).orElse(text))
+                        .toList());
+        return new Filters(values);
+    }
+
+    /// The network to which published ports lead: the one with the container's default route, among those that
+    /// lead outside.
+    private Optional<LocalNetwork> published(List<EndpointSettings> endpoints) {
+        return endpoints.stream()
+                .flatMap(endpoint -> local
+                        .find(endpoint.network())
+                        .filter(network -> network.isBridge() && !network.kind().internal())
+                        .map(network -> Map.entry(endpoint.asked().gwPriority(), network))
+                        .stream())
+                .min(Comparator.comparingLong((Map.Entry<Long, LocalNetwork> way) -> -way.getKey())
+                        .thenComparing(way -> way.getValue().name()))
+                .map(Map.Entry::getValue);
+    }
+
+    /// The host's address for published ports that name none; empty text for all addresses.
+    ///
+    /// @return empty if no port can be published, because no network leads outside
+    public Optional<String> publishedOn(ContainerDetails details) {
+        boolean isOfSwarm = details.endpoints().stream()
+                .anyMatch(endpoint -> local.find(endpoint.network()).isEmpty());
+        return published(details.endpoints())
+                .map(LocalNetwork::publishedOn)
+                .or(() -> isOfSwarm ? Optional.of("") : Optional.empty());
+    }
+
+    /// Without a network that leads outside, published ports have no target.
+    private List<TaskNetwork.HostPort> ports(ContainerDetails details) throws IOException {
+        Optional<String> usual = publishedOn(details);
+        if (usual.isEmpty()) {
+            return List.of();
+        }
+        return ContainerStarts.ports(details).stream()
+                .map(port -> port.address().isEmpty()
+                        ? new TaskNetwork.HostPort(
+                                port.protocol(), port.publishedPort(), port.targetPort(), usual.get())
+                        : port)
+                .toList();
+    }
+
+    /// The network's DNS server resolves names; the files contain only the container's own addresses and that
+    /// server.
+    private static NamesPlan resolving(NamesPlan own, Sandbox sandbox) {
+        return listed(own, sandbox)
+                .asking(sandbox.words("nameserver"), sandbox.words("search"), sandbox.words("options"));
+    }
+
+    private static NamesPlan listed(NamesPlan own, Sandbox sandbox) {
+        return own.knowing(sandbox.hosts());
+    }
+
+    /// A container's present addresses; none if it has stopped.
+    public List<Sandbox.Endpoint> endpoints(Container container) {
+        String owner = OwnContainers.task(container).map(Id::value).orElseGet(() -> name(container.id()));
+        return dataplane
+                .flatMap(network -> network.attached(owner))
+                .map(Sandbox::endpoints)
+                .orElse(List.of());
+    }
+
+    /// Compares the kernel's state of all networks with the wanted state.
+    ///
+    /// @param mending whether to repair the differences
+    public int problems() {
+        return dataplane.map(plane -> plane.problems().size()).orElse(0);
+    }
+
+    public NetworkHealth health(boolean mending) throws IOException {
+        return dataplane.isPresent()
+                ? new NetworkHealth(
+                        dataplane.get().examine(mending), dataplane.get().problems())
+                : new NetworkHealth(List.of(), List.of());
+    }
+
+    /// Removes the container's network. Safe to repeat.
+    void detach(String containerId) throws IOException {
+        try {
+            if (dataplane.isPresent()) {
+                dataplane.get().detach(name(containerId));
+            }
+        } finally {
+            local.release(name(containerId));
+            attachments.release(name(containerId), Set.of());
+        }
+    }
+}

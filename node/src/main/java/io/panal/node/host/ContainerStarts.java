@@ -1,0 +1,217 @@
+package io.panal.node.host;
+
+import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.lifecycle.LifePolicy;
+import io.panal.containers.lifecycle.Supervisor;
+import io.panal.containers.plan.Container;
+import io.panal.containers.plan.ContainersException;
+import io.panal.containers.plan.NamesPlan;
+import io.panal.core.host.HostConfig;
+import io.panal.network.dataplane.PortTakenException;
+import io.panal.network.local.InvalidNetworkException;
+import io.panal.network.plan.TaskNetwork;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Starts containers, and gives users' own containers their policies and networks; the agent does it for tasks.
+public final class ContainerStarts implements Supervisor {
+    private static final System.Logger LOG = System.getLogger(ContainerStarts.class.getName());
+
+    private static final String UNCONNECTED = "failed to set up container networking";
+
+    private final Containers containers;
+    private final ContainerNetworks networks;
+    private final ContainerWatch watch;
+    private final ContainerVolumes volumes;
+    private final DefaultLinks links;
+
+    public ContainerStarts(ContainerServices host) {
+        this.containers = host.containers();
+        this.networks = host.networks();
+        this.watch = host.watch();
+        this.volumes = host.volumes();
+        this.links = new DefaultLinks(host.lookup(), host.networks());
+    }
+
+    /// @return false if it already ran
+    public boolean start(Container container) throws IOException {
+        if (!container.state().isRunning()) {
+            refuseOfTask(container);
+        }
+        try {
+            return containers.start(container.id());
+        } catch (ContainersException failure) {
+            throw isUsersMistake(failure.text()) ? ContainersException.invalid(failure.text()) : failure;
+        }
+    }
+
+    /// See [Containers#restart].
+    public void restart(Container container, Optional<String> signal, Duration grace) throws IOException {
+        try {
+            containers.restart(container.id(), signal, grace);
+        } catch (ContainersException failure) {
+            throw isUsersMistake(failure.text()) ? ContainersException.invalid(failure.text()) : failure;
+        }
+    }
+
+    private static void refuseOfTask(Container container) throws ContainersException {
+        if (OwnContainers.isOfTask(container)) {
+            throw ContainersException.conflict(
+                    "container %s belongs to a swarm task and cannot be started again: scale or update its service instead"
+                            .formatted(container.plan().name()));
+        }
+    }
+
+    /// Whether a start failed because the command is missing or not executable; dockerd reports that with another
+    /// status.
+    private static boolean isUsersMistake(String why) {
+        return why.contains("no such file or directory")
+                || why.contains("executable file not found")
+                || why.contains("permission denied");
+    }
+
+    @Override
+    public LifePolicy policy(Container container) {
+        ContainerDetails details = ContainerDetails.of(container);
+        return details.isOfUser() ? new LifePolicy(details.restartPolicy(), details.isAutoRemoved()) : LifePolicy.NONE;
+    }
+
+    @Override
+    public void connect(Container container) throws IOException {
+        if (!ContainerDetails.of(container).isOfUser()) {
+            return;
+        }
+        join(container);
+        connectEndpoints(container);
+        // The container may have another address than before.
+        for (Container other : links.leadingTo(container)) {
+            try {
+                refresh(other.id());
+            } catch (IOException failed) {
+                LOG.log(Level.WARNING, () -> "could not renew a link id=%s reason=%s".formatted(other.id(), failed));
+            }
+        }
+    }
+
+    @Override
+    public void disconnect(Container container) throws IOException {
+        if (ContainerDetails.of(container).isOfUser()) {
+            networks.detach(container.id());
+            watch.publishLeft(container.id());
+        }
+    }
+
+    @Override
+    public void removeVolumes(Container removed) throws IOException {
+        volumes.removeUnnamed(removed, containers.list());
+    }
+
+    /// A container with private shared memory cannot share it.
+    private void refuseUnshared(String mode) throws IOException {
+        if (mode.startsWith(IsolationOptions.OF_CONTAINER)) {
+            Container other =
+                    new ContainerLookup(containers).beside(mode.substring(IsolationOptions.OF_CONTAINER.length()));
+            String theirs = ContainerDetails.of(other).hostConfig().namespaces().ipcMode();
+            if (!List.of("shareable", "host").contains(theirs) && !theirs.startsWith(IsolationOptions.OF_CONTAINER)) {
+                throw ContainersException.invalid(
+                        "failed to join IPC namespace: container %s: non-shareable IPC (hint: use IpcMode:shareable for the donor container)"
+                                .formatted(other.id()));
+            }
+        }
+    }
+
+    /// A container that shares another's network needs that one to run, and resolves names like it.
+    private void join(Container container) throws IOException {
+        refuseUnshared(ContainerDetails.of(container).hostConfig().namespaces().ipcMode());
+        links.require(container);
+        String mode = ContainerDetails.of(container).networkMode();
+        if (mode.startsWith("container:")) {
+            Container other = new ContainerLookup(containers).require(mode.substring("container:".length()));
+            if (!other.state().isRunning()) {
+                throw ContainersException.conflict("cannot join network of a non running container: " + other.id());
+            }
+            containers.name(container.id(), other.plan().host().names());
+        }
+    }
+
+    /// The namespace was created with the container; its interfaces and published ports are added now.
+    private void connectEndpoints(Container container) throws IOException {
+        List<EndpointSettings> endpoints;
+        try {
+            endpoints = attach(container);
+        } catch (InvalidNetworkException refused) {
+            throw refused.within(UNCONNECTED);
+        } catch (ContainersException refused) {
+            throw refused.within(UNCONNECTED);
+        }
+        for (EndpointSettings endpoint : endpoints) {
+            networks.joined(endpoint.network())
+                    .ifPresent(network -> watch.publishNetwork(network, "connect", container.id()));
+        }
+    }
+
+    /// Publishes a running container's new name on its networks.
+    public void refresh(String id) throws IOException {
+        var _ = containers.betweenSteps(id, () -> {
+            Optional<Container> running =
+                    containers.find(id).filter(container -> container.state().isRunning());
+            return running.isPresent() ? attach(running.get()) : List.of();
+        });
+    }
+
+    /// Attaches a container to its stored networks; also applies changes while it runs.
+    ///
+    /// @return the networks that it is on
+    public List<EndpointSettings> attach(Container container) throws IOException {
+        try {
+            Optional<NamesPlan> names = networks.attach(container, links.lines(container));
+            if (names.isPresent() && !names.get().equals(container.plan().host().names())) {
+                containers.name(container.id(), names.get());
+            }
+            return names.isPresent() ? ContainerDetails.of(container).endpoints() : List.of();
+        } catch (PortTakenException taken) {
+            throw ContainersException.failed("driver failed programming external connectivity on endpoint %s (%s): %s"
+                    .formatted(
+                            container.plan().name(),
+                            ContainerNetworks.endpointId(
+                                    container.id(),
+                                    ContainerDetails.of(container).shownMode()),
+                            taken.dockerMessage()));
+        }
+    }
+
+    /// Parses the ports only to find mistakes.
+    static void refuseUnreadablePorts(ContainerDetails details) throws ContainersException {
+        for (TaskNetwork.HostPort port : ports(details)) {
+            if (port.publishedPort() > 65535 || port.targetPort() > 65535 || port.targetPort() < 1) {
+                throw ContainersException.invalid(
+                        "invalid port specification: %d:%d".formatted(port.publishedPort(), port.targetPort()));
+            }
+        }
+    }
+
+    /// The ports whose binding names a host port.
+    static List<TaskNetwork.HostPort> ports(ContainerDetails details) throws ContainersException {
+        List<TaskNetwork.HostPort> ports = new ArrayList<>();
+        for (var entry : details.hostConfig().portBindings().entrySet()) {
+            String[] parts = entry.getKey().split("/", 2);
+            for (HostConfig.PortBinding binding : entry.getValue()) {
+                String published = binding.hostPort();
+                if (!published.matches("[0-9]{1,5}") || !parts[0].matches("[0-9]{1,5}")) {
+                    throw ContainersException.invalid(
+                            "publish a port of the host with -p HOST:CONTAINER; %s has none".formatted(entry.getKey()));
+                }
+                ports.add(new TaskNetwork.HostPort(
+                        parts.length > 1 ? parts[1] : "tcp",
+                        Integer.parseInt(published),
+                        Integer.parseInt(parts[0]),
+                        HostPortChoice.address(binding)));
+            }
+        }
+        return ports;
+    }
+}

@@ -1,0 +1,89 @@
+package io.panal.node.host;
+
+import io.panal.containers.plan.Container;
+import io.panal.containers.plan.ContainersException;
+import io.panal.containers.plan.MountPlan;
+import io.panal.containers.specification.Volumes;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// The volumes of containers. Anonymous volumes are removed with their container.
+public final class ContainerVolumes {
+    private static final Pattern UNNAMED = Pattern.compile("[0-9a-f]{64}");
+
+    private final Volumes volumes;
+    private final EventFeed events;
+
+    public ContainerVolumes(Volumes volumes, EventFeed events) {
+        this.volumes = volumes;
+        this.events = events;
+    }
+
+    /// Finds the source of a bind mount on this host.
+    Path found(String source) throws IOException {
+        return volumes.found(source);
+    }
+
+    /// Whether a volume is anonymous.
+    public static boolean isUnnamed(String volume) {
+        return UNNAMED.matcher(volume).matches();
+    }
+
+    /// Returns the volume with this name. Creates it and publishes an event if it is missing; an existing volume
+    /// keeps its labels.
+    public Volumes.Volume ensure(Volumes.Wish wish, Map<String, String> labels) throws IOException {
+        Optional<String> why = wish.refusal();
+        if (why.isPresent()) {
+            throw wish.isLocal() ? ContainersException.invalid(why.get()) : ContainersException.missing(why.get());
+        }
+        String name = wish.name();
+        boolean known = volumes.find(name).isPresent();
+        Map<String, String> all = new TreeMap<>(labels);
+        if (isUnnamed(name)) {
+            all.put("com.docker.volume.anonymous", "");
+        }
+        Volumes.Volume volume = volumes.ensure(wish, all);
+        if (!known) {
+            events.publishVolume("create", name);
+        }
+        return volume;
+    }
+
+    /// Removes a volume with its files, and publishes an event.
+    public void remove(String name) throws IOException {
+        if (volumes.find(name).isPresent()) {
+            volumes.remove(name);
+            events.publishVolume("destroy", name);
+        }
+    }
+
+    /// Removes the anonymous volumes of a removed container, unless other containers use them.
+    void removeUnnamed(Container gone, List<Container> others) throws IOException {
+        for (MountPlan mount : gone.plan().mounts()) {
+            if (mount instanceof MountPlan.Volume volume) {
+                String name = Volumes.nameOf(Path.of(volume.source()));
+                if (isUnnamed(name) && others.stream().noneMatch(other -> uses(other, volume.source()))) {
+                    remove(name);
+                }
+            }
+        }
+    }
+
+    /// Whether a container uses the volume whose files are at `data`.
+    public static boolean uses(Container container, String data) {
+        return sources(container).anyMatch(data::equals);
+    }
+
+    /// Where the files of a container's volumes are.
+    public static Stream<String> sources(Container container) {
+        return container.plan().mounts().stream()
+                .flatMap(mount ->
+                        mount instanceof MountPlan.Volume volume ? Stream.of(volume.source()) : Stream.empty());
+    }
+}

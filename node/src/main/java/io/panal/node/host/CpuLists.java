@@ -1,0 +1,62 @@
+package io.panal.node.host;
+
+import io.panal.containers.plan.ContainersException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.BitSet;
+import java.util.regex.Pattern;
+
+/// Lists of cores and memory nodes in the kernel's format: `0-2,4`.
+final class CpuLists {
+    private static final Pattern LIST = Pattern.compile("[0-9]{1,4}(-[0-9]{1,4})?(,[0-9]{1,4}(-[0-9]{1,4})?)*");
+
+    private CpuLists() {}
+
+    /// Checks that this host has all numbers of a list.
+    ///
+    /// @param kind `cpuset cpus` or `cpuset mems`
+    /// @throws ContainersException with dockerd's message
+    static String checked(String list, String kind) throws ContainersException {
+        if (list.isEmpty()) {
+            return list;
+        }
+        if (!LIST.matcher(list).matches()) {
+            throw ContainersException.invalid(
+                    "Invalid value %s for %s: invalid format: %s".formatted(list, kind, list));
+        }
+        boolean ofCores = kind.endsWith("cpus");
+        String here = online(ofCores ? "cpu" : "node");
+        BitSet missing = numbers(list);
+        missing.andNot(numbers(here));
+        if (!missing.isEmpty()) {
+            throw ContainersException.invalid("Requested %s are not available - requested %s, available: %s"
+                    .formatted(ofCores ? "CPUs" : "memory nodes", list, here));
+        }
+        return list;
+    }
+
+    /// A kernel without support for memory nodes has one.
+    private static String online(String kind) {
+        Path file = Path.of("/sys/devices/system", kind, "online");
+        try {
+            return Files.exists(file) ? Files.readString(file).strip() : "0";
+        } catch (IOException failed) {
+            throw new UncheckedIOException("cannot read " + file, failed);
+        }
+    }
+
+    private static BitSet numbers(String list) {
+        var numbers = new BitSet();
+        for (String range : list.split(",", -1)) {
+            String[] ends = range.split("-", 2);
+            int first = Integer.parseInt(ends[0]);
+            int last = Integer.parseInt(ends[ends.length - 1]);
+            if (first <= last) {
+                numbers.set(first, last + 1);
+            }
+        }
+        return numbers;
+    }
+}

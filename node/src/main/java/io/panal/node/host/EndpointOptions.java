@@ -1,0 +1,75 @@
+package io.panal.node.host;
+
+import io.panal.containers.plan.ContainersException;
+import io.panal.kernel.system.NetworkNamespace;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// A client's options for a container's interface in one network (`--network name=N,driver-opt=...`).
+///
+/// @param device   the interface's name; empty for the first free one
+/// @param settings kernel settings by their paths below `/proc/sys/net`, where `IFNAME` stands for the
+///   interface
+public record EndpointOptions(String device, Map<String, String> settings) {
+    private static final String BEGIN = "com.docker.network.endpoint.";
+    private static final Pattern DEVICE = Pattern.compile("[A-Za-z][A-Za-z0-9_.-]{0,14}");
+    private static final Pattern SETTING = Pattern.compile("net\\.([a-z0-9]+)\\.([a-z]+)\\.IFNAME\\.([a-z0-9_]+)=(.*)");
+
+    /// @throws ContainersException for an unknown or unreadable option
+    public static EndpointOptions of(Map<String, String> asked) throws ContainersException {
+        String device = "";
+        Map<String, String> settings = new TreeMap<>();
+        for (Map.Entry<String, String> option : asked.entrySet()) {
+            switch (option.getKey()) {
+                case BEGIN + "ifname" -> {
+                    device = option.getValue();
+                    if (!DEVICE.matcher(device).matches() || device.equals("lo")) {
+                        throw ContainersException.invalid("invalid interface name: " + device);
+                    }
+                }
+                case BEGIN + "sysctls" -> {
+                    for (String each : option.getValue().split(",", -1)) {
+                        Matcher parts = SETTING.matcher(each);
+                        if (!parts.matches()) {
+                            throw ContainersException.invalid(
+                                    "invalid endpoint sysctl setting: %s: use the form net.ipv4.conf.IFNAME.log_martians=1"
+                                            .formatted(each));
+                        }
+                        settings.put(
+                                "%s/%s/IFNAME/%s".formatted(parts.group(1), parts.group(2), parts.group(3)),
+                                parts.group(4));
+                    }
+                }
+                default ->
+                    throw ContainersException.invalid(
+                            "driver option %s is not supported: an endpoint has %sifname and %ssysctls"
+                                    .formatted(option.getKey(), BEGIN, BEGIN));
+            }
+        }
+        return new EndpointOptions(device, settings);
+    }
+
+    /// Applies the settings to an interface.
+    ///
+    /// @param namespace path of the interface's network namespace
+    void apply(Path namespace, String name) throws IOException {
+        if (settings.isEmpty()) {
+            return;
+        }
+        int _ = new NetworkNamespace(namespace).enter(() -> {
+            for (Map.Entry<String, String> setting : settings.entrySet()) {
+                Path file = Path.of("/proc/sys/net", setting.getKey().replace("IFNAME", name));
+                if (!Files.exists(file)) {
+                    throw ContainersException.invalid("this kernel has no setting %s".formatted(file));
+                }
+                Files.writeString(file, setting.getValue());
+            }
+            return settings.size();
+        });
+    }
+}

@@ -1,0 +1,77 @@
+package io.panal.node.host;
+
+import io.panal.containers.plan.ContainersException;
+import io.panal.core.host.EndpointConfig;
+import io.panal.network.local.LocalNetwork;
+import io.panal.network.local.RequestedAddresses;
+import io.panal.network.plan.TaskNetwork;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// A user's settings for a container in one network, in the API's format, which is also the stored one.
+///
+/// @param network name of the network
+public record EndpointSettings(String network, EndpointConfig asked) {
+    private static final int SHORT_ID = 12;
+
+    public RequestedAddresses addresses() {
+        return asked.ipamConfig()
+                .map(wish -> new RequestedAddresses(wish.ipv4Address(), wish.ipv6Address(), wish.linkLocalIps()))
+                .orElse(new RequestedAddresses("", "", List.of()));
+    }
+
+    /// @throws ContainersException never for stored settings, because they were checked before
+    EndpointOptions options() throws ContainersException {
+        return EndpointOptions.of(asked.driverOpts());
+    }
+
+    /// The MAC address that the user chose; empty if it was derived from the IP address. Clients that recreate a
+    /// container send the former one's MAC address from `inspect`.
+    public String mac() {
+        String mac = asked.macAddress();
+        String given = Stream.of(asked.ipAddress().split("\\."))
+                .filter(part -> part.matches("[0-9]{1,3}"))
+                .map(part -> "%02x".formatted(Integer.parseInt(part)))
+                .collect(Collectors.joining(":", "02:42:", ""));
+        return mac.equalsIgnoreCase(given) ? "" : mac.toLowerCase(Locale.ROOT);
+    }
+
+    /// Docker's `--link`: `TARGET:NAME` or `TARGET`.
+    List<TaskNetwork.Link> links(String networkId) {
+        return asked.links().stream()
+                .map(link -> link.replaceFirst("^/", "").split(":", 2))
+                .map(parts ->
+                        new TaskNetwork.Link(networkId, parts[parts.length - 1].replaceFirst("^.*/", ""), parts[0]))
+                .toList();
+    }
+
+    private boolean isDefault() {
+        return network.equals(LocalNetwork.DEFAULT);
+    }
+
+    /// The user's aliases and the container's short id; none on the default network.
+    private List<String> aliases(String containerId) {
+        if (isDefault()) {
+            return List.of();
+        }
+        Set<String> aliases = new LinkedHashSet<>(asked.aliases());
+        aliases.add(containerId.substring(0, SHORT_ID));
+        return List.copyOf(aliases);
+    }
+
+    /// The container's names on the network, its own first.
+    public List<String> names(String containerId, String name, String hostname) {
+        if (isDefault()) {
+            return List.of();
+        }
+        Set<String> names = new LinkedHashSet<>(List.of(name));
+        names.addAll(aliases(containerId));
+        names.add(hostname);
+        names.remove("");
+        return List.copyOf(names);
+    }
+}

@@ -1,0 +1,53 @@
+package io.panal.node.host;
+
+import io.panal.core.api.ClusterEvent;
+import io.panal.core.codec.Codec;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Map;
+import java.util.TreeMap;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/// One line of `docker events`.
+///
+/// @param type container, image, network, volume, service, node, secret or config
+/// @param scope local or swarm
+public record EngineEvent(
+        String type, String action, String id, Map<String, String> attributes, String scope, Instant at) {
+    public EngineEvent {
+        attributes = Collections.unmodifiableMap(new TreeMap<>(attributes));
+    }
+
+    static EngineEvent of(ClusterEvent event) {
+        return new EngineEvent(event.type(), event.action(), event.id(), event.attributes(), "swarm", event.at());
+    }
+
+    /// A prune event.
+    ///
+    /// @param bytes size of the removed files
+    static EngineEvent pruned(String type, long bytes) {
+        return new EngineEvent(type, "prune", "", Map.of("reclaimed", String.valueOf(bytes)), "local", Instant.now());
+    }
+
+    /// @param isOlder whether to add the fields that old clients expect for containers and images
+    public String json(boolean isOlder) {
+        ObjectNode node = JsonNodeFactory.instance.objectNode();
+        if (isOlder && (type.equals("container") || type.equals("image"))) {
+            node.put("status", action);
+            node.put("id", id);
+            if (type.equals("container")) {
+                node.put("from", attributes.getOrDefault("image", ""));
+            }
+        }
+        node.put("Type", type);
+        node.put("Action", action);
+        ObjectNode actor = node.putObject("Actor");
+        actor.put("ID", id);
+        actor.set("Attributes", Codec.JSON.tree(attributes));
+        node.put("scope", scope);
+        node.put("time", at.getEpochSecond());
+        node.put("timeNano", at.getEpochSecond() * 1_000_000_000L + at.getNano());
+        return node.toString();
+    }
+}

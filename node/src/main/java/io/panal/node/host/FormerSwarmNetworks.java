@@ -1,0 +1,24 @@
+package io.panal.node.host;
+
+import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.plan.Container;
+import java.io.IOException;
+
+/// Removes the swarm's networks from this host's containers after the host has left the swarm. The containers stay on
+/// their other networks and start without the removed ones, as in dockerd.
+public record FormerSwarmNetworks(Containers containers, ContainerNetworks networks) {
+    public void removeSwarmNetworks() throws IOException {
+        for (Container container : containers.list()) {
+            ContainerDetails now = ContainerDetails.of(container);
+            ContainerDetails left = now;
+            for (EndpointSettings endpoint : now.endpoints()) {
+                if (networks.here(endpoint.network()).isEmpty()) {
+                    left = left.disconnected(endpoint.network());
+                }
+            }
+            if (!left.equals(now)) {
+                containers.describe(container.id(), left.text());
+            }
+        }
+    }
+}

@@ -1,0 +1,55 @@
+package io.panal.node.host;
+
+import io.panal.kernel.system.CgroupLimits;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/// Facts about this host, read each time, because its name or limits may change.
+public record HostFacts(
+        String hostname, String kernel, String system, String systemVersion, int cpus, long memoryBytes) {
+    public static HostFacts read() throws IOException {
+        return new HostFacts(
+                line("/proc/sys/kernel/hostname"),
+                line("/proc/sys/kernel/osrelease"),
+                release("PRETTY_NAME", "Linux"),
+                release("VERSION_ID", ""),
+                Runtime.getRuntime().availableProcessors(),
+                CgroupLimits.memoryBytes());
+    }
+
+    /// Docker's name: x86_64 or aarch64.
+    public static String machine() {
+        String name = System.getProperty("os.arch", "");
+        return name.equals("amd64") ? "x86_64" : name;
+    }
+
+    /// Go's and OCI's name: amd64 or arm64.
+    public static String architecture() {
+        return switch (machine()) {
+            case "x86_64" -> "amd64";
+            case "aarch64" -> "arm64";
+            case String other -> other;
+        };
+    }
+
+    public static boolean isCgroupUnified() {
+        return Files.exists(Path.of("/sys/fs/cgroup/cgroup.controllers"));
+    }
+
+    private static String line(String path) throws IOException {
+        return Files.readString(Path.of(path)).strip();
+    }
+
+    private static String release(String key, String otherwise) throws IOException {
+        Path file = Path.of("/etc/os-release");
+        if (!Files.exists(file)) {
+            return otherwise;
+        }
+        return Files.readAllLines(file).stream()
+                .filter(text -> text.startsWith(key + "="))
+                .map(text -> text.substring(key.length() + 1).replace("\"", ""))
+                .findFirst()
+                .orElse(otherwise);
+    }
+}

@@ -1,0 +1,109 @@
+package io.panal.node.host;
+
+import io.panal.containers.plan.ContainersException;
+import io.panal.containers.store.ImageStore;
+import io.panal.containers.store.StoredImage;
+import io.panal.images.reference.InvalidReferenceException;
+import io.panal.images.reference.Reference;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Finds an image by its name, its id, or the beginning of its id.
+public final class ImageNames {
+    private final ImageStore store;
+
+    public ImageNames(ImageStore store) {
+        this.store = store;
+    }
+
+    /// Returns the name in the store: by digest if the reference has one, otherwise by tag.
+    public static String stored(Reference name) {
+        Reference whole = name.taggedByDefault();
+        return whole.digest()
+                .map(digest -> whole.name() + "@" + digest)
+                .orElseGet(() -> whole.name() + ":" + whole.selector());
+    }
+
+    /// @throws ContainersException with Docker's message for `create`
+    public StoredImage require(String text) throws ContainersException {
+        return find(text).orElseThrow(() -> ContainersException.missing("No such image: " + familiar(text)));
+    }
+
+    /// Returns the complete familiar name: `busybox:latest` for `busybox`.
+    public static String familiar(String text) {
+        try {
+            return Reference.parse(text).taggedByDefault().familiar();
+        } catch (InvalidReferenceException noName) {
+            return text;
+        }
+    }
+
+    /// The image as a user would write it.
+    public static String brief(String image) {
+        try {
+            Reference reference = Reference.parse(image);
+            return reference.familiar();
+        } catch (InvalidReferenceException digest) {
+            return image;
+        }
+    }
+
+    public Optional<StoredImage> find(String text) throws ContainersException {
+        Optional<StoredImage> named = named(text);
+        if (named.isPresent()) {
+            return named;
+        }
+        String digits = text.startsWith("sha256:") ? text.substring("sha256:".length()) : text;
+        if (!digits.matches("[0-9a-f]{2,64}")) {
+            return Optional.empty();
+        }
+        List<StoredImage> begun = store.list().stream()
+                .filter(image -> image.configuration().id().startsWith("sha256:" + digits)
+                        || image.digest().startsWith("sha256:" + digits))
+                .toList();
+        return begun.stream()
+                                .map(image -> image.configuration().id())
+                                .distinct()
+                                .count()
+                        == 1
+                ? Optional.of(begun.getFirst())
+                : Optional.empty();
+    }
+
+    private Optional<StoredImage> named(String text) throws ContainersException {
+        Optional<String> name = storedName(text);
+        return name.isEmpty() ? Optional.empty() : store.find(name.get());
+    }
+
+    private static Optional<String> storedName(String text) {
+        try {
+            return Optional.of(stored(Reference.parse(text)));
+        } catch (InvalidReferenceException noName) {
+            return Optional.empty();
+        }
+    }
+
+    /// Whether the text is the name of a damaged image.
+    public boolean isDamaged(String text) throws ContainersException {
+        Optional<String> name = storedName(text);
+        return name.isPresent() && store.isDamaged(name.get());
+    }
+
+    /// The damaged image with this name, or whose digest begins with at least 12 such digits.
+    ///
+    /// @return its digest and all its names
+    public Optional<Map.Entry<String, List<String>>> findDamaged(String text) throws ContainersException {
+        Optional<String> name = storedName(text).filter(store::has);
+        String digits = text.replaceFirst("^sha256:", "");
+        return store.damaged().entrySet().stream()
+                .filter(image -> name.map(image.getValue()::contains)
+                        .orElseGet(() -> digits.length() >= 12 && image.getKey().startsWith("sha256:" + digits)))
+                .findFirst();
+    }
+
+    /// Whether the text is an image's name, not an id.
+    public boolean isName(String text) throws ContainersException {
+        return named(text).isPresent();
+    }
+}

@@ -1,0 +1,198 @@
+package io.panal.node.host;
+
+import io.panal.containers.devices.CdiRequest;
+import io.panal.containers.plan.ContainersException;
+import io.panal.containers.plan.ExtraLimits;
+import io.panal.containers.plan.HostDevices;
+import io.panal.containers.plan.IsolationPlan;
+import io.panal.containers.plan.Runtimes;
+import io.panal.containers.plan.SecurityPlan;
+import io.panal.core.host.HostConfig;
+import io.panal.core.host.Resources;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// Reads the isolation options in `HostConfig`: devices, control groups, `/proc` and `/sys`, profiles.
+final class IsolationOptions {
+    private static final int SCORE = 1000;
+    static final String OF_CONTAINER = "container:";
+    private static final int LEAST_WEIGHT = 10;
+    private static final int MOST_WEIGHT = 1000;
+    private static final long LEAST_MEMORY = 6L << 20;
+
+    private IsolationOptions() {}
+
+    static IsolationPlan of(HostConfig host, SecurityOptions options) throws ContainersException {
+        int score = host.oomScoreAdj();
+        if (Math.abs(score) > SCORE) {
+            throw ContainersException.invalid(
+                    "Invalid value %d, range for oom score adj is [-1000, 1000]".formatted(score));
+        }
+        try {
+            return new IsolationPlan(
+                    options.seccomp(),
+                    options.appArmor(),
+                    paths(host.rights()),
+                    Optional.of(namespaces(host.namespaces())),
+                    parent(host.namespaces().cgroupParent()),
+                    HostDevices.nodes(host.rights().devices()),
+                    HostDevices.rules(host.rights().deviceCgroupRules()),
+                    score,
+                    further(host));
+        } catch (ContainersException wrong) {
+            throw ContainersException.invalid(wrong.text());
+        }
+    }
+
+    private static Optional<IsolationPlan.Further> further(HostConfig host) {
+        HostConfig.DiskRates rates = host.diskRates();
+        List<IsolationPlan.DiskRate> limits = new ArrayList<>();
+        rates.blkioWeightDevice()
+                .forEach(each -> limits.add(
+                        new IsolationPlan.DiskRate(IsolationPlan.DiskRate.WEIGHT, each.path(), each.weight())));
+        limit(limits, "throttleReadBpsDevice", rates.blkioDeviceReadBps());
+        limit(limits, "throttleWriteBpsDevice", rates.blkioDeviceWriteBps());
+        limit(limits, "throttleReadIOPSDevice", rates.blkioDeviceReadIops());
+        limit(limits, "throttleWriteIOPSDevice", rates.blkioDeviceWriteIops());
+        Optional<List<CdiRequest>> devices = HostDevices.ofVendors(host.rights().deviceRequests());
+        Optional<String> runtime = Optional.of(host.namespaces().runtime())
+                .filter(name -> !List.of("", Runtimes.RUNC).contains(name));
+        return limits.isEmpty() && host.annotations().isEmpty() && devices.isEmpty() && runtime.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new IsolationPlan.Further(host.annotations(), limits, devices, runtime));
+    }
+
+    private static void limit(List<IsolationPlan.DiskRate> limits, String limit, List<HostConfig.DiskRate> wanted) {
+        wanted.forEach(each -> limits.add(new IsolationPlan.DiskRate(limit, each.path(), each.rate())));
+    }
+
+    /// The client sends `--security-opt systempaths=unconfined` as two empty lists; null means the default.
+    private static Optional<IsolationPlan.Paths> paths(HostConfig.Rights rights) {
+        return rights.maskedPaths().isPresent() || rights.readonlyPaths().isPresent()
+                ? Optional.of(new IsolationPlan.Paths(
+                        rights.maskedPaths().orElse(SecurityPlan.MASKED),
+                        rights.readonlyPaths().orElse(SecurityPlan.READ_ONLY)))
+                : Optional.empty();
+    }
+
+    private static IsolationPlan.Namespaces namespaces(HostConfig.Namespaces wanted) throws ContainersException {
+        Set<String> ofHost = new TreeSet<>();
+        Map<String, String> ofOthers = new TreeMap<>();
+        for (Mode mode : List.of(
+                new Mode("pid", wanted.pidMode(), List.of("", "private")),
+                new Mode("ipc", wanted.ipcMode(), List.of("", "private", "shareable", "none")),
+                new Mode("uts", wanted.utsMode(), List.of("", "private")))) {
+            if (mode.said().equals("host")) {
+                ofHost.add(mode.kind());
+            } else if (mode.other().isPresent() && !mode.kind().equals("uts")) {
+                ofOthers.put(mode.kind(), mode.other().get());
+            } else if (!mode.own().contains(mode.said())) {
+                throw ContainersException.invalid(
+                        "invalid %s mode: %s".formatted(mode.kind().toUpperCase(Locale.ROOT), mode.said()));
+            }
+        }
+        return new IsolationPlan.Namespaces(
+                ownGroups(wanted.cgroupnsMode()),
+                ofHost,
+                ofOthers.isEmpty() ? Optional.empty() : Optional.of(ofOthers),
+                wanted.ipcMode().equals("shareable") ? Optional.of(true) : Optional.empty(),
+                wanted.ipcMode().equals("none") ? Optional.of(true) : Optional.empty());
+    }
+
+    /// The mode of a namespace.
+    ///
+    /// @param own values that mean a new namespace
+    private record Mode(String kind, String said, List<String> own) {
+        /// The container whose namespace is to be shared.
+        Optional<String> other() {
+            return Optional.of(said)
+                    .filter(text -> text.startsWith(OF_CONTAINER))
+                    .map(text -> text.substring(OF_CONTAINER.length()))
+                    .filter(name -> !name.isEmpty());
+        }
+    }
+
+    private static Optional<Boolean> ownGroups(String mode) throws ContainersException {
+        return switch (mode) {
+            case "" -> Optional.empty();
+            case "private" -> Optional.of(true);
+            case "host" -> Optional.of(false);
+            default -> throw ContainersException.invalid("invalid cgroup namespace mode: " + mode);
+        };
+    }
+
+    /// Returns the path below the root of the control groups, as in dockerd without systemd.
+    private static Optional<String> parent(String group) throws ContainersException {
+        if (List.of(group.split("/")).contains("..")) {
+            throw ContainersException.invalid(
+                    "invalid cgroup parent: %s: it must be a path without ..".formatted(group));
+        }
+        String path = group.replaceAll("^/+|/+$", "");
+        return path.isEmpty() ? Optional.empty() : Optional.of("/" + path);
+    }
+
+    /// The limits that cannot be changed later.
+    static ExtraLimits lasting(HostConfig host, ExtraLimits share) throws ContainersException {
+        long swappiness = host.memorySwappiness().orElse(-1L);
+        refuse(
+                swappiness < -1 || swappiness > 100,
+                "Invalid value: %d, valid memory swappiness range is 0-100".formatted(swappiness));
+        return share.enduring(
+                swappiness < 0 ? Optional.empty() : Optional.of(swappiness),
+                host.oomKillDisable().orElse(false));
+    }
+
+    /// @param memoryBytes the memory limit, with which swap and reservation are compared
+    /// @throws ContainersException with dockerd's message
+    static ExtraLimits limits(Resources share, long memoryBytes) throws ContainersException {
+        long swap = share.memorySwap();
+        long reserved = share.memoryReservation();
+        long shares = share.cpuShares();
+        long period = share.cpuPeriod();
+        long quota = share.cpuQuota();
+        refuse(
+                swap > 0 && memoryBytes == 0,
+                "You should always set the Memory limit when using Memoryswap limit, see usage");
+        refuse(
+                swap > 0 && swap < memoryBytes,
+                "Minimum memoryswap limit should be larger than memory limit, see usage");
+        refuse(reserved != 0 && reserved < LEAST_MEMORY, "Minimum memory reservation allowed is 6MB");
+        refuse(
+                memoryBytes > 0 && reserved > memoryBytes,
+                "Minimum memory limit can not be less than memory reservation limit, see usage");
+        refuse(shares < 0, "invalid CPU shares (%d): value must be a positive integer".formatted(shares));
+        refuse(
+                period != 0 && (period < 1000 || period > 1_000_000),
+                "CPU cfs period can not be less than 1ms (i.e. 1000) or larger than 1s (i.e. 1000000)");
+        refuse(quota > 0 && quota < 1000, "CPU cfs quota can not be less than 1ms (i.e. 1000)");
+        int weight = share.blkioWeight();
+        refuse(
+                weight != 0 && (weight < LEAST_WEIGHT || weight > MOST_WEIGHT),
+                "Range of blkio weight is from 10 to 1000");
+        boolean isWeighed = share.nanoCpus() > 0;
+        refuse(isWeighed && period > 0, "Conflicting options: Nano CPUs and CPU Period cannot both be set");
+        refuse(isWeighed && quota > 0, "Conflicting options: Nano CPUs and CPU Quota cannot both be set");
+        return new ExtraLimits(
+                shares,
+                period,
+                CpuLists.checked(share.cpusetCpus(), "cpuset cpus"),
+                CpuLists.checked(share.cpusetMems(), "cpuset mems"),
+                swap,
+                reserved,
+                Optional.empty(),
+                false,
+                weight == 0 ? Optional.empty() : Optional.of(weight));
+    }
+
+    private static void refuse(boolean wrong, String why) throws ContainersException {
+        if (wrong) {
+            throw ContainersException.invalid(why);
+        }
+    }
+}

@@ -1,0 +1,95 @@
+package io.panal.node.host;
+
+import io.panal.containers.plan.ContainersException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/// `SecurityOpt` of a container: `docker run --security-opt`, each as `name=value` or, from old clients,
+/// `name:value`.
+///
+/// @param noNewPrivileges whether set-user-id programs cannot gain rights
+/// @param filtered        whether system calls are filtered
+/// @param seccomp         profile of the filter, if it is not the default one
+/// @param appArmor        name of a profile, if it is not the default one
+record SecurityOptions(boolean noNewPrivileges, boolean filtered, Optional<String> seccomp, Optional<String> appArmor) {
+    /// Docker's name for its default profile; compose files that use it get ours.
+    private static final String DOCKERS_PROFILE = "docker-default";
+
+    private static final List<String> YES = List.of("1", "t", "T", "true", "TRUE", "True");
+    private static final List<String> NO = List.of("0", "f", "F", "false", "FALSE", "False");
+
+    /// @throws ContainersException with dockerd's message if it has one
+    static SecurityOptions of(List<String> options) throws ContainersException {
+        var read = new SecurityOptions(false, true, Optional.empty(), Optional.empty());
+        for (String option : options) {
+            read = read.and(option);
+        }
+        return read;
+    }
+
+    private SecurityOptions and(String option) throws ContainersException {
+        if (option.equals("no-new-privileges")) {
+            return new SecurityOptions(true, filtered, seccomp, appArmor);
+        }
+        // Like Docker, looks for the equals sign first: a profile contains many colons.
+        String[] parts = option.split(option.contains("=") ? "=" : ":", 2);
+        if (parts.length == 1) {
+            throw ContainersException.invalid("invalid --security-opt 1: \"%s\"".formatted(option));
+        }
+        String value = parts[1];
+        return switch (parts[0]) {
+            case "no-new-privileges" -> new SecurityOptions(isYes(option, value), filtered, seccomp, appArmor);
+            case "seccomp" ->
+                switch (value) {
+                    case "unconfined" -> new SecurityOptions(noNewPrivileges, false, Optional.empty(), appArmor);
+                    case "builtin", "" -> new SecurityOptions(noNewPrivileges, true, Optional.empty(), appArmor);
+                    default -> new SecurityOptions(noNewPrivileges, true, Optional.of(value), appArmor);
+                };
+            case "apparmor" ->
+                new SecurityOptions(
+                        noNewPrivileges,
+                        filtered,
+                        seccomp,
+                        Optional.of(value).filter(name -> !name.isEmpty() && !name.equals(DOCKERS_PROFILE)));
+            case "label" -> {
+                if (!value.equals("disable") && hasLabels()) {
+                    throw ContainersException.invalid(
+                            "--security-opt %s is not supported: containers have no SELinux labels here; run the container without it"
+                                    .formatted(option));
+                }
+                yield this;
+            }
+            case "writable-cgroups" -> {
+                if (isYes(option, value)) {
+                    throw ContainersException.invalid(
+                            "--security-opt %s is not supported: run the container without it".formatted(option));
+                }
+                yield this;
+            }
+            default -> throw unknown(option);
+        };
+    }
+
+    /// Whether this host has SELinux; without it, dockerd accepts labels and ignores them.
+    static boolean hasLabels() {
+        return Files.exists(Path.of("/sys/fs/selinux/enforce"));
+    }
+
+    /// Whether an option sets an SELinux label.
+    static boolean isLabel(String option) {
+        return option.matches("label[=:](?!disable$).*");
+    }
+
+    private static ContainersException unknown(String option) {
+        return ContainersException.invalid("invalid --security-opt 2: \"%s\"".formatted(option));
+    }
+
+    private static boolean isYes(String option, String value) throws ContainersException {
+        if (!YES.contains(value) && !NO.contains(value)) {
+            throw unknown(option);
+        }
+        return YES.contains(value);
+    }
+}

@@ -1,0 +1,132 @@
+package io.panal.node.host;
+
+import io.panal.containers.lifecycle.ControlGroups;
+import io.panal.containers.lifecycle.Signals;
+import io.panal.containers.plan.ContainersException;
+import io.panal.core.host.ContainerConfig;
+import io.panal.core.host.CreateContainer;
+import io.panal.core.host.EndpointConfig;
+import io.panal.core.host.HostConfig;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+
+/// Refuses options that are supported, but not together or not on this host. Options that a container can do without
+/// are omitted with a warning.
+public final class UnsupportedCombinations {
+    /// The lowest bit of the first byte marks multicast addresses.
+    private static final Pattern MAC = Pattern.compile("[0-9a-f][02468ace](:[0-9a-f]{2}){5}", Pattern.CASE_INSENSITIVE);
+
+    public static final String NO_WEIGHT =
+            "Your kernel does not support Block I/O weight or the cgroup is not mounted. Weight discarded.";
+
+    private UnsupportedCombinations() {}
+
+    /// @throws ContainersException naming the option
+    /// @throws ContainersException for an unknown stop signal
+    static void refuse(CreateContainer body) throws ContainersException {
+        HostConfig host = body.hostConfig();
+        String network = host.namespaces().networkMode();
+        boolean isNamed = !body.config().hostname().isEmpty();
+        refuse(host.namespaces().utsMode().equals("host") && isNamed, "hostname and the UTS mode");
+        refuse(
+                network.equals("host") && !host.names().links().isEmpty(),
+                "host type networking can't be used with links. This would result in undefined behavior");
+        if (network.startsWith("container:")) {
+            refuseBesideContainer(body.config(), host);
+        }
+        Map<String, EndpointConfig> endpoints = body.networkingConfig().endpointsConfig();
+        for (EndpointConfig endpoint : endpoints.values()) {
+            refuseMac(endpoint.macAddress());
+            var _ = EndpointOptions.of(endpoint.driverOpts());
+        }
+        for (String alone : List.of("host", "none")) {
+            if (endpoints.containsKey(alone) && hasAddress(endpoints.get(alone))) {
+                throw ContainersException.invalid(
+                        "user specified IP address is supported on user defined networks only");
+            }
+        }
+        refuseMac(body.config(), network);
+        String signal = body.config().command().stopSignal();
+        if (!signal.isEmpty()) {
+            Signals.parse(signal);
+        }
+    }
+
+    /// If a container shares another's network, only that one can have network options.
+    private static void refuseBesideContainer(ContainerConfig config, HostConfig host) throws ContainersException {
+        HostConfig.Names names = host.names();
+        refuse(!config.hostname().isEmpty(), "hostname and the network mode");
+        refuse(
+                !names.links().isEmpty(),
+                "container type network can't be used with links. This would result in undefined behavior");
+        refuse(!names.dns().isEmpty(), "dns and the network mode");
+        refuse(!names.extraHosts().isEmpty(), "custom host-to-IP mapping and the network mode");
+        refuse(
+                !host.portBindings().isEmpty() || host.publishAllPorts(),
+                "port publishing and the container type network mode");
+        refuse(!config.exposedPorts().isEmpty(), "port exposing and the container type network mode");
+    }
+
+    private static void refuse(boolean conflicts, String what) throws ContainersException {
+        if (conflicts) {
+            throw ContainersException.invalid("conflicting options: " + what);
+        }
+    }
+
+    private static boolean hasAddress(EndpointConfig endpoint) {
+        return endpoint.ipamConfig()
+                .filter(wish -> !(wish.ipv4Address() + wish.ipv6Address()).isEmpty()
+                        || !wish.linkLocalIps().isEmpty())
+                .isPresent();
+    }
+
+    private static void refuseMac(ContainerConfig config, String network) throws ContainersException {
+        refuseMac(config.macAddress());
+        if (!config.macAddress().isEmpty() && (network.equals("host") || network.startsWith("container:"))) {
+            throw ContainersException.invalid("conflicting options: mac-address and the network mode");
+        }
+    }
+
+    /// Refuses text that is no MAC address, and multicast addresses.
+    public static void refuseMac(String mac) throws ContainersException {
+        if (!mac.isEmpty() && !MAC.matcher(mac).matches()) {
+            throw ContainersException.invalid(
+                    "invalid MAC address: %s: it must be six bytes, such as 02:42:0a:00:00:02".formatted(mac));
+        }
+    }
+
+    /// Returns dockerd's warnings for disk weights that this host's kernel does not support.
+    static List<String> unweighted(HostConfig host, ControlGroups.DiskWeights there) {
+        List<String> warnings = new ArrayList<>();
+        if (host.resources().blkioWeight() != 0 && !there.whole()) {
+            warnings.add(NO_WEIGHT);
+        }
+        if (!host.diskRates().blkioWeightDevice().isEmpty() && !there.byDevice()) {
+            warnings.add(
+                    "Your kernel does not support Block I/O weight_device or the cgroup is not mounted. Weight-device discarded.");
+        }
+        return warnings;
+    }
+
+    /// Returns what the client prints after `WARNING: `.
+    static List<String> warnings(HostConfig host) {
+        List<String> warnings = new ArrayList<>();
+        if (!SecurityOptions.hasLabels() && host.rights().securityOpt().stream().anyMatch(SecurityOptions::isLabel)) {
+            warnings.add("this host has no SELinux: --security-opt label is ignored.");
+        }
+        boolean isUnified = HostFacts.isCgroupUnified();
+        if (isUnified && host.memorySwappiness().orElse(-1L) >= 0) {
+            warnings.add("control groups of version 2 have no --memory-swappiness: it is ignored.");
+        }
+        if (isUnified && host.oomKillDisable().orElse(false)) {
+            warnings.add("control groups of version 2 have no --oom-kill-disable: it is ignored.");
+        }
+        if (host.namespaces().networkMode().equals("host")
+                && !host.portBindings().isEmpty()) {
+            warnings.add("Published ports are discarded when using host network mode");
+        }
+        return warnings;
+    }
+}

@@ -1,0 +1,209 @@
+package io.panal.node.manager;
+
+import io.panal.consensus.identity.Authority;
+import io.panal.consensus.identity.ExternalAuthority;
+import io.panal.consensus.identity.Identity;
+import io.panal.consensus.identity.JoinToken;
+import io.panal.consensus.identity.NodeName;
+import io.panal.consensus.identity.NodeRole;
+import io.panal.consensus.link.Enrollment;
+import io.panal.core.codec.Codec;
+import io.panal.core.manager.control.Answer;
+import io.panal.core.manager.control.Command;
+import io.panal.core.model.Cluster;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.function.Supplier;
+
+/// Admits nodes that present a valid join token of the cluster's state.
+final class Admissions implements Enrollment {
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final int EXTERNAL_CALLS_MAX = 8;
+    private static final String WRONG_TOKEN = "A valid join token is necessary to join this cluster";
+    private static final String NO_LEADER = "the swarm has no leader at the moment";
+
+    private final ClusterState state;
+    private final KnownRoot root;
+    private final ManagerRuntime runtime;
+    private final Supplier<Optional<String>> leaderAddress;
+    private final Optional<Identity> identity;
+    private final Semaphore externalCalls = new Semaphore(EXTERNAL_CALLS_MAX);
+
+    /// @param identity what this manager shows to an external CA
+    Admissions(
+            ClusterState state,
+            Optional<Identity> identity,
+            ManagerRuntime runtime,
+            Supplier<Optional<String>> leaderAddress) {
+        this.state = state;
+        this.identity = identity;
+        root = new KnownRoot(state);
+        this.runtime = runtime;
+        this.leaderAddress = leaderAddress;
+    }
+
+    /// During a rotation nodes still trust the former root, which has signed the next one.
+    @Override
+    public List<X509Certificate> roots() {
+        return root.certificate().stream().toList();
+    }
+
+    /// Every manager can check tokens, so callers without one are neither sent to the leader nor told its address.
+    @Override
+    public Optional<Verdict> refusal(String token) {
+        Optional<Cluster> cluster = state.view().cluster();
+        if (cluster.isEmpty()) {
+            return Optional.of(new Verdict.Later("this manager has not received the swarm's tokens yet"));
+        }
+        if (role(token, cluster.get().authority().joinTokens()).isPresent()) {
+            return Optional.empty();
+        }
+        // Without a leader the state, and its tokens, may be old.
+        return Optional.of(
+                runtime.isLeading() || leaderAddress.get().isPresent()
+                        ? new Verdict.Refused(WRONG_TOKEN)
+                        : new Verdict.Later(NO_LEADER));
+    }
+
+    @Override
+    public Verdict enroll(Applicant applicant) {
+        if (!runtime.isLeading()) {
+            return elsewhere();
+        }
+        Optional<Cluster> cluster = state.view().cluster();
+        if (cluster.isEmpty()) {
+            return new Verdict.Later("the swarm is being created");
+        }
+        Optional<NodeRole> role =
+                role(applicant.token(), cluster.get().authority().joinTokens());
+        if (role.isEmpty()) {
+            return new Verdict.Refused(WRONG_TOKEN);
+        }
+        Optional<Node.Arrival> arrival;
+        try {
+            arrival = arrival(applicant);
+        } catch (Codec.Malformed malformed) {
+            return new Verdict.Refused("cannot read the node's description: " + malformed.getMessage());
+        }
+        if (arrival.filter(said -> !ManagerRuntime.isAddress(said.address())).isPresent()) {
+            return new Verdict.Refused("the node's address is not an IP address");
+        }
+        // The id comes from the key, so a node that repeats its request gets the same id.
+        Id<Node> id = new Id<>(Ids.of(applicant.key()));
+        return admitted(
+                () -> ask(new Command.AdmitNode(id, model(role.get()), applicant.remoteAddress(), arrival)),
+                cluster.get(),
+                new NodeName(id.value(), role.get(), cluster.get().id().value()));
+    }
+
+    private static Optional<Node.Arrival> arrival(Applicant applicant) {
+        return Optional.of(applicant.arrival())
+                .filter(said -> !said.isEmpty())
+                .map(said -> Codec.JSON.read(said.getBytes(StandardCharsets.UTF_8), Node.Arrival.class));
+    }
+
+    private static Optional<NodeRole> role(String token, Cluster.JoinTokens tokens) {
+        Optional<JoinToken> shown = JoinToken.parse(token);
+        if (shown.isEmpty()) {
+            return Optional.empty();
+        }
+        boolean isManager =
+                JoinToken.parse(tokens.manager()).filter(shown.get()::sameAs).isPresent();
+        boolean isWorker =
+                JoinToken.parse(tokens.worker()).filter(shown.get()::sameAs).isPresent();
+        return isManager ? Optional.of(NodeRole.MANAGER) : isWorker ? Optional.of(NodeRole.WORKER) : Optional.empty();
+    }
+
+    private static Node.Role model(NodeRole role) {
+        return switch (role) {
+            case MANAGER -> Node.Role.MANAGER;
+            case WORKER -> Node.Role.WORKER;
+        };
+    }
+
+    @Override
+    public Verdict renew(NodeName peer) {
+        if (!runtime.isLeading()) {
+            return elsewhere();
+        }
+        Optional<Cluster> cluster = state.view().cluster();
+        Optional<Node> node = state.view().nodes().find(new Id<>(peer.nodeId()));
+        if (cluster.isEmpty()) {
+            return new Verdict.Later("the swarm is being created");
+        }
+        if (node.isEmpty()) {
+            return new Verdict.Refused("node %s no longer belongs to this swarm".formatted(peer.nodeId()));
+        }
+        NodeRole role = node.get().isManager() ? NodeRole.MANAGER : NodeRole.WORKER;
+        if (role == NodeRole.WORKER
+                && peer.role() == NodeRole.MANAGER
+                && runtime.needs(node.get().id())) {
+            // A node that receives a worker's certificate erases its copy of the log.
+            return new Verdict.Later("node %s is still a member of the managers' log".formatted(peer.nodeId()));
+        }
+        return admitted(
+                () -> new Answer.Done(peer.nodeId(), 0, List.of()),
+                cluster.get(),
+                new NodeName(peer.nodeId(), role, cluster.get().id().value()));
+    }
+
+    /// An external CA signs before the admission, so that its failure leaves no node in the swarm's state.
+    private Verdict admitted(Supplier<Answer> admission, Cluster cluster, NodeName name) {
+        Optional<ExternalAuthority> external = SwarmKeys.external(
+                cluster.authority(), cluster.spec().caConfig().externalCas(), identity);
+        if (external.isEmpty()) {
+            Duration validity = cluster.spec().caConfig().nodeCertExpiry().orElse(Authority.NODE_VALIDITY);
+            return verdict(
+                    admission.get(),
+                    new Verdict.Admitted(SwarmKeys.signer(cluster.authority()), name, validity, roots()));
+        }
+        return new Verdict.Delegated((request, key) -> {
+            if (!externalCalls.tryAcquire()) {
+                return new Verdict.Later("too many nodes are waiting for the external CA");
+            }
+            try {
+                var signed = new Verdict.Signed(external.get().issue(request, key, name), roots());
+                return state.view().cluster().map(Cluster::authority).equals(Optional.of(cluster.authority()))
+                        ? verdict(admission.get(), signed)
+                        : new Verdict.Later("the swarm's root or tokens have just changed");
+            } catch (IOException failed) {
+                return new Verdict.Refused(String.valueOf(failed.getMessage()));
+            } finally {
+                externalCalls.release();
+            }
+        });
+    }
+
+    private static Verdict verdict(Answer answer, Verdict granted) {
+        return switch (answer) {
+            case Answer.Done _ -> granted;
+            case Answer.Refused(String why) -> new Verdict.Refused(why);
+            case Answer.Denied(String why) -> new Verdict.Refused(why);
+            case Answer.Conflict(String why) -> new Verdict.Refused(why);
+            case Answer.Missing(String why) -> new Verdict.Refused(why);
+            case Answer.Unsupported(String why) -> new Verdict.Refused(why);
+            case Answer.OutOfSequence(String why) -> new Verdict.Later(why);
+            case Answer.Unavailable(String why) -> new Verdict.Later(why);
+        };
+    }
+
+    private Verdict elsewhere() {
+        return leaderAddress.get().<Verdict>map(Verdict.Elsewhere::new).orElseGet(() -> new Verdict.Later(NO_LEADER));
+    }
+
+    private Answer ask(Command command) {
+        try {
+            return runtime.ask(command, PATIENCE);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return new Answer.Unavailable("interrupted");
+        }
+    }
+}

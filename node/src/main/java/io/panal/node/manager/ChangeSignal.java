@@ -1,0 +1,51 @@
+package io.panal.node.manager;
+
+import java.time.Duration;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+
+/// Wakes threads that wait for something to change.
+///
+/// Read the count, then check the state, then wait: a signal in between is not lost.
+final class ChangeSignal {
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Condition changed = lock.newCondition();
+    private long count;
+
+    /// How many signals there have been.
+    long count() {
+        lock.lock();
+        try {
+            return count;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    void signal() {
+        lock.lock();
+        try {
+            count++;
+            changed.signalAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Waits until there have been more signals than `seen`.
+    ///
+    /// @param patience does not wait if negative
+    /// @return whether there was a signal in time
+    boolean await(long seen, Duration patience) throws InterruptedException {
+        long left = patience.toNanos();
+        lock.lock();
+        try {
+            while (count <= seen && left > 0) {
+                left = changed.awaitNanos(left);
+            }
+            return count > seen;
+        } finally {
+            lock.unlock();
+        }
+    }
+}

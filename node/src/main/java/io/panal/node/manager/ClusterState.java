@@ -1,0 +1,132 @@
+package io.panal.node.manager;
+
+import io.panal.consensus.log.ReplicatedState;
+import io.panal.core.codec.Codec;
+import io.panal.core.codec.Release;
+import io.panal.core.model.Task;
+import io.panal.core.store.Batch;
+import io.panal.core.store.Change;
+import io.panal.core.store.Snapshot;
+import io.panal.core.store.View;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.exc.JacksonIOException;
+
+/// This manager's copy of the cluster's state; notifies watchers of changes.
+public final class ClusterState implements ReplicatedState {
+    private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Condition advanced = lock.newCondition();
+    private volatile View view = View.EMPTY;
+    private volatile Optional<Proposed> proposed = Optional.empty();
+
+    @SuppressWarnings("ArrayRecordComponent") // never compared
+    private record Proposed(Batch batch, byte[] entry) {}
+
+    /// Receives each change after it is applied, on the log's thread; must not block.
+    @FunctionalInterface
+    public interface Watcher {
+        void applied(View before, Batch batch, View after);
+    }
+
+    public View view() {
+        return view;
+    }
+
+    /// @return unregisters the watcher
+    public Runnable watch(Watcher watcher) {
+        watchers.add(watcher);
+        return () -> watchers.remove(watcher);
+    }
+
+    /// Waits until this manager's view has at least the given version, which a reply of the leader named.
+    ///
+    /// @return whether it has, in time
+    public boolean await(long version, Duration patience) throws InterruptedException {
+        long left = patience.toNanos();
+        lock.lock();
+        try {
+            while (view.version() < version && left > 0) {
+                left = advanced.awaitNanos(left);
+            }
+            return view.version() >= version;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Encodes a batch that this manager proposes, and keeps one of only tasks, so that it need not decode it.
+    ///
+    /// Other objects may contain a client's text, which the encoding changes if it is not valid Unicode.
+    byte[] entryOf(Batch batch) {
+        byte[] entry = Codec.BINARY.write(batch);
+        boolean isOfTasks = batch.changes().stream()
+                .allMatch(change -> !(change instanceof Change.Put put) || put.object() instanceof Task);
+        proposed = isOfTasks ? Optional.of(new Proposed(batch, entry)) : Optional.empty();
+        return entry;
+    }
+
+    @Override
+    public void apply(long term, long index, byte[] entry) {
+        Batch batch = proposed.filter(own -> Arrays.equals(own.entry(), entry))
+                .map(Proposed::batch)
+                .orElseGet(() -> Codec.BINARY.read(entry, Batch.class));
+        Release.mustRead(batch.needs());
+        View before = view;
+        View after = before.after(batch);
+        advance(after);
+        for (Watcher watcher : watchers) {
+            watcher.applied(before, batch, after);
+        }
+    }
+
+    @Override
+    public Frozen frozen() {
+        View now = view;
+        return to -> {
+            try (JsonGenerator generator = Codec.BINARY.writer().createGenerator(to)) {
+                Snapshot.write(now, generator);
+            } catch (JacksonIOException failed) {
+                throw failed.getCause();
+            }
+        };
+    }
+
+    private static View read(InputStream from) throws IOException {
+        try (JsonParser parser = Codec.BINARY.reader().createParser(from)) {
+            return Snapshot.read(parser);
+        } catch (JacksonIOException failed) {
+            throw failed.getCause();
+        }
+    }
+
+    @Override
+    public void restore(InputStream from, long index) throws IOException {
+        View before = view;
+        View restored = read(from);
+        advance(restored);
+        for (Watcher watcher : watchers) {
+            watcher.applied(before, new Batch(Instant.EPOCH, List.of()), restored);
+        }
+    }
+
+    private void advance(View next) {
+        lock.lock();
+        try {
+            view = next;
+            advanced.signalAll();
+        } finally {
+            lock.unlock();
+        }
+    }
+}

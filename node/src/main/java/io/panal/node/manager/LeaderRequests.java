@@ -1,0 +1,143 @@
+package io.panal.node.manager;
+
+import static java.lang.System.Logger.Level.INFO;
+
+import io.panal.consensus.link.ManagerLinks;
+import io.panal.core.codec.Codec;
+import io.panal.core.manager.control.Answer;
+import io.panal.core.manager.control.Answers;
+import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.MixedReleases;
+import io.panal.core.member.LeaderRequest;
+import io.panal.kernel.time.Deadline;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/// Sends this manager's requests to the leader, which may be itself, and repeats them when the leader changes.
+final class LeaderRequests {
+    private static final System.Logger LOG = System.getLogger(LeaderRequests.class.getName());
+    private final ManagerRole manager;
+    private final ManagerRuntime runtime;
+    private final ManagerLinks links;
+    private final ChangeSignal leadership;
+
+    /// @param leadership signals each time the leader may have changed
+    LeaderRequests(ManagerRole manager, ManagerRuntime runtime, ManagerLinks links, ChangeSignal leadership) {
+        this.manager = manager;
+        this.runtime = runtime;
+        this.links = links;
+        this.leadership = leadership;
+    }
+
+    /// Waits until this manager's view contains all changes that the leader acknowledged before the call.
+    ///
+    /// @return false if no leader answers: this manager's state may then be old
+    boolean catchUp(Deadline deadline) throws InterruptedException {
+        return carriedOut(LeaderRequest.toCatchUp(end(deadline)), deadline) instanceof Answer.Done;
+    }
+
+    /// Has the leader carry out a command, and waits until this node's view contains the result.
+    Answer submit(Command command, Deadline deadline) throws InterruptedException {
+        Optional<Answer> refusal = MixedReleases.refusal(command, manager.view());
+        return refusal.isPresent() ? refusal.get() : carriedOut(LeaderRequest.toDo(command, end(deadline)), deadline);
+    }
+
+    /// Computes the deadline once, from the time left; the clock may be changed later.
+    private static Instant end(Deadline deadline) {
+        return Instant.EPOCH.plus(deadline.left());
+    }
+
+    private Answer carriedOut(LeaderRequest request, Deadline deadline) throws InterruptedException {
+        Instant end = end(deadline);
+        long seen = leadership.count();
+        LeaderRequest.Event event = new LeaderRequest.Begun();
+        while (true) {
+            LeaderRequest.Effect wanted =
+                    request.on(event, end.minus(deadline.left())).getFirst();
+            switch (wanted) {
+                case LeaderRequest.Ask(Optional<Command> command) -> {
+                    seen = leadership.count();
+                    event = asked(command, deadline);
+                }
+                case LeaderRequest.AwaitView(long version, Instant _) -> {
+                    boolean _ = manager.state().await(version, deadline.left());
+                    event = new LeaderRequest.Viewed(manager.view());
+                }
+                case LeaderRequest.AwaitLeader(Instant until) -> {
+                    boolean _ =
+                            leadership.await(seen, Duration.between(end, until).plus(deadline.left()));
+                    event = new LeaderRequest.Waited();
+                }
+                case LeaderRequest.End(Answer answer) -> {
+                    return answer;
+                }
+            }
+        }
+    }
+
+    private LeaderRequest.Event asked(Optional<Command> command, Deadline deadline) throws InterruptedException {
+        Optional<Halt> halt = manager.halt();
+        if (halt.isPresent()) {
+            return new LeaderRequest.Halted(halt.get().why(), halt.get().alone());
+        }
+        try {
+            Optional<LeaderRequest.Event> answer = runtime.isLeading()
+                    ? Optional.of(askedSelf(command, deadline))
+                    : forwarded(request(command), deadline).map(bytes -> answer(command, bytes));
+            return answer.orElseGet(
+                    () -> new LeaderRequest.NotLed(manager.leader().isPresent()));
+        } catch (IOException failed) {
+            LOG.log(INFO, () -> "the leader did not answer a request reason=" + failed.getMessage());
+            return new LeaderRequest.Lost();
+        }
+    }
+
+    private LeaderRequest.Event askedSelf(Optional<Command> command, Deadline deadline) throws InterruptedException {
+        if (command.isPresent()) {
+            return new LeaderRequest.Answered(runtime.ask(command.get(), deadline.left()));
+        }
+        return manager.confirmLeadership(deadline.left())
+                ? new LeaderRequest.Confirmed(manager.view().version())
+                : new LeaderRequest.NotLed(manager.leader().isPresent());
+    }
+
+    private static byte[] request(Optional<Command> command) {
+        byte[] content = command.map(Codec.BINARY::write).orElse(new byte[0]);
+        return ByteBuffer.allocate(1 + content.length)
+                .put(command.isPresent() ? ManagerCalls.COMMAND : ManagerCalls.VERSION)
+                .put(content)
+                .array();
+    }
+
+    private static LeaderRequest.Event answer(Optional<Command> command, byte[] answer) {
+        return command.isPresent()
+                ? new LeaderRequest.Answered(Codec.BINARY.read(answer, Answer.class))
+                : new LeaderRequest.Confirmed(ByteBuffer.wrap(answer).getLong());
+    }
+
+    /// Has the leader relay a node's stream to this manager.
+    ///
+    /// @return the reason if it refuses; empty if it relays the stream
+    Optional<String> relay(StreamRelays.Order order, Deadline deadline) throws IOException, InterruptedException {
+        byte[] content = Codec.BINARY.write(order);
+        byte[] request = ByteBuffer.allocate(1 + content.length)
+                .put(ManagerCalls.RELAY)
+                .put(content)
+                .array();
+        Optional<byte[]> answer = forwarded(request, deadline);
+        String why = answer.map(bytes -> new String(bytes, 1, bytes.length - 1, StandardCharsets.UTF_8))
+                .orElse(Answers.NO_LEADER.why());
+        return why.isEmpty() ? Optional.empty() : Optional.of(why);
+    }
+
+    /// @return empty if no other leader is known, or if the manager asked does not lead: it has not processed
+    ///   the request
+    private Optional<byte[]> forwarded(byte[] request, Deadline deadline) throws IOException, InterruptedException {
+        Optional<String> leader = manager.leaderAddress();
+        return leader.isEmpty() ? Optional.empty() : links.forward(leader.get(), request, deadline.left());
+    }
+}

@@ -1,0 +1,399 @@
+package io.panal.node.manager;
+
+import static java.lang.System.Logger.Level.ERROR;
+import static java.lang.System.Logger.Level.INFO;
+import static java.lang.System.Logger.Level.WARNING;
+
+import io.panal.consensus.identity.Identity;
+import io.panal.consensus.link.Generations;
+import io.panal.consensus.link.LinkServer;
+import io.panal.consensus.link.ManagerLinks;
+import io.panal.consensus.link.NodeSession;
+import io.panal.consensus.log.ChangeResult;
+import io.panal.consensus.log.Consensus;
+import io.panal.consensus.log.ConsensusListener;
+import io.panal.consensus.log.ConsensusSettings;
+import io.panal.consensus.log.JoiningInformation;
+import io.panal.consensus.log.Member;
+import io.panal.consensus.log.Retention;
+import io.panal.consensus.log.SecurePort;
+import io.panal.consensus.log.StateAndListener;
+import io.panal.consensus.log.Submission;
+import io.panal.core.manager.control.Answer;
+import io.panal.core.manager.control.Command;
+import io.panal.core.model.Cluster;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.store.View;
+import io.panal.kernel.time.Deadline;
+import io.panal.kernel.time.Histogram;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.LongConsumer;
+
+/// The manager role of this node: its copy of the state, its membership in the log, and the port for other nodes.
+public final class ManagerRole implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(ManagerRole.class.getName());
+
+    private final Id<Node> self;
+    private final ClusterState state = new ClusterState();
+    private final ManagerRuntime runtime;
+    private final ManagerLinks links;
+    private final KnownRoot root = new KnownRoot(state);
+    private final Generations generations;
+    private final LinkServer server;
+    private final HostLiveness liveness;
+    private final LeaderRequests requests;
+    private final ChangeSignal leadership = new ChangeSignal();
+    private final List<Runnable> leaderListeners = new CopyOnWriteArrayList<>();
+    /// Why this manager has closed its log and changes nothing; its owner restarts it later.
+    private volatile Optional<Halt> halt = Optional.empty();
+    /// Empty until the log's member is created; events that come earlier are handled afterwards.
+    private final AtomicReference<Optional<Consensus>> member = new AtomicReference<>(Optional.empty());
+
+    private final List<Runnable> earlyEvents = new ArrayList<>();
+
+    /// How this manager's membership in the log begins.
+    public sealed interface Beginning {
+        record Bootstrap() implements Beginning {}
+
+        record Restart() implements Beginning {}
+
+        record Join(JoiningInformation introduction) implements Beginning {}
+    }
+
+    /// Callbacks for the ways in which this role can end by itself.
+    ///
+    /// @param halted the disk is full: the manager answers, but changes nothing; must not block
+    /// @param removed the other managers have removed this one
+    /// @param leftOut receives the generation in which the swarm was recreated without this manager; must not
+    ///   block
+    /// @param broken receives the reason why this manager cannot continue; the process then ends
+    public record Endings(Runnable halted, Runnable removed, LongConsumer leftOut, Consumer<String> broken) {}
+
+    public ManagerRole(
+            ConsensusSettings settings, Identity identity, Beginning beginning, ManagerLinks links, Endings endings)
+            throws IOException {
+        self = new Id<>(settings.nodeId());
+        this.links = links;
+        runtime = new ManagerRuntime(self, state, new OwnLog(), endings.broken());
+        requests = new LeaderRequests(this, runtime, links, leadership);
+        generations = new Generations(
+                identity, root::now, () -> root.standIn(identity.credentials().roots()), endings.leftOut());
+        server = new LinkServer(
+                new Admissions(state, Optional.of(identity), runtime, this::leaderAddress),
+                new ManagerCalls(state, runtime, this::leaderAddress, new OwnLead()),
+                generations);
+        liveness = new HostLiveness(self, server.connections(), runtime::kernelsAnswered);
+        state.watch((before, _, after) -> applyRetention(before, after));
+        StateAndListener hosted = new StateAndListener(state, new Listener(endings));
+        SecurePort port = new SecurePort(identity, server);
+        switch (beginning) {
+            case Beginning.Bootstrap _ -> begin(Consensus.bootstrap(settings, hosted, port));
+            case Beginning.Restart _ -> restart(settings, hosted, port);
+            case Beginning.Join(JoiningInformation introduction) ->
+                begin(Consensus.join(settings, introduction, hosted, port));
+        }
+    }
+
+    private void restart(ConsensusSettings settings, StateAndListener hosted, SecurePort port) throws IOException {
+        try {
+            begin(Consensus.restart(settings, hosted, port));
+        } catch (IOException failed) {
+            halt = Optional.of(Halt.atStart(failed));
+        }
+    }
+
+    private synchronized void begin(Consensus made) {
+        server.serve(made);
+        member.set(Optional.of(made));
+        earlyEvents.forEach(Runnable::run);
+        earlyEvents.clear();
+        leadership.signal();
+    }
+
+    private synchronized void whenStarted(Runnable seen) {
+        if (member.get().isPresent()) {
+            seen.run();
+        } else {
+            earlyEvents.add(seen);
+        }
+    }
+
+    private void applyRetention(View before, View after) {
+        Optional<Cluster.Raft> wanted =
+                after.cluster().map(cluster -> cluster.spec().raft());
+        if (!wanted.equals(before.cluster().map(cluster -> cluster.spec().raft()))) {
+            wanted.map(ManagerRole::retention)
+                    .ifPresent(rules -> whenStarted(() -> consensus().retain(rules)));
+        }
+    }
+
+    /// Zero means "not set", as in Docker; the API's numbers are unsigned.
+    private static Retention retention(Cluster.Raft wanted) {
+        return new Retention(
+                orDefault(wanted.snapshotInterval(), Retention.DEFAULT.snapshotEntries()),
+                Math.max(0, wanted.keepOldSnapshots().orElse(Retention.DEFAULT.oldSnapshots())),
+                orDefault(wanted.logEntriesForSlowFollowers(), Retention.DEFAULT.entriesForSlowFollowers()));
+    }
+
+    private static long orDefault(long wanted, long otherwise) {
+        return wanted == 0 ? otherwise : wanted < 0 ? Long.MAX_VALUE : wanted;
+    }
+
+    /// This manager's present copy of the state.
+    public View view() {
+        return state.view();
+    }
+
+    /// This manager's state if it leads and has committed a change a moment ago.
+    public Optional<View> viewOfBusyLeader() {
+        return runtime.hasJustCommitted() ? Optional.of(state.view()) : Optional.empty();
+    }
+
+    public ClusterState state() {
+        return state;
+    }
+
+    public Optional<Id<Node>> leader() {
+        if (halt.isPresent()) {
+            return Optional.empty();
+        }
+        return runtime.isLeading() ? Optional.of(self) : consensus().leader().map(Id::new);
+    }
+
+    public Optional<Halt> halt() {
+        return halt;
+    }
+
+    /// Why this manager has halted; empty if it has not.
+    public Optional<String> halted() {
+        return halt.map(Halt::why);
+    }
+
+    /// Managers that are reachable according to the state; always includes this one.
+    public List<Id<Node>> reachable() {
+        return state.view().managers().stream()
+                .filter(node -> node.id().equals(self) || node.status().state() != Node.State.DOWN)
+                .map(Node::id)
+                .toList();
+    }
+
+    /// The address of another manager that leads; empty while this one is about to lead.
+    public Optional<String> leaderAddress() {
+        return member.get()
+                .filter(made -> made.leader().filter(self.value()::equals).isEmpty())
+                .flatMap(Consensus::leaderAddress);
+    }
+
+    /// Registers a callback for when the leader may have changed; it must not block.
+    public void onLeaderChange(Runnable follower) {
+        leaderListeners.add(follower);
+    }
+
+    private void notifyLeaderListeners() {
+        leadership.signal();
+        leaderListeners.forEach(Runnable::run);
+    }
+
+    /// How long it took to commit changes while this manager led.
+    public Histogram transactions() {
+        return runtime.transactions();
+    }
+
+    /// The open session of a node with this manager; nodes have sessions only with the leader.
+    public Optional<NodeSession> sessionOf(Id<Node> node) {
+        return runtime.sessionOf(node);
+    }
+
+    /// Tells the other managers this manager's address.
+    public void announce() {
+        links.announce(consensus(), generations);
+    }
+
+    public Consensus consensus() {
+        return member.get().orElseThrow(() -> new IllegalStateException("this manager has not opened its log yet"));
+    }
+
+    /// Waits until this manager's view contains all changes that the leader acknowledged before the call.
+    ///
+    /// @return false if no leader answers: this manager's state may then be old
+    public boolean catchUp(Duration patience) throws InterruptedException {
+        return requests.catchUp(Deadline.after(patience));
+    }
+
+    /// Has the leader carry out a command, and waits until this node's view contains the result.
+    public Answer submit(Command command, Duration patience) throws InterruptedException {
+        return requests.submit(command, Deadline.after(patience));
+    }
+
+    /// Has the leader relay a node's stream to this manager.
+    ///
+    /// @return the reason if it refuses; empty if it relays the stream
+    Optional<String> relay(StreamRelays.Order order, Duration patience) throws IOException, InterruptedException {
+        return requests.relay(order, Deadline.after(patience));
+    }
+
+    /// Checks that this manager leads and that its view contains all changes acknowledged before the call.
+    boolean confirmLeadership(Duration patience) throws InterruptedException {
+        return runtime.isLeading() && consensus().readBarrier(patience);
+    }
+
+    /// Transfers the leadership to another manager, if this one leads and there is another.
+    public void transferLeadership() {
+        if (runtime.isLeading() && consensus().members().size() > 1) {
+            try {
+                ChangeResult change = consensus().stepDown();
+                LOG.log(INFO, () -> "leadership transferred outcome=" + change);
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
+    /// Waits until this node leads.
+    public boolean awaitLeadership(Duration patience) throws InterruptedException {
+        return await(runtime::isLeading, patience);
+    }
+
+    /// Waits until a leader is known.
+    public void awaitLeader(Duration patience) throws InterruptedException {
+        boolean _ = await(() -> leader().isPresent(), patience);
+    }
+
+    private boolean await(BooleanSupplier condition, Duration patience) throws InterruptedException {
+        Deadline deadline = Deadline.after(patience);
+        boolean mayStillCome = true;
+        while (!condition.getAsBoolean() && mayStillCome) {
+            long seen = leadership.count();
+            mayStillCome = condition.getAsBoolean() || leadership.await(seen, deadline.left());
+        }
+        return condition.getAsBoolean();
+    }
+
+    @Override
+    public void close() {
+        liveness.close();
+        server.close();
+        member.get().ifPresent(Consensus::close);
+        runtime.close();
+    }
+
+    private final class OwnLead implements ManagerCalls.Lead {
+        @Override
+        public boolean isConfirmed(Duration patience) throws InterruptedException {
+            return confirmLeadership(patience);
+        }
+
+        @Override
+        public void announceCommits() {
+            consensus().announceCommits();
+        }
+    }
+
+    private final class OwnLog implements ManagerRuntime.Log {
+        @Override
+        public void submit(long term, byte[] entry, Consumer<Submission> outcome) {
+            consensus().submit(term, entry, outcome);
+        }
+
+        @Override
+        public Optional<String> shortage() {
+            return consensus().shortage();
+        }
+
+        @Override
+        public void removeMember(Id<Node> node) throws InterruptedException {
+            ChangeResult change = consensus().removeMember(node.value());
+            if (!(change instanceof ChangeResult.Done)) {
+                LOG.log(WARNING, () -> "could not remove the member node=%s outcome=%s".formatted(node, change));
+            }
+        }
+
+        @Override
+        public boolean needs(Id<Node> node) {
+            return consensus()
+                    .membership()
+                    .filter(settled -> !settled.holdsNode(node.value()))
+                    .isEmpty();
+        }
+    }
+
+    private final class Listener implements ConsensusListener {
+        private final Endings endings;
+
+        Listener(Endings endings) {
+            this.endings = endings;
+        }
+
+        @Override
+        public void leadershipGained(long term) {
+            whenStarted(() -> {
+                runtime.led(term);
+                liveness.led();
+                notifyLeaderListeners();
+            });
+        }
+
+        @Override
+        public void leadershipLost() {
+            whenStarted(() -> {
+                liveness.deposed();
+                runtime.deposed();
+                leadership.signal();
+            });
+        }
+
+        /// Reported in addition to gained and lost, which alone decide whether this manager leads.
+        @Override
+        public void leaderChanged(Optional<String> nodeId) {
+            LOG.log(INFO, () -> "new leader node=" + nodeId.orElse("none"));
+            // Requests that wait for a former leader's answer end now.
+            whenStarted(() -> {
+                consensus().leaderAddress().ifPresent(links::leaderIs);
+                notifyLeaderListeners();
+            });
+        }
+
+        @Override
+        public void membersChanged(List<Member> members) {
+            TreeSet<Id<Node>> nodes = new TreeSet<>();
+            members.forEach(member -> nodes.add(new Id<>(member.nodeId())));
+            whenStarted(() -> runtime.membersChanged(nodes));
+        }
+
+        @Override
+        public void removed() {
+            endings.removed().run();
+        }
+
+        @Override
+        public void unknownManagerCalled() {
+            whenStarted(() -> links.inquire(consensus(), generations));
+        }
+
+        @Override
+        public void halted(String why) {
+            whenStarted(() -> {
+                halt = Optional.of(new Halt(
+                        Halt.Cause.FULL_DISK, why, consensus().members().size() <= 1));
+                leadership.signal();
+                endings.halted().run();
+            });
+        }
+
+        @Override
+        public void failed(String why) {
+            LOG.log(ERROR, () -> "log failed reason=" + why);
+            endings.broken().accept(why);
+        }
+    }
+}

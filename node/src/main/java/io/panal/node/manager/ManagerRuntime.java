@@ -1,0 +1,464 @@
+package io.panal.node.manager;
+
+import static java.lang.System.Logger.Level.DEBUG;
+import static java.lang.System.Logger.Level.INFO;
+import static java.lang.System.Logger.Level.WARNING;
+
+import io.panal.consensus.actor.ActorLoop;
+import io.panal.consensus.link.NodeSession;
+import io.panal.consensus.log.Submission;
+import io.panal.core.agent.Assignments;
+import io.panal.core.agent.Downward;
+import io.panal.core.agent.LastOrders;
+import io.panal.core.agent.Report;
+import io.panal.core.agent.Upward;
+import io.panal.core.codec.Codec;
+import io.panal.core.manager.Manager;
+import io.panal.core.manager.ManagerEffect;
+import io.panal.core.manager.ManagerEvent;
+import io.panal.core.manager.control.Answer;
+import io.panal.core.manager.control.Command;
+import io.panal.core.model.Guest;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.sharing.NodeWord;
+import io.panal.core.store.Batch;
+import io.panal.kernel.time.Deadline;
+import io.panal.kernel.time.Histogram;
+import io.panal.kernel.time.Stopwatch;
+import java.net.InetAddress;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+
+/// Carries out what the manager's actor decides, and passes it requests and messages.
+///
+/// Every manager has one; it is active while this node leads.
+public final class ManagerRuntime implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(ManagerRuntime.class.getName());
+    private static final int KEY_SEED_BYTES = 32;
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+
+    /// From a proposal on: so short that a leader hardly ever loses its majority within it.
+    private static final Duration BUSY = Duration.ofMillis(100);
+
+    /// The description of a host with thousands of routes lists all of them.
+    private static final int HELLO_BYTES_MAX = 256 << 10;
+
+    /// The record stays in the state as long as the container exists.
+    private static final int ATTACHMENT_BYTES_MAX = 16 << 10;
+
+    /// Limits one node's open requests, so that it cannot fill the leader's queue.
+    private static final int REQUESTS_PER_NODE = 200;
+
+    private static final String NOT_LEADER = "this manager is no longer the leader";
+
+    private static final String OVERLOADED = "the leader has more waiting than it can handle: try again later";
+
+    /// A node's message waits so long for room in a mailbox. Then its session ends, and the next one begins with
+    /// the node's full state.
+    public static final Duration ROOM_PATIENCE = Duration.ofMinutes(1);
+
+    private final Id<Node> self;
+    private final ClusterState state;
+    private final Log log;
+    private final ActorLoop<ManagerEvent, ManagerEffect> loop;
+    private final SharingRuntime sharing;
+    private final SecureRandom random = new SecureRandom();
+    private final AtomicLong requests = new AtomicLong();
+    private final Map<Long, ArrayBlockingQueue<Answer>> waiting = new ConcurrentHashMap<>();
+    private final Map<String, SessionOrders> sessions = new ConcurrentHashMap<>();
+    private final Map<Id<Node>, Integer> openRequests = new ConcurrentHashMap<>();
+    private final Map<NodeSession, Opened> opened = new ConcurrentHashMap<>();
+    private final ExecutorService blockingWork = Executors.newThreadPerTaskExecutor(
+            Thread.ofVirtual().name("leader-", 0).factory());
+    private final Histogram transactions = new Histogram();
+    private volatile long leadingTerm;
+    private volatile Deadline busy = Deadline.after(Duration.ZERO);
+
+    /// A node's session and the orders last sent on it; only the actor's thread sends orders.
+    private record SessionOrders(NodeSession node, LastOrders last) {}
+
+    /// How the leader changes the log and its members.
+    interface Log {
+        /// @param outcome must not block
+        void submit(long term, byte[] entry, Consumer<Submission> outcome);
+
+        void removeMember(Id<Node> node) throws InterruptedException;
+
+        /// Whether the log may still need a node's copy: it does until the node's removal is committed.
+        boolean needs(Id<Node> node);
+
+        /// Why nothing can be stored now, in a sentence for a user; empty if storing works.
+        Optional<String> shortage();
+    }
+
+    private record Opened(Id<Node> node, String session) {}
+
+    ManagerRuntime(Id<Node> self, ClusterState state, Log log, Consumer<String> broken) {
+        this.self = self;
+        this.state = state;
+        this.log = log;
+        this.loop = new ActorLoop<>(
+                        "manager",
+                        new Manager(),
+                        new ActorLoop.Timekeeping<>(ManagerEvent.Woken::new, ManagerEvent.ClockJumped::new),
+                        this::perform,
+                        broken)
+                .start();
+        this.sharing = new SharingRuntime(
+                state, session -> Optional.ofNullable(sessions.get(session)).map(SessionOrders::node), broken);
+    }
+
+    boolean isLeading() {
+        return leadingTerm > 0;
+    }
+
+    /// Whether this manager leads and has committed a change a moment ago.
+    boolean hasJustCommitted() {
+        return isLeading() && !busy.isOver();
+    }
+
+    void led(long term) {
+        leadingTerm = term;
+        LOG.log(
+                INFO,
+                () -> "leading term=%d version=%d".formatted(term, state.view().version()));
+        loop.tell(new ManagerEvent.Led(term, state.view(), self, randomNumbers()));
+    }
+
+    private ManagerEvent.Chance randomNumbers() {
+        byte[] bits = new byte[KEY_SEED_BYTES];
+        random.nextBytes(bits);
+        return new ManagerEvent.Chance(random.nextLong(), Base64.getEncoder().encodeToString(bits));
+    }
+
+    void deposed() {
+        if (isLeading()) {
+            leadingTerm = 0;
+            LOG.log(INFO, "no longer leading");
+            loop.tell(new ManagerEvent.Deposed());
+            for (SessionOrders recipient : List.copyOf(sessions.values())) {
+                recipient.node().close(NOT_LEADER);
+            }
+        }
+    }
+
+    /// Whether the log still needs a node's copy.
+    boolean needs(Id<Node> node) {
+        return log.needs(node);
+    }
+
+    void membersChanged(Set<Id<Node>> members) {
+        loop.tell(new ManagerEvent.MembersChanged(members));
+    }
+
+    /// @param ago how long ago the kernels of other nodes' hosts answered
+    void kernelsAnswered(Map<Id<Node>, Duration> ago) {
+        loop.tell(new ManagerEvent.KernelsAnswered(ago));
+    }
+
+    /// @return `Unavailable` if there was no answer in time: the command may or may not have been carried out
+    Answer ask(Command command, Duration patience) throws InterruptedException {
+        Optional<String> full = log.shortage();
+        if (full.isPresent()) {
+            return new Answer.Unavailable(full.get());
+        }
+        long request = requests.incrementAndGet();
+        ArrayBlockingQueue<Answer> answer = new ArrayBlockingQueue<>(1);
+        waiting.put(request, answer);
+        try {
+            Deadline end = Deadline.after(patience);
+            if (!loop.offer(new ManagerEvent.Asked(request, command), 0, patience)) {
+                return new Answer.Unavailable(OVERLOADED);
+            }
+            Optional<Answer> given = Optional.ofNullable(answer.poll(end.left().toNanos(), TimeUnit.NANOSECONDS));
+            return given.orElseGet(() -> new Answer.Unavailable("context deadline exceeded"));
+        } finally {
+            waiting.remove(request);
+        }
+    }
+
+    /// Handles a node's message; messages of one session come in order. Waits while the leader is behind, which
+    /// slows the node down.
+    void received(NodeSession from, byte[] message) {
+        try {
+            handle(from, message);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            from.close("this manager stops");
+        }
+    }
+
+    /// @return false if the session has ended instead
+    private boolean pass(NodeSession from, ManagerEvent event, int bytes) throws InterruptedException {
+        boolean isPassed = loop.offer(event, bytes, ROOM_PATIENCE);
+        if (!isPassed) {
+            from.close(OVERLOADED);
+        }
+        return isPassed;
+    }
+
+    private void handle(NodeSession from, byte[] message) throws InterruptedException {
+        Id<Node> node = new Id<>(from.peer().nodeId());
+        Upward content;
+        try {
+            content = Codec.BINARY.read(message, Upward.class);
+        } catch (Codec.Malformed malformed) {
+            LOG.log(WARNING, () -> "message refused node=%s reason=%s".formatted(node, malformed.getMessage()));
+            from.close("a message cannot be read: do all nodes run the same version?");
+            return;
+        }
+        if (content instanceof Upward.Hello hello) {
+            if (size(hello) > HELLO_BYTES_MAX || opened.containsKey(from) || !isAddress(hello.address())) {
+                from.close("a session has one greeting, of at most %d KiB, with an IP address"
+                        .formatted(HELLO_BYTES_MAX >> 10));
+                return;
+            }
+            openSession(from, node, hello, message.length);
+            return;
+        }
+        Opened session = opened.get(from);
+        if (session == null) {
+            from.close("a session must begin with a greeting");
+            return;
+        }
+        switch (content) {
+            case Upward.Hello _ -> throw new IllegalStateException("greeted above");
+            case Upward.Beat _ -> pass(from, new ManagerEvent.Beaten(node, session.session()), message.length);
+            case Upward.Reports(List<Report> reports) ->
+                pass(from, new ManagerEvent.Reported(node, session.session(), reports), message.length);
+            case Upward.Connected(long generation) ->
+                pass(from, new ManagerEvent.Connected(node, session.session(), generation), message.length);
+            case Upward.Hosts hosts
+            when size(hosts) > ATTACHMENT_BYTES_MAX ->
+                from.send(Codec.BINARY.write(new Downward.Hosted(
+                        hosts.guest(),
+                        400,
+                        "a container's names on a network may have at most %d KiB"
+                                .formatted(ATTACHMENT_BYTES_MAX >> 10))));
+            case Upward.Hosts hosts -> runRequest(from, node, () -> attachContainer(from, node, hosts));
+            case Upward.Drops(List<Id<Guest>> guests) -> runRequest(from, node, () -> detachContainers(node, guests));
+            case Upward.OfImages(NodeWord word) -> {
+                if (!sharing.received(node, session.session(), word)) {
+                    from.close(OVERLOADED);
+                }
+            }
+            case Upward.Farewell _ ->
+                runRequest(from, node, () -> carryOutAndRelease(from, new Command.FarewellNode(node)));
+            case Upward.Pausing _ -> {
+                if (pass(from, new ManagerEvent.Paused(node, session.session()), message.length)) {
+                    from.send(Codec.BINARY.write(new Downward.Released()));
+                }
+            }
+            case Upward.Parting _ -> runRequest(from, node, () -> carryOutAndRelease(from, new Command.PartNode(node)));
+        }
+    }
+
+    /// Runs a node's request on its own thread. Closes the session if the node has too many requests open, so that
+    /// others are still served.
+    private void runRequest(NodeSession from, Id<Node> node, Runnable work) {
+        if (openRequests.merge(node, 1, Integer::sum) > REQUESTS_PER_NODE) {
+            requestEnded(node);
+            from.close("%d requests of this node are waiting already: try again later".formatted(REQUESTS_PER_NODE));
+            return;
+        }
+        blockingWork.execute(() -> {
+            try {
+                work.run();
+            } finally {
+                requestEnded(node);
+            }
+        });
+    }
+
+    private void requestEnded(Id<Node> node) {
+        openRequests.computeIfPresent(node, (_, waiting) -> waiting == 1 ? null : waiting - 1);
+    }
+
+    /// Size in bytes of the log entry: a short message may name one long text many times.
+    private static int size(Upward content) {
+        return Codec.BINARY.write(content).length;
+    }
+
+    /// Checks that a node's address is an IP address, because all nodes receive it.
+    static boolean isAddress(String text) {
+        try {
+            return text.isEmpty() || !InetAddress.ofLiteral(text).isAnyLocalAddress();
+        } catch (IllegalArgumentException none) {
+            return false;
+        }
+    }
+
+    private void openSession(NodeSession from, Id<Node> node, Upward.Hello hello, int bytes)
+            throws InterruptedException {
+        String session = Ids.fresh();
+        sessions.put(session, new SessionOrders(from, new LastOrders()));
+        opened.put(from, new Opened(node, session));
+        // This manager led when the session was accepted, and lost the lead before the node's hello: the session
+        // was not closed with the others.
+        if (!isLeading()) {
+            from.close(NOT_LEADER);
+            return;
+        }
+        from.send(Codec.BINARY.write(new Downward.Welcome(session)));
+        String address = hello.address().isEmpty() ? from.remoteAddress() : hello.address();
+        if (!pass(from, new ManagerEvent.SessionOpened(node, session, hello.description(), address), bytes)) {
+            return;
+        }
+        boolean isEnlisted = state.view()
+                .nodes()
+                .find(node)
+                .flatMap(Node::managerAddress)
+                .filter(hello.managerAddress()::equals)
+                .isPresent();
+        if (!hello.managerAddress().isEmpty() && !isEnlisted) {
+            askWithoutReply(new Command.EnlistMember(node, hello.managerAddress()));
+        }
+    }
+
+    private void askWithoutReply(Command command) {
+        loop.tell(new ManagerEvent.Asked(requests.incrementAndGet(), command));
+    }
+
+    private void attachContainer(NodeSession from, Id<Node> node, Upward.Hosts request) {
+        Command command = new Command.HostGuest(
+                request.guest(), node, request.container(), request.network(), request.names(), request.address());
+        try {
+            Answer answer = ask(command, PATIENCE);
+            from.send(Codec.BINARY.write(response(request.guest(), answer)));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// The request is repeated while the orders contain the attachments, so the answer is not needed.
+    private void detachContainers(Id<Node> node, List<Id<Guest>> guests) {
+        try {
+            Answer answer = ask(new Command.DropGuests(node, guests), PATIENCE);
+            LOG.log(DEBUG, () -> "containers detached from networks node=%s answer=%s".formatted(node, answer));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private static Downward.Hosted response(Id<Guest> guest, Answer answer) {
+        return switch (answer) {
+            case Answer.Done _ -> new Downward.Hosted(guest, 200, "");
+            case Answer.Missing(String why) -> new Downward.Hosted(guest, 404, why);
+            case Answer.Conflict(String why) -> new Downward.Hosted(guest, 409, why);
+            case Answer.Denied(String why) -> new Downward.Hosted(guest, 403, why);
+            case Answer.Refused(String why) -> new Downward.Hosted(guest, 400, why);
+            case Answer.OutOfSequence(String why) -> new Downward.Hosted(guest, 500, why);
+            case Answer.Unsupported(String why) -> new Downward.Hosted(guest, 501, why);
+            case Answer.Unavailable(String why) -> new Downward.Hosted(guest, 500, why);
+        };
+    }
+
+    private void carryOutAndRelease(NodeSession from, Command command) {
+        try {
+            Answer answer = ask(command, PATIENCE);
+            LOG.log(INFO, () -> "node is leaving or shutting down command=%s answer=%s".formatted(command, answer));
+            if (command instanceof Command.FarewellNode(Id<Node> gone)
+                    && state.view().nodes().find(gone).filter(Node::isManager).isEmpty()) {
+                // The node leaves the log only when it is released: its own removal may need its vote.
+                log.removeMember(gone);
+            }
+            from.send(Codec.BINARY.write(new Downward.Released()));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    void sessionClosed(NodeSession from) {
+        Opened session = opened.remove(from);
+        if (session != null) {
+            sessions.remove(session.session());
+            loop.tell(new ManagerEvent.SessionClosed(session.node(), session.session()));
+            sharing.sessionClosed(session.node(), session.session());
+        }
+    }
+
+    /// A node's open session with this manager, if there is one.
+    Optional<NodeSession> sessionOf(Id<Node> node) {
+        return opened.entrySet().stream()
+                .filter(entry -> entry.getValue().node().equals(node))
+                .map(Map.Entry::getKey)
+                .findFirst();
+    }
+
+    Histogram transactions() {
+        return transactions;
+    }
+
+    private void perform(ManagerEffect effect) {
+        switch (effect) {
+            case ManagerEffect.Propose(long term, long batch, Batch changes) -> {
+                Stopwatch begin = Stopwatch.started();
+                log.submit(term, state.entryOf(changes), outcome -> {
+                    transactions.took(begin.elapsed());
+                    busy = Deadline.after(
+                            outcome instanceof Submission.Committed ? BUSY.minus(begin.elapsed()) : Duration.ZERO);
+                    loop.tell(proposed(batch, outcome));
+                });
+            }
+            case ManagerEffect.Reply(long request, Answer answer) -> {
+                ArrayBlockingQueue<Answer> asker = waiting.get(request);
+                if (asker != null) {
+                    boolean _ = asker.offer(answer);
+                } else if (!(answer instanceof Answer.Done)) {
+                    LOG.log(WARNING, () -> "internal request refused answer=" + answer);
+                }
+            }
+            case ManagerEffect.Assign(Id<Node> _, String session, Assignments assignments) -> {
+                SessionOrders recipient = sessions.get(session);
+                if (recipient != null) {
+                    recipient.node().send(Codec.BINARY.write(recipient.last().told(session, assignments)));
+                }
+            }
+            case ManagerEffect.EndSession(Id<Node> _, String session, String why) -> {
+                SessionOrders recipient = sessions.get(session);
+                if (recipient != null) {
+                    recipient.node().close(why);
+                }
+            }
+            case ManagerEffect.RemoveMember(Id<Node> node) -> blockingWork.execute(() -> removeMember(node));
+        }
+    }
+
+    private ManagerEvent proposed(long batch, Submission outcome) {
+        return switch (outcome) {
+            case Submission.Committed _ -> new ManagerEvent.Committed(batch, state.view());
+            case Submission.NotLeader _ -> new ManagerEvent.Abandoned(batch, NOT_LEADER);
+            case Submission.TooLarge _ -> new ManagerEvent.TooLarge(batch);
+            case Submission.Busy(String why) -> new ManagerEvent.Abandoned(batch, why);
+            case Submission.Unknown(String why) -> new ManagerEvent.Abandoned(batch, why);
+        };
+    }
+
+    private void removeMember(Id<Node> node) {
+        try {
+            log.removeMember(node);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    @Override
+    public void close() {
+        loop.close();
+        sharing.close();
+        blockingWork.shutdownNow();
+    }
+}

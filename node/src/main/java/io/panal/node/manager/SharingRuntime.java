@@ -1,0 +1,74 @@
+package io.panal.node.manager;
+
+import static java.lang.System.Logger.Level.WARNING;
+
+import io.panal.consensus.actor.ActorLoop;
+import io.panal.consensus.link.NodeSession;
+import io.panal.core.agent.Downward;
+import io.panal.core.codec.Codec;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.sharing.NodeWord;
+import io.panal.core.sharing.Sharing;
+import io.panal.core.sharing.SharingEffect;
+import io.panal.core.sharing.SharingEvent;
+import io.panal.core.store.View;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/// Runs the leader's actor for sharing images, and connects it to the nodes' sessions.
+final class SharingRuntime implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(SharingRuntime.class.getName());
+    /// An image has some dozens of layers, of a hundred bytes each in a message.
+    private static final int MESSAGE_BYTES_MAX = 256 << 10;
+
+    private final ClusterState state;
+    private final Function<String, Optional<NodeSession>> sessions;
+    private final ActorLoop<SharingEvent, SharingEffect> loop;
+    private final Runnable unwatch;
+
+    /// @param sessions finds an open session by its name
+    SharingRuntime(ClusterState state, Function<String, Optional<NodeSession>> sessions, Consumer<String> broken) {
+        this.state = state;
+        this.sessions = sessions;
+        this.loop = new ActorLoop<>(
+                        "sharing", new Sharing(), () -> new SharingEvent.Woken(state.view()), this::perform, broken)
+                .start();
+        this.unwatch = state.watch((before, _, after) -> {
+            if (!keeper(before).equals(keeper(after))) {
+                loop.tell(new SharingEvent.Woken(after));
+            }
+        });
+    }
+
+    private static Optional<Id<Node>> keeper(View view) {
+        return view.cluster().flatMap(own -> own.spec().registryKeeper());
+    }
+
+    /// @return false if the actor is so far behind that the message was not passed on
+    boolean received(Id<Node> node, String session, NodeWord word) throws InterruptedException {
+        int bytes = Codec.BINARY.write(word).length;
+        if (bytes > MESSAGE_BYTES_MAX) {
+            LOG.log(WARNING, () -> "message about images refused, too long node=" + node);
+            return true;
+        }
+        return loop.offer(
+                new SharingEvent.Said(node, session, word, state.view()), bytes, ManagerRuntime.ROOM_PATIENCE);
+    }
+
+    void sessionClosed(Id<Node> node, String session) {
+        loop.tell(new SharingEvent.Left(node, session, state.view()));
+    }
+
+    private void perform(SharingEffect effect) {
+        sessions.apply(effect.session())
+                .ifPresent(node -> node.send(Codec.BINARY.write(new Downward.OfImages(effect.word()))));
+    }
+
+    @Override
+    public void close() {
+        unwatch.run();
+        loop.close();
+    }
+}

@@ -1,0 +1,202 @@
+package io.panal.node.manager;
+
+import io.panal.consensus.identity.Authority;
+import io.panal.consensus.identity.Credentials;
+import io.panal.consensus.identity.EncryptionKey;
+import io.panal.consensus.identity.ExternalAuthority;
+import io.panal.consensus.identity.Identity;
+import io.panal.consensus.identity.JoinToken;
+import io.panal.consensus.identity.NodeName;
+import io.panal.consensus.identity.NodeRole;
+import io.panal.core.api.ApiRefusal;
+import io.panal.core.api.KeyMaker;
+import io.panal.core.model.Cluster;
+import io.panal.core.model.ExternalCa;
+import io.panal.kernel.crypto.Pem;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/// Creates the swarm's root certificates, tokens and keys with the host's random numbers.
+public final class SwarmKeys implements KeyMaker {
+    private static final SecureRandom RANDOM = new SecureRandom();
+
+    private final Supplier<Optional<Identity>> identity;
+
+    /// @param identity what this manager shows to an external CA
+    public SwarmKeys(Supplier<Optional<Identity>> identity) {
+        this.identity = identity;
+    }
+
+    @Override
+    public Cluster.Rotation rotation(
+            Cluster.Authority present, String certificate, String key, List<ExternalCa> externals) {
+        Optional<Authority> own =
+                certificate.isEmpty() ? Optional.of(Authority.create(Instant.now())) : given(certificate, key);
+        X509Certificate next = own.map(Authority::certificate).orElseGet(() -> givenRoot(certificate));
+        String text = Pem.text(List.of(next));
+        return new Cluster.Rotation(
+                text,
+                own.map(Authority::keyText).orElse(""),
+                text.equals(present.caCertificate())
+                        ? ""
+                        : Pem.text(List.of(crossSigned(present, next, own, externals))),
+                tokens(next),
+                TlsFacts.of(next),
+                own.isPresent() ? "" : generationKey());
+    }
+
+    private X509Certificate crossSigned(
+            Cluster.Authority present, X509Certificate next, Optional<Authority> own, List<ExternalCa> externals) {
+        Optional<Authority> root = root(present);
+        if (root.isPresent()) {
+            return root.get().endorse(next, Instant.now());
+        }
+        // cfssl signs only requests, and a request needs the next root's key.
+        if (own.isEmpty()) {
+            throw ApiRefusal.invalid(
+                    "cannot rotate from one external root to another: run docker swarm ca --rotate without options first");
+        }
+        List<String> urls = ExternalCa.urls(externals, present.caCertificate());
+        if (urls.isEmpty()) {
+            throw ApiRefusal.invalid(
+                    "no external CA signs for the present root: wait until the rotation in progress has ended");
+        }
+        try {
+            return new ExternalAuthority(
+                            certificates(present.caCertificate()).getFirst(), List.of(), urls, identity.get())
+                    .endorse(own.get());
+        } catch (IOException failed) {
+            throw ApiRefusal.invalid("the external CA must sign the next root, with a signing profile named CA, but "
+                    + failed.getMessage());
+        }
+    }
+
+    /// The trial certificate names no swarm, and its key is discarded.
+    @Override
+    public void tryOut(Cluster.Authority authority, List<ExternalCa> externals) {
+        try {
+            Credentials _ = external(authority, externals, identity.get())
+                    .orElseThrow()
+                    .credentials(
+                            new NodeName("trial", NodeRole.WORKER, "trial"), certificates(authority.caCertificate()));
+        } catch (IOException failed) {
+            throw ApiRefusal.invalid("the swarm is unchanged, because " + failed.getMessage());
+        }
+    }
+
+    private static Optional<Authority> given(String certificate, String key) {
+        if (key.isEmpty()) {
+            return Optional.empty();
+        }
+        try {
+            Authority given = Authority.read(certificate, Pem.normalKey(key));
+            checkRoot(given.certificate());
+            return Optional.of(given);
+        } catch (IOException unreadable) {
+            throw ApiRefusal.invalid("the given CA certificate and key cannot be used: " + unreadable.getMessage());
+        }
+    }
+
+    /// Reads a root certificate that a user gives without its key.
+    public static X509Certificate givenRoot(String certificate) {
+        try {
+            List<X509Certificate> found = Pem.certificates(certificate);
+            if (found.size() != 1) {
+                throw ApiRefusal.invalid("give exactly one CA certificate, not " + found.size());
+            }
+            checkRoot(found.getFirst());
+            return found.getFirst();
+        } catch (IOException unreadable) {
+            throw ApiRefusal.invalid("the given CA certificate cannot be used: " + unreadable.getMessage());
+        }
+    }
+
+    private static void checkRoot(X509Certificate root) {
+        if (root.getBasicConstraints() < 0) {
+            throw ApiRefusal.invalid("the given certificate is not a CA certificate");
+        }
+        try {
+            root.checkValidity();
+        } catch (CertificateException _) {
+            throw ApiRefusal.invalid("the given CA certificate has expired or is not valid yet");
+        }
+    }
+
+    /// Creates the key that signs generations for an external root. No node accepts its certificates.
+    public static String generationKey() {
+        Authority key = Authority.create(Instant.now());
+        return key.certificateText() + key.keyText();
+    }
+
+    @Override
+    public String unlockKey() {
+        return EncryptionKey.fresh().unlockKey();
+    }
+
+    /// Creates the join tokens for workers and managers; both contain the root's digest.
+    public static Cluster.JoinTokens tokens(X509Certificate root) {
+        return new Cluster.JoinTokens(
+                JoinToken.create(root, RANDOM).toString(),
+                JoinToken.create(root, RANDOM).toString());
+    }
+
+    /// Returns the root that every node trusts; empty if the swarm lacks its key.
+    static Optional<Authority> root(Cluster.Authority authority) {
+        return Optional.of(authority.caKey())
+                .filter(key -> !key.isEmpty())
+                .map(key -> readable(authority.caCertificate(), key));
+    }
+
+    /// Reads the result of [#generationKey]; empty if the swarm has the root's key.
+    static Optional<Authority> standIn(Cluster.Authority authority) {
+        return Optional.of(authority.generationKey())
+                .filter(text -> !text.isEmpty())
+                .map(text -> readable(text, text));
+    }
+
+    /// Returns the servers that sign certificates now; empty if the swarm signs them itself.
+    public static Optional<ExternalAuthority> external(
+            Cluster.Authority authority, List<ExternalCa> externals, Optional<Identity> caller) {
+        List<String> urls = ExternalCa.urls(externals, authority.signingRoot());
+        if (urls.isEmpty()) {
+            return Optional.empty();
+        }
+        String crossSigned =
+                authority.rotation().map(Cluster.Rotation::crossSigned).orElse("");
+        return Optional.of(new ExternalAuthority(
+                certificates(authority.signingRoot()).getFirst(), certificates(crossSigned), urls, caller));
+    }
+
+    /// Returns the root that signs certificates now. During a rotation the trusted root has signed it.
+    ///
+    /// The swarm must have its key.
+    public static Authority signer(Cluster.Authority authority) {
+        return authority
+                .rotation()
+                .map(next -> readable(next.caCertificate(), next.caKey()).endorsedBy(certificates(next.crossSigned())))
+                .orElseGet(() -> root(authority).orElseThrow());
+    }
+
+    /// Reads certificates of the swarm's state.
+    public static List<X509Certificate> certificates(String text) {
+        try {
+            return Pem.certificates(text);
+        } catch (IOException unreadable) {
+            throw new IllegalStateException("cannot read a certificate of the swarm's authority", unreadable);
+        }
+    }
+
+    private static Authority readable(String certificate, String key) {
+        try {
+            return Authority.read(certificate, key);
+        } catch (IOException unreadable) {
+            throw new IllegalStateException("cannot read the swarm's certificate authority", unreadable);
+        }
+    }
+}

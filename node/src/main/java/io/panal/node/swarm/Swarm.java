@@ -1,0 +1,121 @@
+package io.panal.node.swarm;
+
+import io.panal.core.api.KeyMaker;
+import io.panal.core.api.Standing;
+import io.panal.core.manager.control.Answer;
+import io.panal.core.manager.control.Command;
+import io.panal.core.model.Cluster;
+import io.panal.core.store.View;
+import io.panal.kernel.time.Histogram;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/// This node's swarm membership, as the Engine API needs it. Methods block and are thread-safe.
+/// [SwarmNode] implements it.
+///
+/// An `HttpRefusal` contains the status and message for the user; other failures are answered with 500.
+public interface Swarm {
+    /// Creates keys and certificates.
+    KeyMaker keys();
+
+    /// Whether this node is in a swarm, and as what.
+    Standing standing();
+
+    /// Returns a state that includes every change that was answered before the call. Call it only on a manager.
+    View view() throws IOException;
+
+    /// Returns the state without asking other managers, if this node leads and a majority has stored a change that it
+    /// proposed in the last 100 ms. Unlike [#view], it lacks the changes of a leader that was elected since.
+    default Optional<View> viewOfBusyLeader() {
+        return Optional.empty();
+    }
+
+    /// Returns this node's own copy of the state, which may be old; empty on a worker and outside a swarm.
+    Optional<View> copy();
+
+    /// Sends a command to the leader, and waits until the change is committed. Call it only on a manager.
+    Answer submit(Command command) throws IOException;
+
+    /// The swarm's part of `docker info`; answers even without a quorum.
+    Membership membership();
+
+    /// Facts for metrics that the state does not contain; empty outside a swarm.
+    default Optional<Measures> measures() {
+        return Optional.empty();
+    }
+
+    /// Creates a swarm.
+    ///
+    /// @return this node's id in it
+    String init(Init order) throws IOException;
+
+    /// Joins a swarm; refuses after 20 s and continues in the background.
+    void join(Join order) throws IOException;
+
+    /// Leaves the swarm.
+    ///
+    /// @param force leaves even if that destroys the swarm's state
+    void leave(boolean force) throws IOException;
+
+    /// Unlocks a manager's keys.
+    void unlock(String key) throws IOException;
+
+    /// @param certificateEnd when this node's certificate expires
+    /// @param rootEnd when the swarm's root certificate expires
+    /// @param transactions how long it took to commit changes; only on managers
+    record Measures(String swarmId, Instant certificateEnd, Instant rootEnd, Optional<Histogram> transactions) {}
+
+    /// @param state inactive, pending, active, locked or error
+    /// @param error why the node cannot work in the swarm; empty if it can
+    /// @param managers managers that this node connects to
+    record Membership(
+            String nodeId, String nodeAddress, String state, boolean control, String error, List<Peer> managers) {
+        public Membership {
+            managers = List.copyOf(managers);
+        }
+
+        /// For a node outside a swarm.
+        public static Membership none() {
+            return new Membership("", "", "inactive", false, "", List.of());
+        }
+    }
+
+    /// @param address host:port
+    record Peer(String nodeId, String address) {}
+
+    /// `POST /swarm/init`.
+    ///
+    /// @param listen host:port
+    /// @param advertise address or interface, with an optional port; empty chooses one
+    record Init(
+            String listen,
+            String advertise,
+            DataPath dataPath,
+            List<String> addressPools,
+            int subnetSize,
+            boolean forceNewCluster,
+            String availability,
+            Optional<Cluster.ClusterSpec> spec) {
+        public Init {
+            addressPools = List.copyOf(addressPools);
+        }
+    }
+
+    /// @param port VXLAN's UDP port; 0 means 4789
+    record DataPath(String address, int port) {}
+
+    /// `POST /swarm/join`.
+    record Join(
+            String listen,
+            String advertise,
+            String dataPathAddress,
+            List<String> remotes,
+            String token,
+            String availability) {
+        public Join {
+            remotes = List.copyOf(remotes);
+        }
+    }
+}

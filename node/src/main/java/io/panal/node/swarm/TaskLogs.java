@@ -1,0 +1,16 @@
+package io.panal.node.swarm;
+
+import io.panal.containers.logs.LogQuery;
+import io.panal.containers.logs.LogReceiver;
+import io.panal.core.model.Task;
+import java.io.IOException;
+
+/// Reads tasks' logs, on whichever node they run.
+public interface TaskLogs {
+    /// Reads one task's log from its node, oldest line first; with `follow`, until the task's container has ended.
+    ///
+    /// Blocks; interrupt the thread to cancel it. A task without a container has an empty log.
+    ///
+    /// @throws IOException if the node cannot be reached, or if the receiver fails
+    void read(Task task, LogQuery query, LogReceiver receiver) throws IOException, InterruptedException;
+}

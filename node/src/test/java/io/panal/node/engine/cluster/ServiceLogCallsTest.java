@@ -1,0 +1,41 @@
+package io.panal.node.engine.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.panal.node.engine.formats.LogFrames;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ServiceLogCallsTest {
+    @ParameterizedTest
+    @ValueSource(strings = {"", "all", "0", "10"})
+    void tailIsANumberOrAll(String tail) {
+        assertThatCode(() -> ServiceLogCalls.refuseTail(tail)).doesNotThrowAnyException();
+    }
+
+    /// Docker's client fails when it reads this third kind of stream.
+    @Test
+    void anUnreadableLogEndsTheStreamWithAnError() throws IOException {
+        var out = new ByteArrayOutputStream();
+
+        new LogFrames(out, false).fail("no");
+
+        assertThat(out.toByteArray()).containsExactly(3, 0, 0, 0, 0, 0, 0, 3, 'n', 'o', '\n');
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            many | tail value must be a positive integer or "all"
+            1.5  | tail value must be a positive integer or "all"
+            -3   | negative tail values not supported
+            """)
+    void otherValuesAreRefusedWithDockersMessage(String tail, String words) {
+        assertThatThrownBy(() -> ServiceLogCalls.refuseTail(tail)).hasMessage(words);
+    }
+}

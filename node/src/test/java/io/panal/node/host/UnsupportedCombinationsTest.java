@@ -1,0 +1,42 @@
+package io.panal.node.host;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.panal.core.api.HostRequests;
+import io.panal.core.host.CreateContainer;
+import io.panal.core.host.HostConfig;
+import org.junit.jupiter.api.Test;
+
+class UnsupportedCombinationsTest {
+    private static CreateContainer body(String text) {
+        return HostRequests.creation(text.replace('\'', '"'), 47).body();
+    }
+
+    @Test
+    void anUnknownStopSignalIsRefused() {
+        assertThatThrownBy(() -> UnsupportedCombinations.refuse(body("{'StopSignal':'FOO'}")))
+                .hasMessageContaining("invalid signal: FOO");
+    }
+
+    @Test
+    void aContainerCanBeRecreatedFromTheOutputOfInspect() throws Exception {
+        String again = """
+                {'MacAddress':'02:42:ac:11:00:02','HostConfig':{},
+                'NetworkingConfig':{'EndpointsConfig':{'bridge':{'MacAddress':'02:42:ac:11:00:02'}}}}""";
+
+        assertThatCode(() -> UnsupportedCombinations.refuse(body(again))).doesNotThrowAnyException();
+        assertThatThrownBy(() -> UnsupportedCombinations.refuse(body("{'MacAddress':'01:00:00:00:00:07'}")))
+                .hasMessageContaining("invalid MAC address: 01:00:00:00:00:07");
+    }
+
+    @Test
+    void portsInTheHostsNetworkAreOmittedWithAWarning() {
+        HostConfig host = body("{'HostConfig':{'NetworkMode':'host','PortBindings':{'80/tcp':[]}}}")
+                .hostConfig();
+
+        assertThat(UnsupportedCombinations.warnings(host))
+                .containsExactly("Published ports are discarded when using host network mode");
+    }
+}

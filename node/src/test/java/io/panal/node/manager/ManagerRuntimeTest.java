@@ -1,0 +1,149 @@
+package io.panal.node.manager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.consensus.identity.NodeName;
+import io.panal.consensus.identity.NodeRole;
+import io.panal.consensus.link.ByteStream;
+import io.panal.consensus.link.NodeSession;
+import io.panal.consensus.log.Submission;
+import io.panal.core.agent.Upward;
+import io.panal.core.codec.Codec;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.store.Batch;
+import io.panal.core.store.Change;
+import io.panal.node.swarm.NodeDescription;
+import io.panal.node.swarm.NodeOptions;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// Tests which messages a leader accepts from a node that an attacker controls.
+class ManagerRuntimeTest {
+    private static final Id<Node> LOUD = new Id<>("loud");
+
+    private final ClusterState state = new ClusterState();
+    private final ManagerRuntime runtime = new ManagerRuntime(new Id<>("self"), state, new SilentLog(), _ -> {});
+    private final Told session = new Told();
+
+    /// Never commits anything.
+    private static final class SilentLog implements ManagerRuntime.Log {
+        @Override
+        public Optional<String> shortage() {
+            return Optional.empty();
+        }
+
+        @Override
+        public void submit(long term, byte[] entry, Consumer<Submission> outcome) {}
+
+        @Override
+        public void removeMember(Id<Node> node) {}
+
+        @Override
+        public boolean needs(Id<Node> node) {
+            return false;
+        }
+    }
+
+    private static final class Told implements NodeSession {
+        private final List<String> closed = Collections.synchronizedList(new ArrayList<>());
+        /// The leader's actor stands still when it ends this session while a test holds this.
+        private final ReentrantLock closing = new ReentrantLock();
+
+        @Override
+        public NodeName peer() {
+            return new NodeName(LOUD.value(), NodeRole.WORKER, "cluster");
+        }
+
+        @Override
+        public String remoteAddress() {
+            return "192.168.0.2";
+        }
+
+        @Override
+        public boolean send(byte[] message) {
+            return closed.isEmpty();
+        }
+
+        @Override
+        public ByteStream open(String kind, byte[] request) throws IOException {
+            throw new IOException("nobody asks for streams here");
+        }
+
+        @Override
+        public void close(String why) {
+            closing.lock();
+            closed.add(why);
+            closing.unlock();
+        }
+    }
+
+    @BeforeEach
+    void greet() throws Exception {
+        Change admitted = new Change.Put(Node.admitted(LOUD, Node.Role.WORKER, "192.168.0.2"));
+        state.apply(1, 1, Codec.BINARY.write(new Batch(Instant.EPOCH, List.of(admitted))));
+        runtime.led(1);
+        say(new Upward.Hello(NodeDescription.describe("0", NodeOptions.NONE, TlsFacts.NONE), "", ""));
+        assertThat(session.closed).isEmpty();
+    }
+
+    @AfterEach
+    void close() {
+        runtime.close();
+    }
+
+    private void say(Upward word) {
+        runtime.received(session, Codec.BINARY.write(word));
+    }
+
+    @Test
+    @Timeout(120)
+    void aNodeThatSendsMoreThanTheLeaderHandlesWaitsAndLosesNothing() throws InterruptedException {
+        int beats = 50_000;
+        Thread flood = Thread.ofPlatform().unstarted(() -> {
+            for (int i = 0; i < beats; i++) {
+                say(new Upward.Beat());
+            }
+        });
+        session.closing.lock();
+        try {
+            // The next term does not know the session, and answers each heartbeat by ending it.
+            runtime.led(2);
+            flood.start();
+            while (flood.isAlive() && flood.getState() != Thread.State.TIMED_WAITING) {
+                Thread.yield();
+            }
+            assertThat(flood.isAlive()).isTrue();
+        } finally {
+            session.closing.unlock();
+        }
+
+        flood.join();
+        while (session.closed.size() < beats) {
+            Thread.sleep(10);
+        }
+        assertThat(session.closed).hasSize(beats).containsOnly("this manager does not know the session");
+    }
+
+    @Test
+    void oneNodesRequestsCannotBlockThoseOfOthers() {
+        for (int i = 0; i < 200; i++) {
+            say(new Upward.Drops(List.of()));
+        }
+        assertThat(session.closed).isEmpty();
+
+        say(new Upward.Drops(List.of()));
+
+        assertThat(session.closed).containsExactly("200 requests of this node are waiting already: try again later");
+    }
+}

@@ -1,0 +1,210 @@
+package io.panal.node.manager;
+
+import io.panal.consensus.identity.Authority;
+import io.panal.consensus.identity.Credentials;
+import io.panal.consensus.identity.EncryptionKey;
+import io.panal.consensus.identity.Identity;
+import io.panal.consensus.identity.JoinToken;
+import io.panal.consensus.identity.NodeRole;
+import io.panal.consensus.identity.SigningRequest;
+import io.panal.consensus.link.CertificateRequests;
+import io.panal.consensus.link.ManagerLinks;
+import io.panal.consensus.log.ConsensusSettings;
+import io.panal.consensus.log.Retention;
+import io.panal.core.manager.control.Answer;
+import io.panal.core.manager.control.Command;
+import io.panal.core.model.Cluster;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.node.swarm.MembershipFile;
+import io.panal.node.swarm.NodeAddresses;
+import io.panal.node.swarm.NodeDescription;
+import io.panal.node.swarm.NodeOptions;
+import io.panal.node.swarm.Swarm;
+import io.panal.node.swarm.SwarmEntry;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.BooleanSupplier;
+
+/// Managers of one swarm in this process, each with its own log and port on the loopback device, without agents.
+final class Managers implements AutoCloseable {
+    static final Duration LIMIT = Duration.ofSeconds(30);
+
+    private final Path directory;
+    private final String host;
+    final Authority authority = Authority.create(Instant.now());
+    final String cluster = Ids.fresh();
+    private final List<Member> members = new ArrayList<>();
+
+    /// One manager with its files and its role.
+    final class Member {
+        final MembershipFile.Details details;
+        final Identity identity;
+        final EncryptionKey diskKey = EncryptionKey.fresh();
+        final ManagerLinks links;
+        /// Generations that were created without it.
+        final List<Long> leftOut = new CopyOnWriteArrayList<>();
+
+        private ManagerRole manager;
+
+        private Member(MembershipFile.Details details, Identity identity) {
+            this.details = details;
+            this.identity = identity;
+            links = new ManagerLinks(identity);
+            members.add(this);
+        }
+
+        Path log() {
+            return directory.resolve(details.nodeId());
+        }
+
+        ConsensusSettings settings() throws IOException {
+            return new ConsensusSettings(
+                    details.nodeId(),
+                    cluster,
+                    NodeAddresses.split(details.listenAddress(), NodeAddresses.MANAGER_PORT)
+                            .socket(),
+                    details.advertiseAddress(),
+                    log(),
+                    diskKey,
+                    Retention.DEFAULT);
+        }
+
+        ManagerRole manager() {
+            return manager;
+        }
+
+        ManagerRole sit(ManagerRole.Beginning beginning) throws IOException {
+            manager = new ManagerRole(
+                    settings(),
+                    identity,
+                    beginning,
+                    links,
+                    new ManagerRole.Endings(() -> {}, () -> {}, leftOut::add, _ -> {}));
+            return manager;
+        }
+
+        Id<Node> id() {
+            return new Id<>(details.nodeId());
+        }
+
+        String address() {
+            return details.advertiseAddress();
+        }
+    }
+
+    Managers(Path directory) {
+        this(directory, "127.0.0.1");
+    }
+
+    /// @param host a loopback address
+    Managers(Path directory, String host) {
+        this.directory = directory;
+        this.host = host;
+    }
+
+    private MembershipFile.Details details(String cluster, String node) throws IOException {
+        try (var socket = new ServerSocket(0, 1, InetAddress.ofLiteral(host))) {
+            String address = new NodeAddresses.HostPort(host, socket.getLocalPort()).toString();
+            return new MembershipFile.Details(cluster, node, true, address, address, host, List.of(address));
+        }
+    }
+
+    private static Node.Description description() throws IOException {
+        return NodeDescription.describe("0", NodeOptions.NONE, TlsFacts.NONE);
+    }
+
+    /// Creates the first manager; it leads when this returns.
+    Member initialize() throws Exception {
+        MembershipFile.Details details = details(cluster, Ids.fresh());
+        Member first = new Member(details, new Identity(SwarmEntry.first(authority, details, Authority.NODE_VALIDITY)));
+        ManagerRole manager = first.sit(new ManagerRole.Beginning.Bootstrap());
+        await("the first leader", () -> leads(manager));
+        var order = new Swarm.Init("", "", new Swarm.DataPath("", 0), List.of(), 0, false, "active", Optional.empty());
+        var create = new Command.CreateCluster(
+                SwarmEntry.cluster(order, details, authority), SwarmEntry.self(details, description(), "active"));
+        // On a busy host the first leadership may be lost and regained at once.
+        await("the swarm", () -> isDone(first, create));
+        return first;
+    }
+
+    static boolean leads(ManagerRole manager) {
+        try {
+            return manager.awaitLeadership(Duration.ZERO);
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static boolean isDone(Member at, Command command) {
+        try {
+            return at.manager().submit(command, LIMIT) instanceof Answer.Done
+                    || at.manager().view().cluster().isPresent();
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    static void done(Member at, Command command) throws InterruptedException {
+        Answer answer = at.manager().submit(command, LIMIT);
+        if (!(answer instanceof Answer.Done)) {
+            throw new AssertionError(command + ": " + answer);
+        }
+    }
+
+    String token(Member at, NodeRole role) {
+        Cluster.JoinTokens tokens =
+                at.manager().view().cluster().orElseThrow().authority().joinTokens();
+        return role == NodeRole.MANAGER ? tokens.manager() : tokens.worker();
+    }
+
+    /// Creates a node with a certificate that does nothing.
+    Identity enrolled(Member at, NodeRole role) throws InterruptedException {
+        var joined = CertificateRequests.join(
+                at.address(),
+                SigningRequest.newKey(),
+                JoinToken.parse(token(at, role)).orElseThrow(),
+                "",
+                LIMIT);
+        if (joined instanceof CertificateRequests.Joined.Admitted(Credentials credentials)) {
+            return new Identity(credentials);
+        }
+        throw new AssertionError("not admitted: " + joined);
+    }
+
+    Member join(Member at) throws Exception {
+        Identity identity = enrolled(at, NodeRole.MANAGER);
+        Member joined = new Member(details(cluster, identity.name().nodeId()), identity);
+        var introduction = joined.links.introduce(at.address(), LIMIT);
+        ManagerRole manager = joined.sit(new ManagerRole.Beginning.Join(introduction));
+        joined.links.join(at.address(), manager.consensus(), LIMIT);
+        done(at, new Command.EnlistMember(joined.id(), joined.address()));
+        return joined;
+    }
+
+    static void await(String what, BooleanSupplier condition) throws InterruptedException {
+        long deadline = System.nanoTime() + LIMIT.toNanos();
+        while (!condition.getAsBoolean()) {
+            if (System.nanoTime() - deadline > 0) {
+                throw new AssertionError("still waiting for " + what);
+            }
+            Thread.sleep(20);
+        }
+    }
+
+    @Override
+    public void close() {
+        for (Member member : members) {
+            member.links.close();
+            member.manager().close();
+        }
+    }
+}
