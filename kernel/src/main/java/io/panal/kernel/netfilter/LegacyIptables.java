@@ -4,7 +4,6 @@ import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 
 import io.panal.kernel.system.Bindings;
-import io.panal.kernel.system.KernelException;
 import io.panal.kernel.system.Sockets;
 import io.panal.kernel.system.SystemCalls;
 import java.io.IOException;
@@ -107,19 +106,11 @@ public final class LegacyIptables {
     private static ByteBuffer ask(int descriptor, Family family, int option, ByteBuffer request) throws IOException {
         try (Arena arena = Arena.ofConfined()) {
             request.put(0, FILTER.getBytes(StandardCharsets.US_ASCII));
-            MemorySegment state = Bindings.state(arena);
             MemorySegment value = arena.allocate(request.capacity(), 8);
             value.copyFrom(MemorySegment.ofBuffer(request));
             MemorySegment length = arena.allocateFrom(JAVA_INT, request.capacity());
-            int result;
-            try {
-                result = (int) GET_OPTION.invokeExact(state, descriptor, family.level, option, value, length);
-            } catch (Throwable thrown) {
-                throw Bindings.impossible(thrown);
-            }
-            if (result < 0) {
-                throw new KernelException("read the filter table of iptables-legacy", Bindings.errno(state));
-            }
+            Bindings.call("read the filter table of iptables-legacy", (_, state) ->
+                    (int) GET_OPTION.invokeExact(state, descriptor, family.level, option, value, length));
             return ByteBuffer.wrap(value.toArray(ValueLayout.JAVA_BYTE)).order(ByteOrder.nativeOrder());
         }
     }

@@ -34,6 +34,43 @@ public final class Bindings {
                 Linker.Option.firstVariadicArg(firstVariadic));
     }
 
+    /// One call of a bound function.
+    @FunctionalInterface
+    public interface Call {
+        /// @param arena for the arguments; it closes after the call
+        /// @param state the function's first argument
+        long run(Arena arena, MemorySegment state) throws Throwable;
+    }
+
+    /// Makes a call and returns its result.
+    ///
+    /// @param asked describes the call in the exception's message
+    /// @throws KernelException if the result is negative
+    public static int call(String asked, Call call) throws KernelException {
+        return checked(asked, attempt(call));
+    }
+
+    /// Makes a call of which the caller expects some errors.
+    ///
+    /// @return the result, or the negated error number
+    static int attempt(Call call) {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment state = state(arena);
+            long result = call.run(arena, state);
+            return result < 0 ? -errno(state) : (int) result;
+        } catch (Throwable thrown) {
+            throw impossible(thrown);
+        }
+    }
+
+    /// @param result of [#attempt]
+    static int checked(String asked, int result) throws KernelException {
+        if (result < 0) {
+            throw new KernelException(asked, -result);
+        }
+        return result;
+    }
+
     /// Allocates the memory in which a call leaves its error number.
     public static MemorySegment state(Arena arena) {
         return arena.allocate(STATE);

@@ -24,8 +24,6 @@ public final class Epoll implements AutoCloseable {
     private static final int ADD = 1;
     private static final int REMOVE = 2;
     private static final int MODIFY = 3;
-    private static final int EINTR = 4;
-    private static final int ENOENT = 2;
     private static final int CLOSE_ON_EXEC = 0x80000;
     private static final int MOST_EVENTS = 128;
 
@@ -53,39 +51,10 @@ public final class Epoll implements AutoCloseable {
     private final int wake;
 
     public Epoll() throws KernelException {
-        epoll = create(CREATE, "epoll_create1");
-        wake = eventDescriptor();
+        epoll = Bindings.call("epoll_create1", (_, state) -> (int) CREATE.invokeExact(state, CLOSE_ON_EXEC));
+        wake = Bindings.call(
+                "eventfd", (_, state) -> (int) EVENT_DESCRIPTOR.invokeExact(state, 0, CLOSE_ON_EXEC | 0x800));
         control(ADD, wake, READABLE);
-    }
-
-    private static int create(MethodHandle call, String name) throws KernelException {
-        try (var scratch = Arena.ofConfined()) {
-            var state = Bindings.state(scratch);
-            int descriptor = (int) call.invokeExact(state, CLOSE_ON_EXEC);
-            if (descriptor < 0) {
-                throw new KernelException(name, Bindings.errno(state));
-            }
-            return descriptor;
-        } catch (KernelException refused) {
-            throw refused;
-        } catch (Throwable thrown) {
-            throw Bindings.impossible(thrown);
-        }
-    }
-
-    private static int eventDescriptor() throws KernelException {
-        try (var scratch = Arena.ofConfined()) {
-            var state = Bindings.state(scratch);
-            int descriptor = (int) EVENT_DESCRIPTOR.invokeExact(state, 0, CLOSE_ON_EXEC | 0x800);
-            if (descriptor < 0) {
-                throw new KernelException("eventfd", Bindings.errno(state));
-            }
-            return descriptor;
-        } catch (KernelException refused) {
-            throw refused;
-        } catch (Throwable thrown) {
-            throw Bindings.impossible(thrown);
-        }
     }
 
     /// Watches a descriptor until it is removed or closed.
@@ -109,19 +78,14 @@ public final class Epoll implements AutoCloseable {
     }
 
     private void control(int operation, int descriptor, int interest) throws KernelException {
-        try (var scratch = Arena.ofConfined()) {
-            var state = Bindings.state(scratch);
+        int result = Bindings.attempt((scratch, state) -> {
             var event = scratch.allocate(16, 8);
             event.set(JAVA_INT_UNALIGNED, 0, interest);
             event.set(JAVA_INT_UNALIGNED, DATA_OFFSET, descriptor);
-            int result = (int) CONTROL.invokeExact(state, epoll, operation, descriptor, event);
-            if (result < 0 && !(operation == REMOVE && Bindings.errno(state) == ENOENT)) {
-                throw new KernelException("epoll_ctl", Bindings.errno(state));
-            }
-        } catch (KernelException refused) {
-            throw refused;
-        } catch (Throwable thrown) {
-            throw Bindings.impossible(thrown);
+            return (int) CONTROL.invokeExact(state, epoll, operation, descriptor, event);
+        });
+        if (operation != REMOVE || result != -KernelException.ENOENT) {
+            Bindings.checked("epoll_ctl", result);
         }
     }
 
@@ -133,7 +97,7 @@ public final class Epoll implements AutoCloseable {
         try {
             int count = (int) WAIT.invokeExact(waitState, epoll, events, Math.min(MOST_EVENTS, ready.length), -1);
             if (count < 0) {
-                if (Bindings.errno(waitState) == EINTR) {
+                if (Bindings.errno(waitState) == KernelException.EINTR) {
                     return 0;
                 }
                 throw new KernelException("epoll_wait", Bindings.errno(waitState));

@@ -15,7 +15,6 @@ import java.lang.invoke.MethodHandle;
 public final class FileCapabilities {
     private static final String NAME = "security.capability";
     private static final int ENODATA = 61;
-    private static final int EOPNOTSUPP = 95;
     /// The kernel's newest form has 24 bytes.
     private static final int BYTES = 64;
 
@@ -30,22 +29,14 @@ public final class FileCapabilities {
     /// @return the attribute as the kernel stores it; empty if the file has none
     public static byte[] read(byte[] path) throws KernelException {
         try (var arena = Arena.ofConfined()) {
-            var state = Bindings.state(arena);
             MemorySegment value = arena.allocate(BYTES);
-            long length =
-                    (long) READ.invokeExact(state, text(arena, path), arena.allocateFrom(NAME), value, (long) BYTES);
-            if (length >= 0) {
-                return value.asSlice(0, length).toArray(JAVA_BYTE);
-            }
-            int error = Bindings.errno(state);
-            if (error == ENODATA || error == EOPNOTSUPP) {
+            int length = Bindings.attempt((_, state) ->
+                    (long) READ.invokeExact(state, text(arena, path), arena.allocateFrom(NAME), value, (long) BYTES));
+            if (length == -ENODATA || length == -KernelException.EOPNOTSUPP) {
                 return new byte[0];
             }
-            throw new KernelException("lgetxattr " + NAME, error);
-        } catch (KernelException refused) {
-            throw refused;
-        } catch (Throwable thrown) {
-            throw Bindings.impossible(thrown);
+            return value.asSlice(0, Bindings.checked("lgetxattr " + NAME, length))
+                    .toArray(JAVA_BYTE);
         }
     }
 
@@ -54,21 +45,13 @@ public final class FileCapabilities {
     /// @param path the file's name in bytes; a symbolic link is not followed
     /// @param capabilities as [#read] returns them
     public static void write(byte[] path, byte[] capabilities) throws KernelException {
-        try (var arena = Arena.ofConfined()) {
-            var state = Bindings.state(arena);
-            int result = (int) WRITE.invokeExact(
-                    state,
-                    text(arena, path),
-                    arena.allocateFrom(NAME),
-                    arena.allocateFrom(JAVA_BYTE, capabilities),
-                    (long) capabilities.length,
-                    0);
-            int _ = Bindings.checked("lsetxattr " + NAME, result, state);
-        } catch (KernelException refused) {
-            throw refused;
-        } catch (Throwable thrown) {
-            throw Bindings.impossible(thrown);
-        }
+        Bindings.call("lsetxattr " + NAME, (arena, state) -> (int) WRITE.invokeExact(
+                state,
+                text(arena, path),
+                arena.allocateFrom(NAME),
+                arena.allocateFrom(JAVA_BYTE, capabilities),
+                (long) capabilities.length,
+                0));
     }
 
     private static MemorySegment text(Arena arena, byte[] path) {

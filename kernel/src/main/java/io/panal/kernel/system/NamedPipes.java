@@ -15,9 +15,6 @@ public final class NamedPipes {
     /// The result of [#read] if the pipe is empty, and of [#write] if it is full.
     public static final int WOULD_BLOCK = -1;
 
-    private static final int EEXIST = 17;
-    private static final int EAGAIN = 11;
-    private static final int EINTR = 4;
     private static final int O_RDONLY = 0;
     private static final int O_RDWR = 2;
     private static final int O_NONBLOCK = 0x800;
@@ -29,9 +26,9 @@ public final class NamedPipes {
     private static final MethodHandle OPEN =
             Bindings.bindVariadic("open", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT), 2);
     private static final MethodHandle CLOSE = Bindings.bind("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
-    private static final MethodHandle READ =
+    static final MethodHandle READ =
             Bindings.bind("read", FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG));
-    private static final MethodHandle WRITE =
+    static final MethodHandle WRITE =
             Bindings.bind("write", FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG));
     private static final MethodHandle IOCTL =
             Bindings.bindVariadic("ioctl", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, ADDRESS), 2);
@@ -40,16 +37,10 @@ public final class NamedPipes {
 
     /// Creates a named pipe with mode 0600, unless it exists.
     public static void make(Path path) throws KernelException {
-        try (var arena = Arena.ofConfined()) {
-            var state = Bindings.state(arena);
-            int result = (int) MKFIFO.invokeExact(state, arena.allocateFrom(path.toString()), 0600);
-            if (result < 0 && Bindings.errno(state) != EEXIST) {
-                throw new KernelException("mkfifo " + path, Bindings.errno(state));
-            }
-        } catch (KernelException refused) {
-            throw refused;
-        } catch (Throwable thrown) {
-            throw Bindings.impossible(thrown);
+        int result = Bindings.attempt(
+                (arena, state) -> (int) MKFIFO.invokeExact(state, arena.allocateFrom(path.toString()), 0600));
+        if (result != -KernelException.EEXIST) {
+            Bindings.checked("mkfifo " + path, result);
         }
     }
 
@@ -68,19 +59,9 @@ public final class NamedPipes {
         return open(path, O_RDWR | O_NONBLOCK | O_CLOEXEC);
     }
 
-    private static int open(Path path, int flags) throws KernelException {
-        try (var arena = Arena.ofConfined()) {
-            var state = Bindings.state(arena);
-            int descriptor = (int) OPEN.invokeExact(state, arena.allocateFrom(path.toString()), flags, 0);
-            if (descriptor < 0) {
-                throw new KernelException("open " + path, Bindings.errno(state));
-            }
-            return descriptor;
-        } catch (KernelException refused) {
-            throw refused;
-        } catch (Throwable thrown) {
-            throw Bindings.impossible(thrown);
-        }
+    static int open(Path path, int flags) throws KernelException {
+        return Bindings.call("open " + path, (arena, state) ->
+                (int) OPEN.invokeExact(state, arena.allocateFrom(path.toString()), flags, 0));
     }
 
     /// Reads the available bytes.
@@ -99,51 +80,30 @@ public final class NamedPipes {
 
     private static int transfer(MethodHandle call, String name, int descriptor, MemorySegment buffer)
             throws KernelException {
-        try (var arena = Arena.ofConfined()) {
-            var state = Bindings.state(arena);
-            while (true) {
-                long moved = (long) call.invokeExact(state, descriptor, buffer, buffer.byteSize());
-                if (moved >= 0) {
-                    return (int) moved;
-                }
-                int errno = Bindings.errno(state);
-                if (errno == EAGAIN) {
-                    return WOULD_BLOCK;
-                }
-                if (errno != EINTR) {
-                    throw new KernelException(name, errno);
-                }
-            }
-        } catch (KernelException refused) {
-            throw refused;
-        } catch (Throwable thrown) {
-            throw Bindings.impossible(thrown);
-        }
+        int moved;
+        do {
+            moved = Bindings.attempt(
+                    (_, state) -> (long) call.invokeExact(state, descriptor, buffer, buffer.byteSize()));
+        } while (moved == -KernelException.EINTR);
+        return moved == -KernelException.EAGAIN ? WOULD_BLOCK : Bindings.checked(name, moved);
     }
 
     /// The number of unread bytes in the pipe.
     public static int unread(int descriptor) throws KernelException {
         try (var arena = Arena.ofConfined()) {
-            var state = Bindings.state(arena);
             var count = arena.allocate(JAVA_INT);
-            int result = (int) IOCTL.invokeExact(state, descriptor, FIONREAD, count);
-            if (result < 0) {
-                throw new KernelException("ioctl FIONREAD", Bindings.errno(state));
-            }
+            control("ioctl FIONREAD", descriptor, FIONREAD, count);
             return count.get(JAVA_INT, 0);
-        } catch (KernelException refused) {
-            throw refused;
-        } catch (Throwable thrown) {
-            throw Bindings.impossible(thrown);
         }
+    }
+
+    /// ioctl(2) of any descriptor.
+    static void control(String asked, int descriptor, long request, MemorySegment argument) throws KernelException {
+        Bindings.call(asked, (_, state) -> (int) IOCTL.invokeExact(state, descriptor, request, argument));
     }
 
     /// Closes a descriptor. The kernel frees it even if it reports an error, so errors are ignored.
     public static void close(int descriptor) {
-        try (var arena = Arena.ofConfined()) {
-            int _ = (int) CLOSE.invokeExact(Bindings.state(arena), descriptor);
-        } catch (Throwable thrown) {
-            throw Bindings.impossible(thrown);
-        }
+        Bindings.attempt((_, state) -> (int) CLOSE.invokeExact(state, descriptor));
     }
 }

@@ -61,31 +61,17 @@ public final class Sockets {
             MemorySegment address = arena.allocate(NETLINK_ADDRESS_BYTES, 8);
             address.set(JAVA_SHORT, 0, (short) AF_NETLINK);
             address.set(JAVA_INT, 8, groups);
-            bind("netlink", descriptor, address);
-            MemorySegment state = Bindings.state(arena);
+            bind("netlink socket", descriptor, address);
             MemorySegment length = arena.allocateFrom(JAVA_INT, NETLINK_ADDRESS_BYTES);
-            int result;
-            try {
-                result = (int) GET_NAME.invokeExact(state, descriptor, address, length);
-            } catch (Throwable impossible) {
-                throw Bindings.impossible(impossible);
-            }
-            Bindings.checked("read the port id of a netlink socket", result, state);
+            Bindings.call("read the port id of a netlink socket", (_, state) ->
+                    (int) GET_NAME.invokeExact(state, descriptor, address, length));
             return address.get(JAVA_INT, 4);
         }
     }
 
-    private static void bind(String which, int descriptor, MemorySegment address) throws KernelException {
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment state = Bindings.state(arena);
-            int result;
-            try {
-                result = (int) BIND.invokeExact(state, descriptor, address, (int) address.byteSize());
-            } catch (Throwable impossible) {
-                throw Bindings.impossible(impossible);
-            }
-            Bindings.checked("bind %s socket".formatted(which), result, state);
-        }
+    static void bind(String which, int descriptor, MemorySegment address) throws KernelException {
+        Bindings.call("bind " + which, (_, state) ->
+                (int) BIND.invokeExact(state, descriptor, address, (int) address.byteSize()));
     }
 
     /// Opens a raw IPv4 socket for a protocol. It stays in the calling thread's namespace.
@@ -115,12 +101,16 @@ public final class Sockets {
             address.set(JAVA_SHORT, 0, (short) AF_PACKET);
             address.set(JAVA_SHORT.withOrder(ByteOrder.BIG_ENDIAN), 2, protocol);
             address.set(JAVA_INT, 4, link);
-            bind("frame", descriptor, address);
+            bind("frame socket", descriptor, address);
             return descriptor;
         } catch (KernelException refused) {
             SystemCalls.close(descriptor);
             throw refused;
         }
+    }
+
+    static int udpSocket() throws KernelException {
+        return socket("UDP", AF_INET, SOCK_DGRAM_CLOEXEC, 0);
     }
 
     /// Opens a unix datagram socket.
@@ -132,7 +122,6 @@ public final class Sockets {
     ///     name in the abstract namespace
     static void sendToUnix(int descriptor, Path program, byte[] message) throws KernelException {
         try (Arena arena = Arena.ofConfined()) {
-            MemorySegment state = Bindings.state(arena);
             byte[] name = program.toString().getBytes(StandardCharsets.UTF_8);
             boolean isAbstract = name[0] == '@';
             MemorySegment address = arena.allocate(UNIX_SOCKET_ADDRESS_BYTES, 8);
@@ -143,15 +132,9 @@ public final class Sockets {
             }
             // All bytes of an abstract name count, also zeros at its end.
             int length = isAbstract ? 2 + name.length : UNIX_SOCKET_ADDRESS_BYTES;
-            MemorySegment content = arena.allocate(message.length, 8);
-            MemorySegment.copy(message, 0, content, JAVA_BYTE, 0, message.length);
-            long result;
-            try {
-                result = (long) SEND_TO.invokeExact(state, descriptor, content, content.byteSize(), 0, address, length);
-            } catch (Throwable impossible) {
-                throw Bindings.impossible(impossible);
-            }
-            Bindings.checked("send to unix socket " + program, (int) result, state);
+            MemorySegment content = arena.allocateFrom(JAVA_BYTE, message);
+            Bindings.call("send to unix socket " + program, (_, state) ->
+                    (long) SEND_TO.invokeExact(state, descriptor, content, content.byteSize(), 0, address, length));
         }
     }
 
@@ -164,7 +147,7 @@ public final class Sockets {
             MemorySegment address = arena.allocate(3 + bytes.length, 8);
             address.set(JAVA_SHORT, 0, (short) AF_UNIX);
             MemorySegment.copy(bytes, 0, address, JAVA_BYTE, 3, bytes.length);
-            bind("unix", descriptor, address);
+            bind("unix socket", descriptor, address);
             return descriptor;
         } catch (KernelException refused) {
             SystemCalls.close(descriptor);
@@ -177,50 +160,18 @@ public final class Sockets {
     }
 
     private static int socket(String which, int family, int type, int protocol) throws KernelException {
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment state = Bindings.state(arena);
-            int descriptor;
-            try {
-                descriptor = (int) SOCKET.invokeExact(state, family, type, protocol);
-            } catch (Throwable impossible) {
-                throw Bindings.impossible(impossible);
-            }
-            return Bindings.checked("open %s socket".formatted(which), descriptor, state);
-        }
+        return Bindings.call("open %s socket".formatted(which), (_, state) ->
+                (int) SOCKET.invokeExact(state, family, type, protocol));
     }
 
     public static void setOption(int descriptor, int level, int option, int... values) throws KernelException {
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment state = Bindings.state(arena);
-            int result;
-            try {
-                result = (int) SET_OPTION.invokeExact(
-                        state,
-                        descriptor,
-                        level,
-                        option,
-                        arena.allocateFrom(JAVA_INT, values),
-                        values.length * Integer.BYTES);
-            } catch (Throwable impossible) {
-                throw Bindings.impossible(impossible);
-            }
-            Bindings.checked("set socket option " + option, result, state);
-        }
+        Bindings.call("set socket option " + option, (arena, state) -> (int) SET_OPTION.invokeExact(
+                state, descriptor, level, option, arena.allocateFrom(JAVA_INT, values), values.length * Integer.BYTES));
     }
 
     public static void send(int descriptor, byte[] bytes) throws KernelException {
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment state = Bindings.state(arena);
-            MemorySegment data = arena.allocate(bytes.length, 8);
-            MemorySegment.copy(bytes, 0, data, JAVA_BYTE, 0, bytes.length);
-            long result;
-            try {
-                result = (long) SEND.invokeExact(state, descriptor, data, (long) bytes.length, 0);
-            } catch (Throwable impossible) {
-                throw Bindings.impossible(impossible);
-            }
-            Bindings.checked("send %d bytes".formatted(bytes.length), (int) result, state);
-        }
+        Bindings.call("send %d bytes".formatted(bytes.length), (arena, state) -> (long)
+                SEND.invokeExact(state, descriptor, arena.allocateFrom(JAVA_BYTE, bytes), (long) bytes.length, 0));
     }
 
     /// Allocates memory for an IPv4 destination of [#sendTo].

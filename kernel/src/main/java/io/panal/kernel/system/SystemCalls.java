@@ -43,29 +43,12 @@ public final class SystemCalls {
 
     /// Opens a file for reading. The caller closes the descriptor.
     static int open(Path path) throws KernelException {
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment state = Bindings.state(arena);
-            int descriptor;
-            try {
-                descriptor = (int) OPEN.invokeExact(state, arena.allocateFrom(path.toString()), O_RDONLY_CLOEXEC);
-            } catch (Throwable impossible) {
-                throw Bindings.impossible(impossible);
-            }
-            return Bindings.checked("open " + path, descriptor, state);
-        }
+        return Bindings.call("open " + path, (arena, state) ->
+                (int) OPEN.invokeExact(state, arena.allocateFrom(path.toString()), O_RDONLY_CLOEXEC));
     }
 
     public static void close(int descriptor) throws KernelException {
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment state = Bindings.state(arena);
-            int result;
-            try {
-                result = (int) CLOSE.invokeExact(state, descriptor);
-            } catch (Throwable impossible) {
-                throw Bindings.impossible(impossible);
-            }
-            Bindings.checked("close", result, state);
-        }
+        Bindings.call("close", (_, state) -> (int) CLOSE.invokeExact(state, descriptor));
     }
 
     /// Moves the calling thread to a network namespace. The thread should end soon, because other code must not run
@@ -80,16 +63,7 @@ public final class SystemCalls {
     }
 
     private static void enter(int descriptor, int kind) throws KernelException {
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment state = Bindings.state(arena);
-            int result;
-            try {
-                result = (int) SETNS.invokeExact(state, descriptor, kind);
-            } catch (Throwable impossible) {
-                throw Bindings.impossible(impossible);
-            }
-            Bindings.checked("setns", result, state);
-        }
+        Bindings.call("setns", (_, state) -> (int) SETNS.invokeExact(state, descriptor, kind));
     }
 
     /// Moves the calling thread to a new network namespace.
@@ -103,30 +77,13 @@ public final class SystemCalls {
     }
 
     private static void unshare(String which, int flag) throws KernelException {
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment state = Bindings.state(arena);
-            int result;
-            try {
-                result = (int) UNSHARE.invokeExact(state, flag);
-            } catch (Throwable impossible) {
-                throw Bindings.impossible(impossible);
-            }
-            Bindings.checked("unshare %s namespace".formatted(which), result, state);
-        }
+        Bindings.call("unshare %s namespace".formatted(which), (_, state) -> (int) UNSHARE.invokeExact(state, flag));
     }
 
     /// Changes the root directory of the calling thread, which must have its own mount namespace.
     static void changeRoot(Path directory) throws KernelException {
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment state = Bindings.state(arena);
-            int result;
-            try {
-                result = (int) CHANGE_ROOT.invokeExact(state, arena.allocateFrom(directory.toString()));
-            } catch (Throwable impossible) {
-                throw Bindings.impossible(impossible);
-            }
-            Bindings.checked("chroot " + directory, result, state);
-        }
+        Bindings.call("chroot " + directory, (arena, state) ->
+                (int) CHANGE_ROOT.invokeExact(state, arena.allocateFrom(directory.toString())));
     }
 
     /// Opens a file inside a directory, which is also the root for absolute symbolic links. The caller closes the
@@ -156,49 +113,23 @@ public final class SystemCalls {
     }
 
     static void mount(String source, Path target, String type, long flags, String data) throws KernelException {
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment state = Bindings.state(arena);
-            int result;
-            try {
-                result = (int) MOUNT.invokeExact(
-                        state,
-                        arena.allocateFrom(source),
-                        arena.allocateFrom(target.toString()),
-                        arena.allocateFrom(type),
-                        flags,
-                        arena.allocateFrom(data));
-            } catch (Throwable impossible) {
-                throw Bindings.impossible(impossible);
-            }
-            Bindings.checked("mount " + target, result, state);
-        }
+        Bindings.call("mount " + target, (arena, state) -> (int) MOUNT.invokeExact(
+                state,
+                arena.allocateFrom(source),
+                arena.allocateFrom(target.toString()),
+                arena.allocateFrom(type),
+                flags,
+                arena.allocateFrom(data)));
     }
 
     static void unmount(Path target) throws KernelException {
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment state = Bindings.state(arena);
-            int result;
-            try {
-                result = (int) UNMOUNT.invokeExact(state, arena.allocateFrom(target.toString()), MNT_DETACH);
-            } catch (Throwable impossible) {
-                throw Bindings.impossible(impossible);
-            }
-            Bindings.checked("unmount " + target, result, state);
-        }
+        Bindings.call("unmount " + target, (arena, state) ->
+                (int) UNMOUNT.invokeExact(state, arena.allocateFrom(target.toString()), MNT_DETACH));
     }
 
     /// @param thread id in this process's PID namespace
     /// @param nice -20 (highest priority) to 19
     static void setPriority(int thread, int nice) throws KernelException {
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment state = Bindings.state(arena);
-            int result;
-            try {
-                result = (int) SET_PRIORITY.invokeExact(state, 0, thread, nice);
-            } catch (Throwable impossible) {
-                throw Bindings.impossible(impossible);
-            }
-            Bindings.checked("setpriority", result, state);
-        }
+        Bindings.call("setpriority", (_, state) -> (int) SET_PRIORITY.invokeExact(state, 0, thread, nice));
     }
 }

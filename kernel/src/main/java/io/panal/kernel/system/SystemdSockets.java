@@ -3,9 +3,7 @@ package io.panal.kernel.system;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 
 import java.io.IOException;
-import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -46,16 +44,8 @@ public final class SystemdSockets {
 
     /// Reads the type of an inherited socket, and makes it non-blocking.
     static InheritedSocket inherited(int descriptor) throws IOException {
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment state = Bindings.state(arena);
-            int result;
-            try {
-                result = (int) CONTROL.invokeExact(state, descriptor, SET_FLAGS, READ_WRITE_NONBLOCK);
-            } catch (Throwable impossible) {
-                throw Bindings.impossible(impossible);
-            }
-            Bindings.checked("fcntl of socket " + descriptor, result, state);
-        }
+        Bindings.call("fcntl of socket " + descriptor, (_, state) ->
+                (int) CONTROL.invokeExact(state, descriptor, SET_FLAGS, READ_WRITE_NONBLOCK));
         String kind = Files.readSymbolicLink(Path.of("/proc/self/fd", Integer.toString(descriptor)))
                 .toString();
         if (!kind.startsWith("socket:")) {

@@ -1,16 +1,11 @@
 package io.panal.kernel.system;
 
-import static java.lang.foreign.ValueLayout.ADDRESS;
-import static java.lang.foreign.ValueLayout.JAVA_INT;
-import static java.lang.foreign.ValueLayout.JAVA_LONG;
 import static java.lang.foreign.ValueLayout.JAVA_SHORT;
 
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.foreign.Arena;
-import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.MemorySegment;
-import java.lang.invoke.MethodHandle;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
@@ -24,14 +19,6 @@ public final class TapDevice implements Closeable {
     private static final short IFF_TAP_NO_PI = 0x0002 | 0x1000;
     private static final int REQUEST_BYTES = 40;
     private static final int FLAGS_OFFSET = 16;
-    private static final int EAGAIN = 11;
-
-    private static final MethodHandle IOCTL =
-            Bindings.bindVariadic("ioctl", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, ADDRESS), 2);
-    private static final MethodHandle READ =
-            Bindings.bind("read", FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG));
-    private static final MethodHandle WRITE =
-            Bindings.bind("write", FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG));
 
     private final int descriptor;
     private final Arena arena = Arena.ofShared();
@@ -51,20 +38,14 @@ public final class TapDevice implements Closeable {
         }
         int descriptor = NamedPipes.openForWriting(CLONE);
         try (var scratch = Arena.ofConfined()) {
-            var state = Bindings.state(scratch);
             var request = scratch.allocate(REQUEST_BYTES);
             request.setString(0, name);
             request.set(JAVA_SHORT, FLAGS_OFFSET, IFF_TAP_NO_PI);
-            int result = (int) IOCTL.invokeExact(state, descriptor, TUNSETIFF, request);
-            if (result < 0) {
-                throw new KernelException("create TAP interface " + name, Bindings.errno(state));
-            }
+            NamedPipes.control("create TAP interface " + name, descriptor, TUNSETIFF, request);
             return new TapDevice(descriptor);
         } catch (KernelException refused) {
             NamedPipes.close(descriptor);
             throw refused;
-        } catch (Throwable thrown) {
-            throw Bindings.impossible(thrown);
         }
     }
 
@@ -78,24 +59,22 @@ public final class TapDevice implements Closeable {
     /// @return its length, or -1 if there is none
     /// @throws IOException if the interface was removed
     public int read(MemorySegment into) throws IOException {
+        long read;
         try {
-            long read = (long) READ.invokeExact(state, descriptor, into, into.byteSize());
-            if (read < 0 && Bindings.errno(state) != EAGAIN) {
-                throw new KernelException("read from a TAP interface", Bindings.errno(state));
-            }
-            return (int) read;
-        } catch (KernelException refused) {
-            throw refused;
+            read = (long) NamedPipes.READ.invokeExact(state, descriptor, into, into.byteSize());
         } catch (Throwable thrown) {
             throw Bindings.impossible(thrown);
         }
+        return read < 0 && Bindings.errno(state) == KernelException.EAGAIN
+                ? -1
+                : Bindings.checked("read from a TAP interface", (int) read, state);
     }
 
     /// Delivers a frame to the kernel as if it arrived by this interface. The kernel drops it while the interface
     /// is down.
     public void write(MemorySegment frame, int length) {
         try {
-            long _ = (long) WRITE.invokeExact(state, descriptor, frame, (long) length);
+            long _ = (long) NamedPipes.WRITE.invokeExact(state, descriptor, frame, (long) length);
         } catch (Throwable thrown) {
             throw Bindings.impossible(thrown);
         }

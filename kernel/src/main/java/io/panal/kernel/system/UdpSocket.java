@@ -28,16 +28,11 @@ public final class UdpSocket implements Closeable {
     private static final int NAME_BYTES = 16;
     private static final int VECTOR_BYTES = 16;
     private static final short AF_INET = 2;
-    private static final int SOCK_DGRAM_CLOEXEC = 2 | 0x80000;
     private static final int SOL_SOCKET = 1;
     private static final int SO_SNDBUFFORCE = 32;
     private static final int SO_RCVBUFFORCE = 33;
     private static final int BUFFER_BYTES = 4 << 20;
 
-    private static final MethodHandle SOCKET =
-            Bindings.bind("socket", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT));
-    private static final MethodHandle BIND =
-            Bindings.bind("bind", FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT));
     private static final MethodHandle SEND_MANY =
             Bindings.bind("sendmmsg", FunctionDescriptor.of(JAVA_INT, JAVA_INT, ADDRESS, JAVA_INT, JAVA_INT));
     private static final MethodHandle RECEIVE_MANY =
@@ -87,45 +82,17 @@ public final class UdpSocket implements Closeable {
     }
 
     private static UdpSocket openHere(Inet4Address address, int port) throws KernelException {
-        int descriptor = socket();
-        try {
-            bind(descriptor, address, port);
+        int descriptor = Sockets.udpSocket();
+        try (Arena scratch = Arena.ofConfined()) {
+            MemorySegment name = scratch.allocate(NAME_BYTES, 8);
+            write(name, 0, address.getAddress(), port);
+            Sockets.bind("UDP port " + port, descriptor, name);
             Sockets.setOption(descriptor, SOL_SOCKET, SO_SNDBUFFORCE, BUFFER_BYTES);
             Sockets.setOption(descriptor, SOL_SOCKET, SO_RCVBUFFORCE, BUFFER_BYTES);
             return new UdpSocket(descriptor);
         } catch (KernelException refused) {
             NamedPipes.close(descriptor);
             throw refused;
-        }
-    }
-
-    private static int socket() throws KernelException {
-        try (var scratch = Arena.ofConfined()) {
-            var state = Bindings.state(scratch);
-            int descriptor = (int) SOCKET.invokeExact(state, (int) AF_INET, SOCK_DGRAM_CLOEXEC, 0);
-            if (descriptor < 0) {
-                throw new KernelException("open UDP socket", Bindings.errno(state));
-            }
-            return descriptor;
-        } catch (KernelException refused) {
-            throw refused;
-        } catch (Throwable thrown) {
-            throw Bindings.impossible(thrown);
-        }
-    }
-
-    private static void bind(int descriptor, Inet4Address address, int port) throws KernelException {
-        try (var scratch = Arena.ofConfined()) {
-            var state = Bindings.state(scratch);
-            var name = scratch.allocate(NAME_BYTES, 8);
-            write(name, 0, address.getAddress(), port);
-            if ((int) BIND.invokeExact(state, descriptor, name, NAME_BYTES) < 0) {
-                throw new KernelException("bind UDP port %d".formatted(port), Bindings.errno(state));
-            }
-        } catch (KernelException refused) {
-            throw refused;
-        } catch (Throwable thrown) {
-            throw Bindings.impossible(thrown);
         }
     }
 
