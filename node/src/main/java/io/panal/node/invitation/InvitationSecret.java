@@ -17,13 +17,15 @@ final class InvitationSecret {
 
     private final String text;
     private final NodeRole role;
+    private final Ticket ticket;
     private final Deadline end;
 
-    InvitationSecret(NodeRole role, Duration validity) {
+    InvitationSecret(NodeRole role, Ticket ticket, Duration validity) {
         byte[] bytes = new byte[BYTES];
         RANDOM.nextBytes(bytes);
         text = Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
         this.role = role;
+        this.ticket = ticket;
         end = Deadline.after(validity);
     }
 
@@ -34,6 +36,11 @@ final class InvitationSecret {
 
     NodeRole role() {
         return role;
+    }
+
+    /// The ticket at the time of the invitation; hosts never get a later one.
+    Ticket ticket() {
+        return ticket;
     }
 
     Deadline end() {

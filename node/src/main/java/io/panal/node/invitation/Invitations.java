@@ -14,16 +14,16 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
-/// Invitations to this manager's swarm; several may be open at once. They end when they expire or are revoked, and
-/// with the daemon.
+/// Invitations to this manager's swarm; several may be open at once. They end when they expire or are revoked, when
+/// their join token is rotated, when this node stops being a manager of that swarm, and with the daemon.
 public final class Invitations implements Closeable {
     /// Default port for invited hosts.
     public static final int PORT = 2378;
@@ -36,12 +36,13 @@ public final class Invitations implements Closeable {
     /// A host that began in time can still fetch the package, and one that comes late gets an explanation.
     private static final Duration GRACE = Duration.ofMinutes(10);
 
+    private static final Duration LOOK_AGAIN = Duration.ofMillis(250);
+
     private final OwnPackage own;
     private final Ticket.Issuer issuer;
     private final List<InvitationSecret> secrets = new CopyOnWriteArrayList<>();
     private final ReentrantLock lock = new ReentrantLock();
     private Optional<PinnedListener> listener = Optional.empty();
-    private Optional<Thread> closing = Optional.empty();
 
     /// @param packer program that builds the package from the installed files, `setup/package/pack`
     /// @param packages directory for built packages
@@ -65,10 +66,8 @@ public final class Invitations implements Closeable {
         lock.lock();
         try {
             PinnedListener open = listener(InetAddress.ofLiteral(host.replaceAll("[\\[\\]]", "")), request.port());
-            InvitationSecret secret = new InvitationSecret(request.role(), request.validity());
-            secrets.removeIf(Invitations::isLongOver);
+            InvitationSecret secret = new InvitationSecret(request.role(), ticket, request.validity());
             secrets.add(secret);
-            closeInTime();
             own.prepare();
             LOG.log(
                     INFO,
@@ -93,39 +92,34 @@ public final class Invitations implements Closeable {
         }
         PinnedListener opened = PinnedListener.open(advertised, port == 0 ? PORT : port, this::answer);
         listener = Optional.of(opened);
+        Thread _ = Thread.ofVirtual().name("invitations-end").start(() -> watch(opened));
         return opened;
     }
 
-    private void closeInTime() {
-        closing.ifPresent(Thread::interrupt);
-        Duration last = secrets.stream()
-                .map(secret -> secret.end().left())
-                .max(Comparator.naturalOrder())
-                .orElse(Duration.ZERO);
-        closing = Optional.of(Thread.ofVirtual().name("invitations-end").start(() -> {
+    /// Closes the port after its last invitation. Invitations also end while no host asks, so that a later
+    /// promotion does not revive them.
+    private void watch(PinnedListener port) {
+        while (listener().equals(Optional.of(port))) {
+            LockSupport.parkNanos(LOOK_AGAIN.toNanos());
+            lock.lock();
             try {
-                Thread.sleep(last.plus(GRACE));
-                revokeIfOver();
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
+                secrets.removeIf(this::hasEnded);
+                if (secrets.isEmpty()) {
+                    revoke();
+                }
+            } finally {
+                lock.unlock();
             }
-        }));
-    }
-
-    /// Another invitation may have been opened in the last moment.
-    private void revokeIfOver() {
-        lock.lock();
-        try {
-            if (secrets.stream().allMatch(Invitations::isLongOver)) {
-                revoke();
-            }
-        } finally {
-            lock.unlock();
         }
     }
 
-    private static boolean isLongOver(InvitationSecret secret) {
-        return !secret.end().left().plus(GRACE).isPositive();
+    private boolean hasEnded(InvitationSecret secret) {
+        try {
+            return !secret.end().left().plus(GRACE).isPositive()
+                    || !issuer.ticket(secret.role()).equals(secret.ticket());
+        } catch (HttpRefusal _) {
+            return true;
+        }
     }
 
     /// Ends all invitations and interrupts present downloads.
@@ -133,7 +127,6 @@ public final class Invitations implements Closeable {
         lock.lock();
         try {
             secrets.clear();
-            closing.filter(thread -> thread != Thread.currentThread()).ifPresent(Thread::interrupt);
             if (listener.isPresent()) {
                 listener.get().close();
                 LOG.log(INFO, "invitations ended");
@@ -148,12 +141,12 @@ public final class Invitations implements Closeable {
 
     private void answer(Exchange exchange) throws IOException {
         String shown = exchange.target().substring(exchange.path().length()).replaceFirst("^\\?", "");
+        secrets.removeIf(this::hasEnded);
         Optional<InvitationSecret> secret =
                 secrets.stream().filter(each -> each.isShown(shown)).findFirst();
         boolean isPackage = exchange.path().equals(PACKAGE);
-        boolean isOpen = secret.filter(
-                        each -> isPackage ? !isLongOver(each) : !each.end().isOver())
-                .isPresent();
+        boolean isOpen =
+                secret.filter(each -> isPackage || !each.end().isOver()).isPresent();
         try {
             boolean isThere = isPackage || exchange.path().equals(SCRIPT);
             if (!isOpen || !isThere || !exchange.method().equals("GET")) {
@@ -171,7 +164,7 @@ public final class Invitations implements Closeable {
     }
 
     private String script(Exchange exchange, InvitationSecret secret) throws IOException {
-        Ticket ticket = issuer.ticket(secret.role());
+        Ticket ticket = secret.ticket();
         OwnPackage.Build build = own.build();
         String host = exchange.header("Host").orElse("");
         LOG.log(

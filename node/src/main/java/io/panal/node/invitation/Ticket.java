@@ -1,7 +1,7 @@
 package io.panal.node.invitation;
 
 import io.panal.consensus.identity.NodeRole;
-import java.io.IOException;
+import io.panal.http.HttpRefusal;
 
 /// What a host needs to join.
 ///
@@ -9,10 +9,10 @@ import java.io.IOException;
 /// @param token join token for the invited role
 public record Ticket(String manager, String token) {
 
-    /// Creates tickets from the swarm's present state, because a token may be rotated while an invitation is open.
+    /// Creates tickets from this node's copy of the swarm's state; never waits.
     @FunctionalInterface
     public interface Issuer {
-        /// @throws io.panal.http.HttpRefusal on a node that is no manager
-        Ticket ticket(NodeRole role) throws IOException;
+        /// @throws HttpRefusal on a node that is no manager
+        Ticket ticket(NodeRole role) throws HttpRefusal;
     }
 }

@@ -54,7 +54,12 @@ class InvitationsTest {
     }
 
     private Invitations at(String manager) {
-        return new Invitations(packer, directory, role -> new Ticket(manager, token.get() + " of a " + role));
+        return new Invitations(packer, directory, role -> {
+            if (token.get().isEmpty()) {
+                throw new HttpRefusal(503, "This node is not a manager.");
+            }
+            return new Ticket(manager, token.get() + " of a " + role);
+        });
     }
 
     @AfterEach
@@ -143,17 +148,29 @@ class InvitationsTest {
         assertThat(brief.pin()).isEqualTo(other.pin());
         assertThat(fetch("curl", brief.pin(), brief.url()).out()).contains("this invitation has expired");
         assertThat(fetch("curl", other.pin(), other.url()).out()).contains("TOKEN-1 of a MANAGER");
-        token.set("TOKEN-2");
-        assertThat(fetch("curl", other.pin(), other.url()).out())
-                .as("after the token was rotated")
-                .contains("TOKEN-2 of a MANAGER");
-
         invitations.revoke();
 
         assertThat(fetch("curl", other.pin(), other.url()).out()).contains("Failed to connect");
         assertThat(fetch("curl", other.pin(), open(NodeRole.WORKER, HOUR).url()).status())
                 .as("each time has a key of its own")
                 .isNotZero();
+    }
+
+    /// @param next the swarm's token; empty for a node that was demoted or has left
+    @ParameterizedTest
+    @ValueSource(strings = {"TOKEN-2", ""})
+    void anInvitationEndsForGoodWithItsTokenOrItsManager(String next) throws Exception {
+        Invitations.Invitation invitation = open(NodeRole.MANAGER, HOUR);
+
+        token.set(next);
+
+        assertThat(fetch("curl", invitation.pin(), invitation.url()).out()).doesNotContain("TOKEN");
+        token.set("TOKEN-1");
+        String answer;
+        do {
+            answer = fetch("curl", invitation.pin(), invitation.url()).out();
+            assertThat(answer).doesNotContain("TOKEN");
+        } while (!answer.contains("Failed to connect"));
     }
 
     @Test

@@ -49,6 +49,10 @@ public final class InvitationCalls implements AutoCloseable {
             throw new HttpRefusal(400, "there is no port %d".formatted(port));
         }
         NodeRole role = body.path("Manager").asBoolean(false) ? NodeRole.MANAGER : NodeRole.WORKER;
+        if (swarm.standing() instanceof Standing.Manager) {
+            // Catches up with the leader: a token that was rotated a moment ago would end the invitation at once.
+            View _ = swarm.view();
+        }
         Invitations.Invitation opened = invitations.open(new Invitations.Request(role, validity, port));
         JsonBodies.json(call, 201, JsonBodies.object().put("URL", opened.url()).put("PublicKey", opened.pin()));
     }
@@ -58,16 +62,17 @@ public final class InvitationCalls implements AutoCloseable {
         JsonBodies.empty(call, 204);
     }
 
-    private Ticket ticket(NodeRole role) throws IOException {
+    private Ticket ticket(NodeRole role) throws HttpRefusal {
         if (!(swarm.standing() instanceof Standing.Manager manager)) {
             throw new HttpRefusal(503, swarm.standing().refusal().orElse("This node is not a manager."));
         }
-        View view = swarm.view();
+        View view = swarm.copy().orElse(View.EMPTY);
         Id<Node> self = manager.self();
         String address = view.nodes()
                 .find(self)
+                .filter(Node::isManager)
                 .flatMap(Node::managerAddress)
-                .orElseThrow(() -> new HttpRefusal(503, "this node is still becoming a manager: try again"));
+                .orElseThrow(() -> new HttpRefusal(503, "this node is changing its role: try again"));
         Cluster.JoinTokens tokens = view.cluster()
                 .orElseThrow(() -> new HttpRefusal(503, "the swarm is being created: try again"))
                 .authority()
