@@ -18,9 +18,9 @@
         <module>compose</module>
         <module>protocols/containerd</module>
         <module>protocols/buildkit</module>
-        <module>images</module>
         <module>kernel</module>
         <module>http</module>
+        <module>images</module>
         <module>network</module>
         <module>containers</module>
         <module>consensus</module>

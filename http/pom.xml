@@ -17,11 +17,6 @@
         </dependency>
         <dependency>
             <groupId>io.panal</groupId>
-            <artifactId>panal-images</artifactId>
-            <version>${project.version}</version>
-        </dependency>
-        <dependency>
-            <groupId>io.panal</groupId>
             <artifactId>panal-kernel</artifactId>
             <version>${project.version}</version>
         </dependency>

@@ -25,7 +25,6 @@ import io.netty.handler.ssl.SslCloseCompletionEvent;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import io.netty.util.concurrent.Future;
-import io.panal.images.http.FramingException;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Map;

@@ -9,7 +9,6 @@ import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.codec.http.LastHttpContent;
-import io.panal.images.http.RequestDecoder;
 import java.util.List;
 
 /// HTTP/1.1 for one connection, one request at a time.

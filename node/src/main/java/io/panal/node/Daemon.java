@@ -238,6 +238,7 @@ public final class Daemon {
                     HttpServer tasks =
                             new HttpServer(engine.tasksHandler(), ClientLimits.standard(), Engine.headers(VERSION));
                     HttpServer server = new HttpServer(engine, ClientLimits.standard(), Engine.headers(VERSION))) {
+                registries.use(registry);
                 tasks.listenUnix(tasksSocket());
                 Listeners.open(server, options.sockets());
                 if (options.sockets().metrics().isPresent()) {

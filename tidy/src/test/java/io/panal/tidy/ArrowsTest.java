@@ -25,8 +25,8 @@ class ArrowsTest {
             kernel     |
             machines   | core
             compose    | core
-            images     | core
-            http       | core images kernel
+            http       | core kernel
+            images     | core http
             network    | core kernel
             containers | core images kernel containerd
             consensus  | core kernel

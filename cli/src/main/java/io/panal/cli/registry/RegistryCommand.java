@@ -59,7 +59,7 @@ public final class RegistryCommand implements Subcommand.Action {
         if (status == 0) {
             session.out().print("""
 
-                    Images that you push on one node run on all nodes:
+                    Images that you push on a manager run on all nodes:
 
                         docker build -t %1$s/app .
                         docker push %1$s/app
@@ -69,11 +69,13 @@ public final class RegistryCommand implements Subcommand.Action {
         return status;
     }
 
-    /// Whether the node that stores the images is missing or not ready. Another node then takes over with an empty
+    /// Whether the node that stores the images is missing, not ready or no manager. Another node then takes over
+    /// with an empty
     /// registry.
     private static boolean isGone(EngineClient engine, String keeper) throws IOException {
         return engine.list("/nodes").stream()
                 .noneMatch(node -> node.text("ID").equals(keeper)
+                        && node.text("Spec.Role").equals("manager")
                         && node.text("Status.State").equals("ready"));
     }
 

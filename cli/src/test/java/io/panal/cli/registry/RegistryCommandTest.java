@@ -46,7 +46,7 @@ class RegistryCommandTest {
             return switch (place.replaceFirst("[?].*", "")) {
                 case "/info" -> "{\"Swarm\":{\"NodeID\":\"a1\"}}";
                 case "/nodes" ->
-                    "[{\"ID\":\"a1\",\"Status\":{\"State\":\"ready\"}},{\"ID\":\"b2\",\"Status\":{\"State\":\"down\"}}]";
+                    "[{\"ID\":\"a1\",\"Spec\":{\"Role\":\"manager\"},\"Status\":{\"State\":\"ready\"}},{\"ID\":\"b2\",\"Status\":{\"State\":\"down\"}}]";
                 case "/swarm" ->
                     "{\"Version\":{\"Index\":7},\"Spec\":{\"Labels\":{\"own\":\"x\",\"panal.registry\":\"%s\"}}}"
                             .formatted(keeper);

@@ -25,7 +25,9 @@ public sealed interface NodeWord {
     }
 
     /// A client on this node uses the swarm's own registry. The leader answers with [LeaderWord.Source].
-    record Visits(long request) implements NodeWord {}
+    ///
+    /// @param isPush whether the node's daemon wants a permit to push; only managers get one
+    record Visits(long request, boolean isPush) implements NodeWord {}
 
     /// The node is still receiving the piece.
     record Goes(long request) implements NodeWord {}

@@ -22,6 +22,9 @@ public final class Sharing implements Actor<SharingEvent, SharingEffect> {
     /// Used instead of a piece's digest for connections to the swarm's own registry.
     public static final String REGISTRY = "registry";
 
+    /// The same for connections that announce a push to it.
+    public static final String PUSH = "push";
+
     /// The most pieces that a node sends at the same time. With more, all would be slower and none would finish
     /// earlier.
     static final int LOANS_AT_ONCE = 3;
@@ -113,6 +116,10 @@ public final class Sharing implements Actor<SharingEvent, SharingEffect> {
         }
     }
 
+    private static boolean isManager(Id<Node> node, View view) {
+        return view.nodes().find(node).filter(Node::isManager).isPresent();
+    }
+
     private boolean isMember(Id<Node> node, String session) {
         Member member = members.get(node);
         return member != null && member.session().equals(session);
@@ -135,11 +142,13 @@ public final class Sharing implements Actor<SharingEvent, SharingEffect> {
         switch (said.word()) {
             case NodeWord.Lends _ -> throw new IllegalStateException("heard before");
             case NodeWord.Seeks seeks -> seek(said, seeks, now, effects);
-            case NodeWord.Visits(long number) -> {
+            case NodeWord.Visits(long number, boolean isPush) -> {
+                // Who writes to the registry or keeps it decides what managers run.
                 Optional<Id<Node>> there = keeper.filter(kept -> members.containsKey(kept)
                         && member(kept).port() > 0
-                        && said.view().nodes().find(kept).isPresent());
-                effects.addAll(answer(new Request(node, number), REGISTRY, there, said.view()));
+                        && isManager(kept, said.view())
+                        && (!isPush || isManager(node, said.view())));
+                effects.addAll(answer(new Request(node, number), isPush ? PUSH : REGISTRY, there, said.view()));
             }
             case NodeWord.Goes(long number) ->
                 transfers.computeIfPresent(

@@ -354,16 +354,38 @@ class SharingTest {
     void aVisitorOfTheRegistryIsSentToItsKeeperWhoIsToldOfIt() {
         Id<Node> keeper = node("keeper");
         Id<Node> visitor = node("visitor");
-        say(visitor, new NodeWord.Visits(1));
+        say(visitor, new NodeWord.Visits(1, false));
         assertThat(source(visitor, 1)).isEqualTo("registry");
 
+        cast(keeper, Node.Role.MANAGER);
         keepRegistry("keeper");
-        say(visitor, new NodeWord.Visits(2));
+        say(visitor, new NodeWord.Visits(2, false));
         assertThat(source(visitor, 2)).isEqualTo("keeper");
         assertThat(told.get(keeper)).containsExactly(new LeaderWord.Admits(visitor, Sharing.REGISTRY));
 
         hear(new SharingEvent.Left(keeper, "session of keeper", view));
-        say(visitor, new NodeWord.Visits(3));
+        say(visitor, new NodeWord.Visits(3, false));
         assertThat(source(visitor, 3)).isEqualTo("registry");
+    }
+
+    @Test
+    void onlyManagersPushToTheRegistryOrKeepIt() {
+        Id<Node> keeper = node("keeper");
+        Id<Node> visitor = node("visitor");
+        cast(keeper, Node.Role.MANAGER);
+        keepRegistry("keeper");
+        say(visitor, new NodeWord.Visits(1, true));
+        cast(visitor, Node.Role.MANAGER);
+        say(visitor, new NodeWord.Visits(2, true));
+        cast(keeper, Node.Role.WORKER);
+        say(visitor, new NodeWord.Visits(3, false));
+
+        assertThat(List.of(source(visitor, 1), source(visitor, 2), source(visitor, 3)))
+                .containsExactly("registry", "keeper", "registry");
+        assertThat(told.get(keeper)).containsExactly(new LeaderWord.Admits(visitor, Sharing.PUSH));
+    }
+
+    private void cast(Id<Node> node, Node.Role role) {
+        put(new Change.Put(view.nodes().require(node).inRole(role)));
     }
 }

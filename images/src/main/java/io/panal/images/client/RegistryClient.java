@@ -19,6 +19,7 @@ public final class RegistryClient implements AutoCloseable {
     private final RegistryTransport transport;
     private final String agent;
     private volatile List<String> mirrors;
+    private volatile OwnRegistry own = (_, _) -> Optional.empty();
 
     /// @param agent the `User-Agent`, such as `panal/0.1.0`
     public RegistryClient(String agent) {
@@ -45,6 +46,19 @@ public final class RegistryClient implements AutoCloseable {
     public void use(List<String> insecure, List<String> others) {
         transport.trust(unchecked(insecure, others));
         mirrors = hosts(others);
+    }
+
+    /// Introduces this program's own registry.
+    public void use(OwnRegistry registry) {
+        own = registry;
+    }
+
+    /// The credentials for a push: a permit if it goes to this program's own registry, otherwise the user's.
+    public RegistryCredentials credentials(String host, OwnRegistry.Push push, RegistryCredentials users)
+            throws IOException {
+        return own.permit(host, push)
+                .<RegistryCredentials>map(RegistryCredentials.RegistryToken::new)
+                .orElse(users);
     }
 
     private static List<String> hosts(List<String> mirrors) {
@@ -119,6 +133,7 @@ public final class RegistryClient implements AutoCloseable {
 
     private RegistrySession session(String host, RegistryCredentials credentials, List<String> scopes)
             throws IOException {
+        own.check(host);
         RegistryEndpoint endpoint = transport.endpoint(host);
         return new RegistrySession(
                 transport, endpoint, new ScopeLogin(transport, endpoint, credentials, scopes), agent);

@@ -73,11 +73,14 @@ final class Blobs {
         Path file = storage.blob(name, digest);
         long size = Files.size(file);
         Map<String, String> headers = Map.of(
-                "Content-Type", "application/octet-stream",
-                "Docker-Content-Digest", digest.toString(),
-                "ETag", "\"" + digest + "\"",
-                "Accept-Ranges", "bytes",
-                "Cache-Control", "max-age=31536000");
+                "Docker-Content-Digest",
+                digest.toString(),
+                "ETag",
+                "\"" + digest + "\"",
+                "Accept-Ranges",
+                "bytes",
+                "Cache-Control",
+                "max-age=31536000");
         Matcher asked = ASKED_RANGE.matcher(exchange.header("Range"));
         if (!asked.matches() || (asked.group(1).isEmpty() && asked.group(2).isEmpty())) {
             exchange.answerFile(200, headers, file, 0, size);

@@ -12,7 +12,7 @@ final class RegistryFailure extends Exception {
         BLOB_UNKNOWN(404, "blob unknown to registry"),
         BLOB_UPLOAD_INVALID(416, "blob upload invalid"),
         BLOB_UPLOAD_UNKNOWN(404, "blob upload unknown to registry"),
-        DENIED(403, "requested access to the resource is denied"),
+        DENIED(403, "this registry is read-only here; the swarm's registry accepts `docker push` on a manager"),
         DIGEST_INVALID(400, "provided digest did not match uploaded content"),
         MANIFEST_BLOB_UNKNOWN(400, "blob unknown to registry"),
         MANIFEST_INVALID(400, "manifest invalid"),

@@ -1,5 +1,10 @@
 package io.panal.images.registry;
 
+import io.panal.http.ClientGoneException;
+import io.panal.http.Exchange;
+import io.panal.http.Handler;
+import io.panal.http.HttpRefusal;
+import io.panal.images.client.OwnRegistry;
 import io.panal.images.manifest.Manifest;
 import io.panal.images.manifest.MediaType;
 import io.panal.images.reference.Digest;
@@ -13,22 +18,28 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import tools.jackson.databind.json.JsonMapper;
 
 /// The paths of the distribution specification (1.1, section "Endpoints") and their handlers.
-final class RegistryRoutes {
+final class RegistryRoutes implements Handler {
     private static final System.Logger LOG = System.getLogger(RegistryRoutes.class.getName());
     private static final String JSON = "application/json";
+
+    /// With any other name, a web page could read the registry by making its own name mean this address.
+    private static final Pattern OWN_HOST = Pattern.compile("(localhost|[0-9.]+|\\[[0-9a-fA-F:.]+])(:[0-9]+)?");
 
     private final RegistryStorage storage;
     private final Blobs blobs;
     private final Arrivals arrivals;
     private final List<Route> routes;
-    private volatile Writers writers = Writers.ALL;
+    private final Optional<PushPermits> permits;
 
-    RegistryRoutes(RegistryStorage storage, Arrivals arrivals) {
+    /// @param permits empty if everybody may write
+    RegistryRoutes(RegistryStorage storage, Arrivals arrivals, Optional<PushPermits> permits) {
+        this.permits = permits;
         this.storage = storage;
         this.arrivals = arrivals;
         this.blobs = new Blobs(storage);
@@ -44,10 +55,6 @@ final class RegistryRoutes {
                 new Route("/v2/(.+)/referrers/([^/]+)", this::referrers));
     }
 
-    void restrict(Writers allowed) {
-        writers = allowed;
-    }
-
     /// @param path has groups for the repository's name and the last part
     private record Route(Pattern path, Action action) {
         Route(String path, Action action) {
@@ -60,15 +67,20 @@ final class RegistryRoutes {
     }
 
     /// Answers one request, including invalid ones and internal errors.
-    void serve(RegistryExchange exchange) throws IOException {
+    @Override
+    public void handle(Exchange http) throws IOException {
+        http.outlastInput();
+        var exchange = new RegistryExchange(http);
         try {
             route(exchange);
         } catch (RegistryFailure failure) {
             answer(exchange, failure.code().status, failure.code().name(), failure.code().words, failure.detail());
-        } catch (RequestBody.BrokenOff | ClosedByInterruptException | InterruptedIOException nobodyWaits) {
-            throw nobodyWaits;
+        } catch (ClientGoneException | HttpRefusal | InterruptedIOException ofTheServer) {
+            throw ofTheServer;
+        } catch (ClosedByInterruptException _) {
+            throw new InterruptedIOException("the request was interrupted");
         } catch (IOException failure) {
-            if (exchange.isAnswered()) {
+            if (http.isAnswered()) {
                 throw failure;
             }
             LOG.log(
@@ -81,8 +93,8 @@ final class RegistryRoutes {
     }
 
     private void route(RegistryExchange exchange) throws IOException, RegistryFailure {
-        if (!List.of("GET", "HEAD").contains(exchange.method()) && !exchange.isFrom(writers)) {
-            throw new RegistryFailure(RegistryFailure.Code.DENIED, "this registry is read-only");
+        if (permits.isPresent() && !OWN_HOST.matcher(exchange.header("Host")).matches()) {
+            throw new HttpRefusal(403, "call this registry by its address, or as localhost");
         }
         for (Route route : routes) {
             Matcher match = route.path.matcher(exchange.path());
@@ -90,6 +102,9 @@ final class RegistryRoutes {
                 String name = match.group(1);
                 if (!name.isEmpty() && !Reference.isPath(name)) {
                     throw new RegistryFailure(RegistryFailure.Code.NAME_INVALID, name);
+                }
+                if (permits.isPresent() && !List.of("GET", "HEAD").contains(exchange.method())) {
+                    OwnRegistry.Push _ = permits.get().require(exchange, name);
                 }
                 route.action.run(exchange, name, match.group(2));
                 return;
@@ -163,6 +178,9 @@ final class RegistryRoutes {
             throw new RegistryFailure(RegistryFailure.Code.DIGEST_INVALID, selector);
         }
         Manifest manifest = parse(bytes, exchange.header("Content-Type"));
+        if (permits.isPresent()) {
+            permits.get().take(exchange, name, selector, digest);
+        }
         storage.put(name, selector, manifest, digest);
         Map<String, String> headers = new HashMap<>(
                 Map.of("Location", "/v2/" + name + "/manifests/" + digest, "Docker-Content-Digest", digest.toString()));

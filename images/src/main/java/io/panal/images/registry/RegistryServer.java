@@ -1,49 +1,36 @@
 package io.panal.images.registry;
 
-import io.netty.bootstrap.ServerBootstrap;
-import io.netty.channel.Channel;
-import io.netty.channel.ChannelFuture;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.ChannelOption;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
-import io.netty.channel.socket.SocketChannel;
-import io.netty.channel.socket.nio.NioServerSocketChannel;
-import io.netty.handler.codec.http.HttpDecoderConfig;
-import io.netty.handler.codec.http.HttpResponseEncoder;
-import io.netty.handler.timeout.IdleStateHandler;
-import io.panal.images.http.RequestDecoder;
+import io.panal.http.ClientLimits;
+import io.panal.http.HttpServer;
+import io.panal.images.client.OwnRegistry;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
-import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
-import java.util.concurrent.TimeUnit;
+import java.util.Map;
+import java.util.Optional;
 
-/// A registry over plain HTTP without login, for private networks.
+/// A registry over plain HTTP, for private networks. Everybody may push, unless it is [#restricted].
 public final class RegistryServer implements AutoCloseable {
-    private static final int IDLE_SECONDS = 120;
+    private static final Map<String, String> HEADERS =
+            Map.of("Docker-Distribution-Api-Version", "registry/2.0", "X-Content-Type-Options", "nosniff");
 
-    private final MultiThreadIoEventLoopGroup loops;
-    private final ExecutorService threads;
+    private final PushPermits permits = new PushPermits();
     private final Arrivals arrivals;
-    private final RegistryRoutes routes;
-    private final ServerBootstrap listener;
-    private final List<Channel> sockets = new CopyOnWriteArrayList<>();
+    private final HttpServer server;
+    private final InetSocketAddress address;
 
-    private RegistryServer(
-            MultiThreadIoEventLoopGroup loops,
-            ExecutorService threads,
-            Arrivals arrivals,
-            RegistryRoutes routes,
-            ServerBootstrap listener) {
-        this.routes = routes;
-        this.loops = loops;
-        this.threads = threads;
-        this.arrivals = arrivals;
-        this.listener = listener;
+    private RegistryServer(InetSocketAddress wanted, RegistryStorage storage, Upstream upstream, boolean isRestricted)
+            throws IOException {
+        arrivals = new Arrivals(storage, upstream);
+        var routes = new RegistryRoutes(storage, arrivals, isRestricted ? Optional.of(permits) : Optional.empty());
+        server = new HttpServer(routes, ClientLimits.standard(), HEADERS);
+        try {
+            address = server.listenTcp(wanted);
+        } catch (IOException taken) {
+            server.close();
+            throw taken;
+        }
+        arrivals.listeningOn(address);
     }
 
     /// Serves a directory, which is created if necessary. Use only one server for a directory.
@@ -57,59 +44,28 @@ public final class RegistryServer implements AutoCloseable {
     /// The same, as a mirror of `upstream`.
     public static RegistryServer start(InetSocketAddress address, Path directory, Upstream upstream)
             throws IOException {
-        return start(address, directory, new ContentFiles(directory.resolve("blobs")), upstream);
+        Content content = new ContentFiles(directory.resolve("blobs"));
+        return new RegistryServer(address, RegistryStorage.open(directory, content), upstream, false);
     }
 
-    /// Serves a directory that contains only names and uploads, while the content is stored elsewhere.
-    public static RegistryServer start(InetSocketAddress address, Path directory, Content content) throws IOException {
-        return start(address, directory, content, Upstream.NONE);
+    /// Serves a registry that everybody may read, but that accepts only pushes with a [#permit].
+    ///
+    /// @param directory for names and uploads
+    public static RegistryServer restricted(
+            InetSocketAddress address, Path directory, Content content, Upstream upstream) throws IOException {
+        return new RegistryServer(address, RegistryStorage.open(directory, content), upstream, true);
     }
 
-    private static RegistryServer start(InetSocketAddress address, Path directory, Content content, Upstream upstream)
-            throws IOException {
-        RegistryStorage storage = RegistryStorage.open(directory, content);
-        Arrivals arrivals = new Arrivals(storage, upstream);
-        RegistryRoutes routes = new RegistryRoutes(storage, arrivals);
-        ExecutorService threads = Executors.newThreadPerTaskExecutor(
-                Thread.ofVirtual().name("registry-", 0).factory());
-        MultiThreadIoEventLoopGroup loops = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
-        ServerBootstrap listener = new ServerBootstrap()
-                .group(loops)
-                .channel(NioServerSocketChannel.class)
-                .childOption(ChannelOption.TCP_NODELAY, true)
-                .childHandler(new ChannelInitializer<SocketChannel>() {
-                    @Override
-                    protected void initChannel(SocketChannel channel) {
-                        channel.pipeline()
-                                .addLast(new IdleStateHandler(true, 0, 0, IDLE_SECONDS, TimeUnit.SECONDS))
-                                .addLast(new RequestDecoder(decoding()), new HttpResponseEncoder())
-                                .addLast(new RegistryConnection(routes, threads));
-                    }
-                });
-        var server = new RegistryServer(loops, threads, arrivals, routes, listener);
-        try {
-            server.listen(address);
-            arrivals.listeningOn(server.address());
-            return server;
-        } catch (IOException taken) {
-            var _ = loops.shutdownGracefully(0, 0, TimeUnit.SECONDS);
-            threads.shutdownNow();
-            throw taken;
-        }
-    }
-
-    /// From now on, everybody else can only read.
-    public void restrict(Writers writers) {
-        routes.restrict(writers);
+    /// Allows one push within an hour.
+    ///
+    /// @return the bearer token for its requests
+    public String permit(OwnRegistry.Push push) {
+        return permits.give(push);
     }
 
     /// Listens on another address.
-    public void listen(InetSocketAddress address) throws IOException {
-        ChannelFuture bound = listener.bind(address).awaitUninterruptibly();
-        if (!bound.isSuccess()) {
-            throw new IOException("registry cannot listen on %s: %s".formatted(address, bound.cause()), bound.cause());
-        }
-        sockets.add(bound.channel());
+    public void listen(InetSocketAddress other) throws IOException {
+        InetSocketAddress _ = server.listenTcp(other);
     }
 
     /// Deletes a directory that no server uses.
@@ -117,24 +73,19 @@ public final class RegistryServer implements AutoCloseable {
         Disk.remove(directory);
     }
 
-    private static HttpDecoderConfig decoding() {
-        return new HttpDecoderConfig()
-                .setMaxInitialLineLength(8192)
-                .setMaxHeaderSize(64 << 10)
-                .setMaxChunkSize(64 << 10);
-    }
-
     /// The first address on which it listened.
     public InetSocketAddress address() {
-        return (InetSocketAddress) sockets.getFirst().localAddress();
+        return address;
     }
 
     /// Ends at once. The next server for the directory can continue uploads.
     @Override
     public void close() {
-        sockets.forEach(socket -> socket.close().awaitUninterruptibly());
         arrivals.close();
-        threads.shutdownNow();
-        loops.shutdownGracefully(0, 2, TimeUnit.SECONDS).awaitUninterruptibly();
+        try {
+            server.close();
+        } catch (IOException impossible) {
+            throw new IllegalStateException("the registry has no socket file to delete", impossible);
+        }
     }
 }

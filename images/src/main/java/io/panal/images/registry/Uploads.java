@@ -35,7 +35,7 @@ final class Uploads {
         private final MessageDigest hash = Digest.sha256();
         /// The number of bytes of the file that `hash` includes; negative after its result was read.
         private long hashed;
-        private volatile @Nullable RequestBody sender;
+        private volatile @Nullable Thread sender;
     }
 
     Uploads(Path directory) {
@@ -64,9 +64,9 @@ final class Uploads {
 
     private Upload takenOver(String id) {
         Upload upload = open.computeIfAbsent(id, _ -> new Upload());
-        RequestBody before = upload.sender;
+        Thread before = upload.sender;
         if (before != null) {
-            before.breakOff();
+            before.interrupt();
         }
         return upload;
     }
@@ -76,12 +76,12 @@ final class Uploads {
     /// @param from the sender's assumed position; negative if it does not say
     /// @return the new number of bytes
     /// @throws Failure if the real position differs
-    long append(String id, long from, RequestBody body) throws IOException, RegistryFailure {
+    long append(String id, long from, InputStream body) throws IOException, RegistryFailure {
         existing(id);
         Upload upload = takenOver(id);
         synchronized (upload) {
             Path file = existing(id);
-            upload.sender = body;
+            upload.sender = Thread.currentThread();
             try (FileChannel channel = FileChannel.open(file, StandardOpenOption.WRITE, StandardOpenOption.APPEND)) {
                 if (from >= 0 && from != channel.size()) {
                     throw new RegistryFailure(

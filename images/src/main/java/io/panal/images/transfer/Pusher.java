@@ -1,5 +1,6 @@
 package io.panal.images.transfer;
 
+import io.panal.images.client.OwnRegistry;
 import io.panal.images.client.RegistryClient;
 import io.panal.images.client.RegistryCredentials;
 import io.panal.images.client.Repository;
@@ -60,21 +61,32 @@ public final class Pusher {
     private final class Push {
         private final Order order;
         private final Consumer<PullProgress> progress;
+        private final Manifest top;
+        private final String tag;
         private final Repository repository;
 
         Push(Order order, Consumer<PullProgress> progress) throws IOException {
             this.order = order;
             this.progress = progress;
-            this.repository = client.repository(order.name, order.sibling.orElse(order.name), order.credentials);
+            this.top = read(order.target);
+            this.tag = order.name.tag().orElse("latest");
+            List<String> manifests =
+                    new ArrayList<>(List.of(top.descriptor().digest().toString()));
+            if (top instanceof Manifest.Index index) {
+                index.manifests().forEach(part -> manifests.add(part.digest().toString()));
+            }
+            RegistryCredentials credentials = client.credentials(
+                    order.name.registryHost(),
+                    new OwnRegistry.Push(order.name.path(), tag, manifests),
+                    order.credentials);
+            this.repository = client.repository(order.name, order.sibling.orElse(order.name), credentials);
         }
 
         Descriptor run() throws IOException {
-            Manifest top = read(order.target);
             Manifest sent = switch (top) {
                 case Manifest.Image image -> send(image);
                 case Manifest.Index index -> send(index);
             };
-            String tag = order.name.tag().orElse("latest");
             repository.put(sent, tag);
             Descriptor self = sent.descriptor();
             progress.accept(PullProgress.line("%s: digest: %s size: %d".formatted(tag, self.digest(), self.size())));

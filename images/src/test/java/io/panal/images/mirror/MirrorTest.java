@@ -92,31 +92,6 @@ class MirrorTest {
         }
     }
 
-    @Test
-    void whoMayOnlyReadPushesAndDeletesNothing() throws Exception {
-        try (RegistryServer mirror = RegistryServer.start(ANYWHERE, directory);
-                HttpClient client = HttpClient.newHttpClient()) {
-            mirror.restrict((reader, own) -> own.getPort() != mirror.address().getPort());
-
-            assertThat(status(client, mirror, "GET", "")).isEqualTo(200);
-            assertThat(status(client, mirror, "POST", "library/nginx/blobs/uploads/"))
-                    .isEqualTo(403);
-            assertThat(status(client, mirror, "PUT", "library/nginx/manifests/latest"))
-                    .isEqualTo(403);
-            assertThat(status(client, mirror, "DELETE", "library/nginx/manifests/latest"))
-                    .isEqualTo(403);
-        }
-    }
-
-    private static int status(HttpClient client, RegistryServer mirror, String method, String path) throws Exception {
-        URI target = URI.create(
-                "http://127.0.0.1:%d/v2/%s".formatted(mirror.address().getPort(), path));
-        HttpRequest request = HttpRequest.newBuilder(target)
-                .method(method, HttpRequest.BodyPublishers.noBody())
-                .build();
-        return client.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
-    }
-
     /// The client gets the registry's answer, not the mirror's.
     @Test
     void whatAMirrorHasNotIsAskedOfTheRegistry() throws Exception {

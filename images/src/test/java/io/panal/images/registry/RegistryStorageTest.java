@@ -2,10 +2,9 @@ package io.panal.images.registry;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.netty.buffer.Unpooled;
-import io.netty.channel.embedded.EmbeddedChannel;
-import io.netty.handler.codec.http.DefaultLastHttpContent;
 import io.panal.images.reference.Digest;
+import java.io.ByteArrayInputStream;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -67,9 +66,7 @@ class RegistryStorageTest {
         }
     }
 
-    private static RequestBody body(byte[] content) {
-        RequestBody body = new RequestBody(new EmbeddedChannel());
-        body.offer(new DefaultLastHttpContent(Unpooled.wrappedBuffer(content)));
-        return body;
+    private static InputStream body(byte[] content) {
+        return new ByteArrayInputStream(content);
     }
 }

@@ -8,16 +8,21 @@ import io.panal.containers.store.KeptBlobs;
 import io.panal.core.model.Cluster.ClusterSpec;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import io.panal.images.client.OwnRegistry;
+import io.panal.images.client.RegistryException;
 import io.panal.images.registry.ContentFiles;
 import io.panal.images.registry.RegistryServer;
+import io.panal.images.registry.Upstream;
 import io.panal.kernel.time.Deadline;
 import io.panal.node.sharing.SharedImages;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
@@ -25,7 +30,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 
 /// This host's part of the swarm's own registry: its port, and the images if this is the registry's node.
-public final class SwarmRegistry implements SharedImages.Registry, AutoCloseable {
+public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(SwarmRegistry.class.getName());
     private static final String LEASE = "panal-registry";
     /// Time until the next attempt to open a port that was in use.
@@ -87,8 +92,33 @@ public final class SwarmRegistry implements SharedImages.Registry, AutoCloseable
     }
 
     @Override
-    public Optional<InetSocketAddress> address() {
-        return server.map(RegistryServer::address);
+    public Optional<RegistryServer> server() {
+        return server;
+    }
+
+    @Override
+    public Optional<String> permit(String host, Push push) throws IOException {
+        try {
+            return isAt(host) ? Optional.of(sharing.permitPush(push)) : Optional.empty();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("context canceled");
+        }
+    }
+
+    /// Any user can take the port while the daemon is down, and must not thereby choose what this node runs.
+    @Override
+    public void check(String host) throws IOException {
+        if (isAt(host) && clientPort.isEmpty()) {
+            throw RegistryException.refused(
+                    "the swarm's registry is not open on this node: `panal registry status` says why");
+        }
+    }
+
+    private boolean isAt(String host) {
+        int own = clientPort.map(RegistryPort::port).orElse(port);
+        return target.keeper().isPresent()
+                && List.of("127.0.0.1:" + own, "localhost:" + own).contains(host);
     }
 
     private void run() {
@@ -163,7 +193,7 @@ public final class SwarmRegistry implements SharedImages.Registry, AutoCloseable
         files.lock();
         try {
             StoreContent content = new StoreContent(blobs(), new ContentFiles(directory.resolve("blobs")));
-            return RegistryServer.start(loopback(0), directory, content);
+            return RegistryServer.restricted(loopback(0), directory, content, Upstream.NONE);
         } finally {
             files.unlock();
         }
@@ -185,7 +215,7 @@ public final class SwarmRegistry implements SharedImages.Registry, AutoCloseable
     }
 
     private Socket connect() throws IOException, InterruptedException {
-        Optional<InetSocketAddress> here = address();
+        Optional<InetSocketAddress> here = server.map(RegistryServer::address);
         return here.isPresent()
                 ? new Socket(here.get().getAddress(), here.get().getPort())
                 : sharing.connectToRegistry();

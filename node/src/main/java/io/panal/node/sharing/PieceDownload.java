@@ -47,9 +47,10 @@ final class PieceDownload extends InputStream {
 
     /// Opens a connection to the swarm's own registry on its node.
     ///
+    /// @param purpose [Sharing#REGISTRY] or [Sharing#PUSH]
     /// @throws IOException if no node, or the wrong one, answers, or if it has no registry
-    static Socket connectToRegistry(Identity identity, LeaderWord.Lender keeper) throws IOException {
-        SSLSocket socket = ask(identity, keeper, new SharingProtocol.Question(Sharing.REGISTRY, 0));
+    static Socket connectToRegistry(Identity identity, LeaderWord.Lender keeper, String purpose) throws IOException {
+        SSLSocket socket = ask(identity, keeper, new SharingProtocol.Question(purpose, 0));
         try {
             // Reads without a buffer, because the following bytes belong to the registry.
             long _ = SharingProtocol.readLength(new DataInputStream(socket.getInputStream()));

@@ -7,6 +7,7 @@ import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.NodeName;
 import io.panal.containers.store.ImageStore;
 import io.panal.core.sharing.Sharing;
+import io.panal.images.registry.RegistryServer;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
@@ -18,6 +19,7 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -43,25 +45,24 @@ final class PieceServer implements AutoCloseable {
     private static final long UNLIMITED = -1;
 
     private final ImageStore store;
-    private final Supplier<Optional<InetSocketAddress>> registry;
+    private final Supplier<Optional<RegistryServer>> registry;
     private final SSLSocketFactory sockets;
     private final ServerSocket socket;
     private final FetchPermits permits = new FetchPermits();
     private final Map<InetAddress, Integer> connections = new ConcurrentHashMap<>();
 
     private PieceServer(
-            ImageStore store, Supplier<Optional<InetSocketAddress>> registry, Identity identity, ServerSocket socket) {
+            ImageStore store, Supplier<Optional<RegistryServer>> registry, Identity identity, ServerSocket socket) {
         this.store = store;
         this.registry = registry;
         this.sockets = SharingProtocol.sockets(identity);
         this.socket = socket;
     }
 
-    /// @param registry address of the swarm's registry while this host keeps it
+    /// @param registry the swarm's registry while this host keeps it
     /// @param port 0 chooses a free one
     /// @throws IOException if the port is in use
-    static PieceServer open(
-            ImageStore store, Supplier<Optional<InetSocketAddress>> registry, Identity identity, int port)
+    static PieceServer open(ImageStore store, Supplier<Optional<RegistryServer>> registry, Identity identity, int port)
             throws IOException {
         ServerSocket socket = new ServerSocket();
         try {
@@ -144,11 +145,16 @@ final class PieceServer implements AutoCloseable {
                 SharingProtocol.refuse(out, "the leader has not allowed node %s to fetch it".formatted(peer.nodeId()));
                 return;
             }
-            if (question.piece().equals(Sharing.REGISTRY)) {
-                taken.set(UNLIMITED);
-                connectRegistry(socket, out);
-            } else {
+            Optional<RegistryServer> here = registry.get();
+            if (!List.of(Sharing.REGISTRY, Sharing.PUSH).contains(question.piece())) {
                 sendPiece(question, out, taken);
+            } else if (here.isEmpty()) {
+                SharingProtocol.refuse(out, "this node does not keep the registry");
+            } else if (question.piece().equals(Sharing.PUSH)) {
+                permitPush(socket, out, here.get());
+            } else {
+                taken.set(UNLIMITED);
+                connectRegistry(socket, out, here.get().address());
             }
         } catch (IOException gone) {
             LOG.log(
@@ -160,13 +166,16 @@ final class PieceServer implements AutoCloseable {
         }
     }
 
-    private void connectRegistry(SSLSocket client, DataOutputStream out) throws IOException {
-        Optional<InetSocketAddress> here = registry.get();
-        if (here.isEmpty()) {
-            SharingProtocol.refuse(out, "this node does not keep the registry");
-            return;
-        }
-        Socket inside = new Socket(here.get().getAddress(), here.get().getPort());
+    private static void permitPush(SSLSocket client, DataOutputStream out, RegistryServer here) throws IOException {
+        SharingProtocol.writeLength(out, 0);
+        out.flush();
+        out.writeUTF(here.permit(SharingProtocol.readPush(new DataInputStream(client.getInputStream()))));
+        out.flush();
+    }
+
+    private static void connectRegistry(SSLSocket client, DataOutputStream out, InetSocketAddress here)
+            throws IOException {
+        Socket inside = new Socket(here.getAddress(), here.getPort());
         SharingProtocol.writeLength(out, 0);
         out.flush();
         ConnectionRelay.join(client, inside);

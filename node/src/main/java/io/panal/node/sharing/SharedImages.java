@@ -4,16 +4,20 @@ import static java.lang.System.Logger.Level.DEBUG;
 import static java.lang.System.Logger.Level.WARNING;
 
 import io.panal.consensus.identity.Identity;
+import io.panal.consensus.identity.NodeRole;
 import io.panal.containers.store.ImageStore;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.sharing.LeaderWord;
 import io.panal.core.sharing.NodeWord;
+import io.panal.core.sharing.Sharing;
+import io.panal.images.client.OwnRegistry;
+import io.panal.images.client.RegistryException;
 import io.panal.images.reference.Digest;
+import io.panal.images.registry.RegistryServer;
 import io.panal.images.transfer.Origin;
 import io.panal.kernel.time.Deadline;
 import java.io.IOException;
-import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.HashMap;
@@ -65,8 +69,8 @@ public final class SharedImages implements AutoCloseable {
         /// @param isHere whether that is this node
         void keptBy(Optional<Id<Node>> keeper, boolean isHere);
 
-        /// The registry's address on this host; empty if another node keeps it.
-        Optional<InetSocketAddress> address();
+        /// The registry's server on this host; empty if another node keeps it.
+        Optional<RegistryServer> server();
     }
 
     private record Membership(Identity identity, Leader leader, Optional<PieceServer> server) {}
@@ -100,7 +104,7 @@ public final class SharedImages implements AutoCloseable {
 
     private Optional<PieceServer> startServer(ImageStore images, Identity identity) {
         try {
-            return Optional.of(PieceServer.open(images, () -> registry.flatMap(Registry::address), identity, port));
+            return Optional.of(PieceServer.open(images, () -> registry.flatMap(Registry::server), identity, port));
         } catch (IOException inUse) {
             LOG.log(
                     WARNING,
@@ -213,12 +217,34 @@ public final class SharedImages implements AutoCloseable {
     ///
     /// @throws IOException if there is none, with a message for the user
     public Socket connectToRegistry() throws IOException, InterruptedException {
+        return PieceDownload.connectToRegistry(identity(), keeper(false), Sharing.REGISTRY);
+    }
+
+    /// Announces a push of this daemon to the swarm's own registry.
+    ///
+    /// @return the bearer token for it
+    /// @throws IOException also on a worker, with a message for the user
+    public String permitPush(OwnRegistry.Push push) throws IOException, InterruptedException {
         Identity identity = identity();
-        LeaderWord.Source source =
-                ask(NodeWord.Visits::new).orElseThrow(() -> new IOException("the swarm has no leader to ask"));
-        return PieceDownload.connectToRegistry(
-                identity,
-                source.lender().orElseThrow(() -> new IOException("cannot reach the node that keeps the registry")));
+        if (identity.name().role() != NodeRole.MANAGER) {
+            throw RegistryException.refused("workers can only read the swarm's registry: push the image on a manager");
+        }
+        Optional<RegistryServer> here = registry.flatMap(Registry::server);
+        if (here.isPresent()) {
+            return here.get().permit(push);
+        }
+        try (Socket keeper = PieceDownload.connectToRegistry(identity, keeper(true), Sharing.PUSH)) {
+            return SharingProtocol.announce(keeper, push);
+        }
+    }
+
+    private LeaderWord.Lender keeper(boolean isPush) throws IOException, InterruptedException {
+        return ask(request -> new NodeWord.Visits(request, isPush))
+                .orElseThrow(() -> new IOException("the swarm has no leader to ask"))
+                .lender()
+                .orElseThrow(
+                        () -> new IOException(
+                                "the node that keeps the registry is unreachable or no manager: `panal registry` on a manager then opens an empty one"));
     }
 
     private Optional<LeaderWord.Source> ask(LongFunction<NodeWord> question) throws InterruptedException {

@@ -2,10 +2,13 @@ package io.panal.node.sharing;
 
 import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.NodeName;
+import io.panal.images.client.OwnRegistry;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.net.Socket;
 import java.security.GeneralSecurityException;
+import java.util.List;
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
@@ -19,6 +22,7 @@ final class SharingProtocol {
     private static final String[] PROTOCOLS = {"TLSv1.3"};
     private static final int GIVEN = 0;
     private static final int REFUSED = 1;
+    private static final int ANSWER_MILLIS = 10_000;
 
     private SharingProtocol() {}
 
@@ -50,6 +54,23 @@ final class SharingProtocol {
             out.writeLong(offset);
             out.flush();
         }
+    }
+
+    /// Sends a push to the registry's node, which has accepted the question for it.
+    ///
+    /// @return the bearer token for the push
+    static String announce(Socket keeper, OwnRegistry.Push push) throws IOException {
+        keeper.setSoTimeout(ANSWER_MILLIS);
+        DataOutputStream out = new DataOutputStream(keeper.getOutputStream());
+        out.writeUTF(push.path());
+        out.writeUTF(push.tag());
+        out.writeUTF(String.join(" ", push.manifests()));
+        return new DataInputStream(keeper.getInputStream()).readUTF();
+    }
+
+    static OwnRegistry.Push readPush(DataInputStream in) throws IOException {
+        return new OwnRegistry.Push(
+                in.readUTF(), in.readUTF(), List.of(in.readUTF().split(" ", -1)));
     }
 
     static void writeLength(DataOutputStream out, long bytes) throws IOException {

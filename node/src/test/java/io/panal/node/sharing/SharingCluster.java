@@ -87,10 +87,14 @@ final class SharingCluster implements AutoCloseable {
     }
 
     Identity identity(String id) throws IOException {
+        return identity(id, NodeRole.WORKER);
+    }
+
+    private Identity identity(String id, NodeRole role) throws IOException {
         KeyPair key = SigningRequest.newKey();
         var certificate = authority.issue(
                 SigningRequest.read(SigningRequest.text(key)).orElseThrow(),
-                new NodeName(id, NodeRole.WORKER, "town"),
+                new NodeName(id, role, "town"),
                 Instant.now(),
                 Authority.NODE_VALIDITY);
         return new Identity(
@@ -130,10 +134,19 @@ final class SharingCluster implements AutoCloseable {
     }
 
     Member join(String id) throws IOException {
+        return join(id, NodeRole.WORKER);
+    }
+
+    /// Changes a node's role in the swarm's state, but not in its certificate.
+    void demote(String id) {
+        put(new Change.Put(view.nodes().require(new Id<>(id)).inRole(Node.Role.WORKER)));
+    }
+
+    Member join(String id, NodeRole role) throws IOException {
         Member member = new Member(id);
         members.put(id, member);
-        put(new Change.Put(Node.admitted(new Id<>(id), Node.Role.WORKER, "127.0.0.1")));
-        member.sharing.swarmEntered(identity(id), word -> {
+        put(new Change.Put(Node.admitted(new Id<>(id), Node.Role.valueOf(role.name()), "127.0.0.1")));
+        member.sharing.swarmEntered(identity(id, role), word -> {
             if (word instanceof NodeWord.Seeks seeks) {
                 member.sought.add(seeks.piece() + " " + seeks.request());
             }
@@ -182,6 +195,7 @@ final class SharingCluster implements AutoCloseable {
             sharing = new SharedImages(store, 0);
             images = new LocalImages(store, registries, sharing, Substitutes.NONE);
             registry = new SwarmRegistry(sharing, containers, directory.resolve("registry"), 0);
+            registries.use(registry);
         }
 
         /// Creates an image with some layers that cannot be compressed.

@@ -3,11 +3,14 @@ package io.panal.node.sharing;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.panal.consensus.identity.NodeRole;
 import io.panal.containers.store.ImageLayer;
 import io.panal.containers.store.StoredImage;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.sharing.LeaderWord;
+import io.panal.core.sharing.Sharing;
+import io.panal.images.client.RegistryClient;
 import io.panal.images.client.RegistryCredentials;
 import io.panal.images.manifest.Descriptor;
 import io.panal.images.reference.Reference;
@@ -67,9 +70,9 @@ class SwarmRegistryTest {
     }
 
     @Test
-    void anImagePushedOnOneNodeCanBePulledOnAnother() throws Exception {
-        SharingCluster.Member keeper = town.join("keeper");
-        SharingCluster.Member pushing = town.join("pushing");
+    void managersPushAndAllNodesPull() throws Exception {
+        SharingCluster.Member keeper = town.join("keeper", NodeRole.MANAGER);
+        SharingCluster.Member pushing = town.join("pushing", NodeRole.MANAGER);
         SharingCluster.Member pulling = town.join("pulling");
         town.keepRegistry("keeper");
         for (SharingCluster.Member member : new SharingCluster.Member[] {keeper, pushing, pulling}) {
@@ -82,12 +85,20 @@ class SwarmRegistryTest {
             assertThat(member.images.ensure(name(member) + ":latest", "")).isEqualTo(name(member) + ":latest");
             assertThat(member.store.find(name(member) + ":latest").orElseThrow().digest())
                     .isEqualTo(image.digest());
+            assertThat(ask(member, "POST", "app/blobs/uploads/").statusCode()).isEqualTo(403);
+            assertThat(ask(member, "PUT", "app/manifests/latest").statusCode()).isEqualTo(403);
+            assertThat(ask(member, "DELETE", "app/manifests/latest").body()).contains("`docker push` on a manager");
         }
+        assertThatThrownBy(() -> push(pulling)).hasMessageContaining("workers can only read");
+        town.demote("pushing");
+        assertThatThrownBy(() -> push(pushing))
+                .as("its certificate still says manager")
+                .hasMessageContaining("no manager");
     }
 
     @Test
     void pushedImagesStayWhenTheHostsImagesAreRemoved() throws Exception {
-        SharingCluster.Member keeper = town.join("keeper");
+        SharingCluster.Member keeper = town.join("keeper", NodeRole.MANAGER);
         town.keepRegistry("keeper");
         awaitOpen(keeper);
         StoredImage image = push(keeper);
@@ -97,11 +108,6 @@ class SwarmRegistryTest {
         assertThat(ask(keeper, "GET", "app/blobs/" + layer.digest()).body()).isNotEmpty();
         assertThat(keeper.store.size(layer.digest())).contains(layer.sizeBytes());
 
-        assertThat(ask(keeper, "DELETE", "app/manifests/" + image.digest()).statusCode())
-                .isEqualTo(202);
-        assertThat(ask(keeper, "DELETE", "app/blobs/" + layer.digest()).statusCode())
-                .isEqualTo(202);
-        assertThat(keeper.store.size(layer.digest())).isEmpty();
         assertThat(keeper.registry.clear()).isFalse();
 
         town.keepRegistry("");
@@ -115,7 +121,7 @@ class SwarmRegistryTest {
 
     @Test
     void clientsGetAnErrorWhenTheRegistrysNodeIsDown() throws Exception {
-        SharingCluster.Member keeper = town.join("keeper");
+        SharingCluster.Member keeper = town.join("keeper", NodeRole.MANAGER);
         SharingCluster.Member other = town.join("other");
         town.keepRegistry("keeper");
         awaitOpen(keeper);
@@ -131,18 +137,20 @@ class SwarmRegistryTest {
 
     @Test
     void onlyNodesThatTheLeaderPermitsReachTheRegistry() throws Exception {
-        SharingCluster.Member keeper = town.join("keeper");
+        SharingCluster.Member keeper = town.join("keeper", NodeRole.MANAGER);
         town.keepRegistry("keeper");
         awaitOpen(keeper);
 
         assertThatThrownBy(() -> PieceDownload.connectToRegistry(
-                        town.identity("curious"), new LeaderWord.Lender(new Id<>("keeper"), "127.0.0.1", keeper.port)))
+                        town.identity("curious"),
+                        new LeaderWord.Lender(new Id<>("keeper"), "127.0.0.1", keeper.port),
+                        Sharing.REGISTRY))
                 .hasMessageContaining("the leader has not allowed node curious");
     }
 
     @Test
     void aPortInUseIsReportedAndOpenedOnceItIsFree() throws Exception {
-        SharingCluster.Member keeper = town.join("keeper");
+        SharingCluster.Member keeper = town.join("keeper", NodeRole.MANAGER);
         try (ServerSocket other = new ServerSocket(0, 1, InetAddress.ofLiteral("127.0.0.1"))) {
             int port = other.getLocalPort();
             SharedImages sharing = SharedImages.none();
@@ -154,6 +162,13 @@ class SwarmRegistryTest {
                         .isEqualTo(
                                 "port %d is already in use on this node: `ss -lnp 'sport = :%d'` on that node shows which program uses it"
                                         .formatted(port, port));
+                try (var client = new RegistryClient("panal-test")) {
+                    client.use(registry);
+                    assertThatThrownBy(() -> client.catalog("localhost:" + port, RegistryCredentials.anonymous()))
+                            .as("the other program is not asked")
+                            .hasMessageContaining("not open on this node");
+                }
+
                 other.close();
                 assertThat(registry.await(now -> now.problem().isEmpty(), PATIENCE)
                                 .problem())

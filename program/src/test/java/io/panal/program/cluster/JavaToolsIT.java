@@ -80,9 +80,9 @@ class JavaToolsIT {
                 .isEqualTo("/backend.jar");
     }
 
-    /// buildah has its own image store, so both need the registry to exchange images.
+    /// buildah has its own image store, so it gets images from the registry, and hands them back as archives.
     @Test
-    void buildahPushesToTheRegistryOfTheNode() {
+    void buildahPullsFromTheRegistryOfTheNode() {
         String base = "127.0.0.1:5000/java";
         String built = "127.0.0.1:5000/by-buildah";
         place.docker(MACHINE, "swarm", "init", "--advertise-addr", place.address(MACHINE))
@@ -100,7 +100,9 @@ class JavaToolsIT {
         String buildah = "buildah --root /var/lib/panal/buildah --storage-driver overlay ";
         String building = "build --isolation chroot --tls-verify=false --from %s -t %s backend".formatted(base, built);
         place.inside(MACHINE, buildah + building).must();
-        place.inside(MACHINE, buildah + "push --tls-verify=false " + built).must();
+        place.inside(MACHINE, buildah + "push %1$s docker-archive:/root/built.tar:%1$s".formatted(built))
+                .must();
+        place.inside(MACHINE, "docker load -i /root/built.tar").must();
 
         assertThat(place.docker(MACHINE, "run", "--rm", "--entrypoint", "ls", built, "/backend.jar")
                         .must())

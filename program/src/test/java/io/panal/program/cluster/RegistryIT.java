@@ -2,6 +2,7 @@ package io.panal.program.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -26,12 +27,20 @@ class RegistryIT {
     }
 
     @Test
-    void anImageThatIsPushedOnAWorkerRunsOnAllMachines() {
+    void anImageThatIsPushedOnAManagerRunsOnAllMachines() {
         assertThat(place.panal("manager-1", "registry").must())
                 .contains("127.0.0.1:5000 on every node. Node manager-1 stores the images.");
-        place.docker("worker-2", "pull", cluster.image("busybox")).must();
-        place.docker("worker-2", "tag", cluster.image("busybox"), IMAGE).must();
-        assertThat(place.docker("worker-2", "push", IMAGE).must()).contains("digest: sha256:");
+        for (String machine : List.of("manager-2", "worker-2")) {
+            place.docker(machine, "pull", cluster.image("busybox")).must();
+            place.docker(machine, "tag", cluster.image("busybox"), IMAGE).must();
+        }
+        assertThat(place.docker("manager-2", "push", IMAGE).must()).contains("digest: sha256:");
+        assertThat(place.docker("worker-2", "push", IMAGE).err()).contains("push the image on a manager");
+        for (String machine : List.of("manager-1", "manager-2", "worker-2")) {
+            assertThat(place.inside(machine, "curl -s -X DELETE http://127.0.0.1:5000/v2/tool/manifests/1")
+                            .must())
+                    .contains("DENIED");
+        }
 
         Ran created = place.docker(
                 "manager-2", "service", "create", "-d", "--name", NAME, "--mode", "global", IMAGE, "sleep", "1000");

@@ -3,20 +3,19 @@ package io.panal.web.play;
 import io.panal.images.client.RegistryClient;
 import io.panal.images.mirror.PublicImages;
 import io.panal.images.mirror.Room;
+import io.panal.images.registry.ContentFiles;
 import io.panal.images.registry.RegistryServer;
 import io.panal.machines.model.MachineSubnet;
-import io.panal.web.http.Connections;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.HashSet;
-import java.util.OptionalInt;
+import java.util.Optional;
 import java.util.Set;
 
 /// A mirror of the public registry for all sessions. Each session reaches it at its own network's gateway.
@@ -33,14 +32,13 @@ public final class Mirror implements Closeable {
     /// @param directory for its content
     /// @param cache     for images built from Debian's packages, shared with the lab
     public Mirror(Path directory, Path cache) throws IOException {
-        this.server = RegistryServer.start(
+        // Sessions must not push: all others would run their images. Only the mirror's own client gets permits.
+        this.server = RegistryServer.restricted(
                 new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
                 directory,
+                new ContentFiles(directory.resolve("blobs")),
                 new PublicImages(client, cache, Room.on(directory), InstantSource.system()));
-        // Sessions must not push: all others would run their images. The mirror itself writes over the loopback.
-        int user = (int) Files.getAttribute(Path.of("/proc/self"), "unix:uid");
-        server.restrict((reader, own) -> reader.getAddress().isLoopbackAddress()
-                && Connections.owner(reader, own).equals(OptionalInt.of(user)));
+        client.use((_, push) -> Optional.of(server.permit(push)));
     }
 
     /// Serves a network whose bridge exists.

@@ -1,11 +1,11 @@
-package io.panal.images.http;
+package io.panal.http;
 
 import io.netty.handler.codec.http.HttpResponseStatus;
 import java.io.Serial;
 
 /// A request that does not clearly say where its body ends. The connection ends after the answer, because the
 /// following bytes could be the body or the next request.
-public final class FramingException extends IllegalArgumentException {
+final class FramingException extends IllegalArgumentException {
     @Serial
     private static final long serialVersionUID = 1;
 
@@ -17,7 +17,7 @@ public final class FramingException extends IllegalArgumentException {
     }
 
     /// The status of the answer: 400 or 501.
-    public HttpResponseStatus status() {
+    HttpResponseStatus status() {
         return HttpResponseStatus.valueOf(status);
     }
 }

@@ -1,4 +1,4 @@
-package io.panal.images.http;
+package io.panal.http;
 
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpHeaderNames;
@@ -15,8 +15,8 @@ import java.util.stream.Stream;
 /// Other requests are refused (with [FramingException] as the cause), and nothing after them is read. Netty would
 /// read `gzip, chunked` as `chunked` and ignore `gzip`. If a proxy reads these differently, an attacker could
 /// smuggle a request past it. Source: RFC 9112, sections 6.1 and 6.3.
-public class RequestDecoder extends HttpRequestDecoder {
-    public RequestDecoder(HttpDecoderConfig configuration) {
+class RequestDecoder extends HttpRequestDecoder {
+    RequestDecoder(HttpDecoderConfig configuration) {
         super(configuration);
     }
 
