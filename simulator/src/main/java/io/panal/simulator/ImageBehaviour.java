@@ -1,5 +1,6 @@
 package io.panal.simulator;
 
+import io.panal.core.text.ImageNames;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Map;
@@ -38,27 +39,20 @@ public final class ImageBehaviour {
     ///
     /// @param reference with tag and digest, as in a task
     Optional<String> refusalOf(String reference) {
-        return Optional.ofNullable(fates.get(name(reference)))
+        return Optional.ofNullable(fates.get(ImageNames.repository(reference)))
                 .flatMap(fate -> fate instanceof Fate.Refused(String why) ? Optional.of(why) : Optional.empty());
     }
 
     /// When and how its process ends; empty if it keeps running.
     Optional<Fate.Exits> exitOf(String reference) {
-        return Optional.ofNullable(fates.get(name(reference)))
+        return Optional.ofNullable(fates.get(ImageNames.repository(reference)))
                 .flatMap(fate -> fate instanceof Fate.Exits exits ? Optional.of(exits) : Optional.empty());
     }
 
     /// The results of its health check; empty without one.
     Optional<Fate.Checked> healthOf(String reference) {
-        return Optional.ofNullable(fates.get(name(reference)))
+        return Optional.ofNullable(fates.get(ImageNames.repository(reference)))
                 .flatMap(fate -> fate instanceof Fate.Checked checked ? Optional.of(checked) : Optional.empty());
-    }
-
-    private static String name(String reference) {
-        int at = reference.indexOf('@');
-        String tagged = at < 0 ? reference : reference.substring(0, at);
-        int colon = tagged.indexOf(':', tagged.lastIndexOf('/') + 1);
-        return colon < 0 ? tagged : tagged.substring(0, colon);
     }
 
     /// The same digest for the same reference, and different ones for different references.

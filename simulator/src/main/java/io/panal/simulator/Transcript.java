@@ -9,6 +9,7 @@ import io.panal.cli.command.Session.Streams;
 import io.panal.cli.command.Session.Surroundings;
 import io.panal.core.model.Service;
 import io.panal.core.model.Task;
+import io.panal.core.text.ShellWords;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -76,7 +77,8 @@ public final class Transcript {
     }
 
     private String run(String line) {
-        List<String> words = CommandWords.of(line);
+        List<String> words = ShellWords.split(line)
+                .orElseThrow(() -> new IllegalArgumentException("a quote is not closed in: " + line));
         String verb = words.getFirst();
         List<String> rest = words.subList(1, words.size());
         return switch (verb) {

@@ -2,6 +2,7 @@ package io.panal.cli.client;
 
 import io.panal.cli.json.Json;
 import io.panal.cli.json.JsonObject;
+import io.panal.core.text.ImageNames;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -16,10 +17,8 @@ public final class RegistryLogin {
 
     /// The header with the credentials for an image's registry; anonymous without any.
     public static String header(Path configuration, String image) throws IOException {
-        int slash = image.indexOf('/');
-        String first = slash < 0 ? "" : image.substring(0, slash);
-        boolean named = first.indexOf('.') >= 0 || first.indexOf(':') >= 0 || first.equals("localhost");
-        JsonObject login = login(configuration, named ? first : HUB);
+        String domain = ImageNames.domain(image);
+        JsonObject login = login(configuration, domain.equals(ImageNames.DEFAULT_DOMAIN) ? HUB : domain);
         byte[] json = Json.compact(login.map()).getBytes(StandardCharsets.UTF_8);
         return "X-Registry-Auth: " + Base64.getUrlEncoder().encodeToString(json) + "\r\n";
     }

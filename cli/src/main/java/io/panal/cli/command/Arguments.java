@@ -1,5 +1,6 @@
 package io.panal.cli.command;
 
+import io.panal.core.text.Booleans;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -73,7 +74,7 @@ public final class Arguments {
 
     /// Whether a switch is on: given, and not as `--flag=false`.
     public boolean isOn(String flag) {
-        return OptionValues.isTrue(text(flag));
+        return Booleans.isTrue(text(flag));
     }
 
     /// The last value of the option, or empty.

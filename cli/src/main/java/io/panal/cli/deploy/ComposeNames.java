@@ -1,8 +1,8 @@
 package io.panal.cli.deploy;
 
-import io.panal.cli.command.GoDurations;
 import io.panal.cli.json.Json;
 import io.panal.cli.json.JsonObject;
+import io.panal.core.text.Durations;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.util.Map;
@@ -77,7 +77,7 @@ final class ComposeNames {
     static String value(String path, Object value) {
         return switch (value) {
             case Map<?, ?> members -> object(path, JsonObject.of(members));
-            case Long number when isDuration(path) -> GoDurations.shown(number);
+            case Long number when isDuration(path) -> Durations.format(number);
             case Long number when path.endsWith("Bytes") -> decimal(number, MIB) + "M";
             case Long number when path.endsWith("NanoCPUs") -> decimal(number, 1_000_000_000L);
             case String text when path.endsWith(".Image") -> image(text);

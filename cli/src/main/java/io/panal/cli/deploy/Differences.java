@@ -2,7 +2,7 @@ package io.panal.cli.deploy;
 
 import io.panal.cli.json.Json;
 import io.panal.cli.json.JsonObject;
-import io.panal.cli.shown.ImageColumn;
+import io.panal.core.text.ImageNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -47,9 +47,9 @@ final class Differences {
             members(path, JsonObject.of(former), JsonObject.of(wanted));
         } else if (former instanceof String own && wanted instanceof String next && path.endsWith(".Image")) {
             // Show digests only if the names are equal.
-            boolean isMoved = ImageColumn.withoutDigest(own).equals(ImageColumn.withoutDigest(next));
-            add("-", path, isMoved ? own : ImageColumn.withoutDigest(own));
-            add("+", path, isMoved ? next : ImageColumn.withoutDigest(next));
+            boolean isMoved = ImageNames.withoutDigest(own).equals(ImageNames.withoutDigest(next));
+            add("-", path, isMoved ? own : ImageNames.withoutDigest(own));
+            add("+", path, isMoved ? next : ImageNames.withoutDigest(next));
         } else {
             add("-", path, former);
             add("+", path, wanted);

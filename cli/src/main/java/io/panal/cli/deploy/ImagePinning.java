@@ -4,7 +4,7 @@ import io.panal.cli.client.ParallelRequests;
 import io.panal.cli.client.RegistryLogin;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.service.Registry;
-import io.panal.cli.shown.ImageColumn;
+import io.panal.core.text.ImageNames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -91,7 +91,7 @@ public record ImagePinning(Resolution resolution, Path configuration, boolean se
         String own =
                 there.getOrDefault(spec.text("Name"), JsonObject.empty()).text("Spec.TaskTemplate.ContainerSpec.Image");
         return !own.isEmpty()
-                && (own.equals(image) || ImageColumn.withoutDigest(own).equals(image));
+                && (own.equals(image) || ImageNames.withoutDigest(own).equals(image));
     }
 
     private static void pin(JsonObject spec, String image, Registry registry) {

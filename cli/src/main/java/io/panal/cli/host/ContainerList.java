@@ -4,17 +4,17 @@ import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
-import io.panal.cli.command.GoDurations;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.Json;
 import io.panal.cli.json.JsonObject;
-import io.panal.cli.shown.ImageColumn;
 import io.panal.cli.shown.LabelColumn;
 import io.panal.cli.shown.PortColumn;
 import io.panal.cli.shown.Text;
 import io.panal.cli.table.ListKind;
-import io.panal.cli.table.SizeFormat;
+import io.panal.core.text.Durations;
+import io.panal.core.text.ImageNames;
+import io.panal.core.text.Sizes;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -102,7 +102,7 @@ final class ContainerList implements Subcommand.Action {
         row.put("Image", image(container, shorten));
         row.put("Command", Json.quoted(shorten ? Text.cut(command, LONGEST_COMMAND) : command));
         row.put("CreatedAt", created.toString().replace('T', ' ').replace("Z", " +0000 UTC"));
-        row.put("RunningFor", GoDurations.human(now.getEpochSecond() - created.getEpochSecond()) + " ago");
+        row.put("RunningFor", Durations.human(now.getEpochSecond() - created.getEpochSecond()) + " ago");
         row.put("Status", container.text("Status"));
         row.put("State", container.text("State"));
         row.put("Ports", PortColumn.shown(container.trees("Ports")));
@@ -129,7 +129,7 @@ final class ContainerList implements Subcommand.Action {
             return image;
         }
         String id = Text.shortId(container.text("ImageID"));
-        return id.equals(Text.shortId(image)) ? id : ImageColumn.withoutDigest(image);
+        return id.equals(Text.shortId(image)) ? id : ImageNames.withoutDigest(image);
     }
 
     private static String names(JsonObject container, boolean shorten) {
@@ -145,9 +145,9 @@ final class ContainerList implements Subcommand.Action {
     }
 
     private static String size(JsonObject container) {
-        String own = SizeFormat.decimal(container.number("SizeRw"));
+        String own = Sizes.decimal(container.number("SizeRw"));
         long whole = container.number("SizeRootFs");
-        return whole > 0 ? own + " (virtual " + SizeFormat.decimal(whole) + ")" : own;
+        return whole > 0 ? own + " (virtual " + Sizes.decimal(whole) + ")" : own;
     }
 
     private static String mounts(JsonObject container, boolean shorten) {

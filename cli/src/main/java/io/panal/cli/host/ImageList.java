@@ -4,14 +4,14 @@ import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
-import io.panal.cli.command.GoDurations;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
-import io.panal.cli.shown.ImageColumn;
 import io.panal.cli.shown.Text;
 import io.panal.cli.table.ListKind;
-import io.panal.cli.table.SizeFormat;
+import io.panal.core.text.Durations;
+import io.panal.core.text.ImageNames;
+import io.panal.core.text.Sizes;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -87,7 +87,7 @@ final class ImageList implements Subcommand.Action {
         List<String> pinned = image.texts("RepoDigests");
         for (String tag : tags) {
             int colon = tag.lastIndexOf(':');
-            String repository = ImageColumn.familiar(tag.substring(0, colon));
+            String repository = ImageNames.inTables(tag.substring(0, colon));
             rows.add(row(image, repository, tag.substring(colon + 1), digest(pinned, repository), shape));
         }
         if (!tags.isEmpty()) {
@@ -99,7 +99,7 @@ final class ImageList implements Subcommand.Action {
         }
         for (String reference : shape.digests() ? pinned : pinned.subList(0, 1)) {
             int at = reference.indexOf('@');
-            String repository = ImageColumn.familiar(reference.substring(0, at));
+            String repository = ImageNames.inTables(reference.substring(0, at));
             rows.add(row(image, repository, NONE, reference.substring(at + 1), shape));
         }
     }
@@ -107,7 +107,7 @@ final class ImageList implements Subcommand.Action {
     private static String digest(List<String> pinned, String repository) {
         for (String reference : pinned) {
             int at = reference.indexOf('@');
-            if (ImageColumn.familiar(reference.substring(0, at)).equals(repository)) {
+            if (ImageNames.inTables(reference.substring(0, at)).equals(repository)) {
                 return reference.substring(at + 1);
             }
         }
@@ -123,13 +123,13 @@ final class ImageList implements Subcommand.Action {
         row.put("Repository", repository);
         row.put("Tag", tag);
         row.put("Digest", digest);
-        row.put("CreatedSince", GoDurations.human(age) + " ago");
+        row.put("CreatedSince", Durations.human(age) + " ago");
         row.put("CreatedAt", created.toString().replace('T', ' ').replace("Z", " +0000 UTC"));
         row.put("Containers", "N/A");
         row.put("SharedSize", "N/A");
         row.put("UniqueSize", "N/A");
-        row.put("VirtualSize", SizeFormat.decimal(image.number("VirtualSize"), 4));
-        row.put("Size", SizeFormat.decimal(image.number("Size")));
+        row.put("VirtualSize", Sizes.decimal(image.number("VirtualSize"), 4));
+        row.put("Size", Sizes.decimal(image.number("Size")));
         return row;
     }
 }

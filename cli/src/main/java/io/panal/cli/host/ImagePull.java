@@ -10,7 +10,7 @@ import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.Json;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.progress.Display;
-import io.panal.cli.shown.ImageColumn;
+import io.panal.core.text.ImageNames;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
@@ -34,7 +34,7 @@ final class ImagePull implements Subcommand.Action {
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         boolean quiet = arguments.isOn("quiet");
-        String image = ImageColumn.tagged(arguments.operand(0));
+        String image = ImageNames.tagged(arguments.operand(0));
         if (!image.equals(arguments.operand(0)) && !quiet) {
             session.out().println("Using default tag: latest");
         }
@@ -48,7 +48,7 @@ final class ImagePull implements Subcommand.Action {
                 Json.Sequence lines = Json.sequence(stream)) {
             show(lines, new Display(session.out(), session.isTerminal(), quiet));
         }
-        session.out().println(image.indexOf('/') < 0 ? "docker.io/library/" + image : image);
+        session.out().println(ImageNames.full(image));
         return 0;
     }
 

@@ -2,7 +2,7 @@ package io.panal.cli.node;
 
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.shown.Text;
-import io.panal.cli.table.SizeFormat;
+import io.panal.core.text.Sizes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -72,7 +72,7 @@ final class NodePretty {
         out.append("Platform:\n Operating System:\t").append(description.text("Platform.OS"));
         out.append("\n Architecture:\t\t").append(description.text("Platform.Architecture"));
         out.append("\nResources:\n CPUs:\t\t\t").append(description.number("Resources.NanoCPUs") / 1_000_000_000L);
-        out.append("\n Memory:\t\t").append(SizeFormat.binary(description.number("Resources.MemoryBytes")));
+        out.append("\n Memory:\t\t").append(Sizes.binary(description.number("Resources.MemoryBytes")));
         out.append('\n');
         plugins(out, description);
         out.append("Engine Version:\t\t")

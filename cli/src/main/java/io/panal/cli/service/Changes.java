@@ -33,7 +33,7 @@ final class Changes {
         labels("sysctl", spec.container(), false);
         environment();
         if (given.has("args")) {
-            Spec.put(spec.container(), "Args", ShellWords.split(given.text("args")));
+            Spec.put(spec.container(), "Args", Spec.words(given.text("args")));
         }
         spec.set(given);
         mode();

@@ -2,8 +2,9 @@ package io.panal.cli.service;
 
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandFailure;
-import io.panal.cli.command.OptionValues;
 import io.panal.cli.json.JsonObject;
+import io.panal.core.text.Booleans;
+import io.panal.core.text.Sizes;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -97,11 +98,7 @@ final class MountOption {
     }
 
     private boolean truth(String whole, String key, String text) throws CommandFailure {
-        return switch (text) {
-            case "1", "t", "T", "true", "True", "TRUE" -> true;
-            case "0", "f", "F", "false", "False", "FALSE" -> false;
-            default -> throw invalid(whole, "invalid value for " + key + ": " + text);
-        };
+        return Booleans.parse(text).orElseThrow(() -> invalid(whole, "invalid value for " + key + ": " + text));
     }
 
     private void recursive(String whole, JsonObject options, String text) throws CommandFailure {
@@ -119,11 +116,7 @@ final class MountOption {
     }
 
     private long size(String whole, String key, String text) throws CommandFailure {
-        long bytes = OptionValues.bytes(text);
-        if (bytes < 0) {
-            throw invalid(whole, "invalid value for " + key + ": " + text);
-        }
-        return bytes;
+        return Sizes.parse(text).orElseThrow(() -> invalid(whole, "invalid value for " + key + ": " + text));
     }
 
     private long mode(String whole, String key, String text) throws CommandFailure {

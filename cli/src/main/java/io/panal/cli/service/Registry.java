@@ -8,7 +8,7 @@ import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.Session;
 import io.panal.cli.json.JsonObject;
-import io.panal.cli.shown.ImageColumn;
+import io.panal.core.text.ImageNames;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +37,7 @@ public record Registry(String digest, List<JsonObject> platforms) {
 
     /// Puts both into a task's specification.
     public void pin(JsonObject task, String image) {
-        String pinned = digest.isEmpty() || ImageColumn.hasDigest(image) ? image : image + "@" + digest;
+        String pinned = digest.isEmpty() || ImageNames.hasDigest(image) ? image : image + "@" + digest;
         task.make("ContainerSpec").put("Image", pinned);
         List<JsonObject> wanted = new ArrayList<>();
         for (JsonObject platform : platforms) {
@@ -55,7 +55,7 @@ public record Registry(String digest, List<JsonObject> platforms) {
 
     /// The reference with a tag or digest, as the registry is asked for it.
     public static String asked(String image) {
-        return ImageColumn.hasDigest(image) ? image : ImageColumn.tagged(ImageColumn.familiar(image));
+        return ImageNames.hasDigest(image) ? image : ImageNames.tagged(ImageNames.inTables(image));
     }
 
     /// Pins a spec's image, unless the user disabled that; an image that cannot be found stays unchanged.

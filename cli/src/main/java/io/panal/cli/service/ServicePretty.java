@@ -1,10 +1,10 @@
 package io.panal.cli.service;
 
-import io.panal.cli.command.GoDurations;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.shown.Text;
-import io.panal.cli.table.SizeFormat;
 import io.panal.cli.template.GoTemplate;
+import io.panal.core.text.Durations;
+import io.panal.core.text.Sizes;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -250,7 +250,7 @@ final class ServicePretty {
     }
 
     private static String duration(long nanoseconds) {
-        return nanoseconds == 0 ? "" : GoDurations.shown(nanoseconds);
+        return nanoseconds == 0 ? "" : Durations.format(nanoseconds);
     }
 
     private static List<Map<String, @Nullable Object>> mounts(JsonObject container) {
@@ -272,7 +272,7 @@ final class ServicePretty {
         Map<String, @Nullable Object> shown = new HashMap<>();
         shown.put("CPU", resources.number("NanoCPUs") / 1e9);
         long memory = resources.number("MemoryBytes");
-        shown.put("Memory", memory == 0 ? "" : SizeFormat.binary(memory));
+        shown.put("Memory", memory == 0 ? "" : Sizes.binary(memory));
         shown.put("Pids", resources.number("Pids"));
         return shown;
     }
@@ -296,7 +296,7 @@ final class ServicePretty {
         }
         Map<String, @Nullable Object> shown = new HashMap<>(health.map());
         for (String name : List.of("Interval", "StartPeriod", "Timeout")) {
-            shown.put(name, GoDurations.shown(health.number(name)));
+            shown.put(name, Durations.format(health.number(name)));
         }
         shown.put("Retries", health.number("Retries"));
         return shown;

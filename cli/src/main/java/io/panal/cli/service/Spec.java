@@ -2,9 +2,10 @@ package io.panal.cli.service;
 
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandFailure;
-import io.panal.cli.command.GoDurations;
-import io.panal.cli.command.OptionValues;
 import io.panal.cli.json.JsonObject;
+import io.panal.core.text.Durations;
+import io.panal.core.text.ShellWords;
+import io.panal.core.text.Sizes;
 import java.math.BigDecimal;
 import java.util.List;
 import java.util.Locale;
@@ -54,7 +55,7 @@ record Spec(JsonObject tree) {
             container.put("Init", given.isOn("init"));
         }
         if (given.has("entrypoint")) {
-            put(container, "Command", ShellWords.split(given.text("entrypoint")));
+            put(container, "Command", words(given.text("entrypoint")));
         }
         if (given.has("stop-grace-period")) {
             container.put("StopGracePeriod", duration(given, "stop-grace-period"));
@@ -104,7 +105,8 @@ record Spec(JsonObject tree) {
                         bound,
                         "NanoCPUs",
                         new BigDecimal(given.text(flag)).movePointRight(9).longValue());
-            case "memory" -> put(bound, "MemoryBytes", OptionValues.bytes(given.text(flag)));
+            case "memory" ->
+                put(bound, "MemoryBytes", Sizes.parse(given.text(flag)).orElseThrow());
             default -> put(bound, "Pids", whole(given, flag));
         }
     }
@@ -220,7 +222,7 @@ record Spec(JsonObject tree) {
     }
 
     private static long duration(Arguments given, String flag) {
-        return GoDurations.nanoseconds(given.text(flag));
+        return Durations.parse(given.text(flag)).orElseThrow().toNanos();
     }
 
     private static void text(Arguments given, String flag, JsonObject holder, String name) {
@@ -261,5 +263,10 @@ record Spec(JsonObject tree) {
     /// Sets a list of objects, or removes the member if the list is empty.
     static void putAll(JsonObject holder, String name, List<JsonObject> trees) {
         put(holder, name, PortOption.json(trees));
+    }
+
+    static List<String> words(String command) throws CommandFailure {
+        return ShellWords.split(command)
+                .orElseThrow(() -> CommandFailure.because("EOF found when expecting closing quote"));
     }
 }

@@ -2,6 +2,7 @@ package io.panal.cli.shown;
 
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.table.ListKind;
+import io.panal.core.text.ImageNames;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -33,7 +34,7 @@ public final class ServiceRows {
             row.put("Name", service.text("Spec.Name"));
             row.put("Mode", mode(service.tree("Spec.Mode")));
             row.put("Replicas", replicas(service));
-            row.put("Image", ImageColumn.familiar(service.text("Spec.TaskTemplate.ContainerSpec.Image")));
+            row.put("Image", ImageNames.inTables(service.text("Spec.TaskTemplate.ContainerSpec.Image")));
             row.put("Ports", ports(service));
             rows.add(row);
         }

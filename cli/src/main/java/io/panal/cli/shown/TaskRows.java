@@ -5,6 +5,7 @@ import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.Session;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.table.ListKind;
+import io.panal.core.text.ImageNames;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -78,7 +79,7 @@ public final class TaskRows {
         String error = task.text("Status.Err");
         error = shorten ? Text.cut(error, LONGEST_ERROR) : error;
         row.put("ID", shorten ? Text.shortId(task.text("ID")) : task.text("ID"));
-        row.put("Image", shorten ? ImageColumn.familiar(image) : image);
+        row.put("Image", shorten ? ImageNames.inTables(image) : image);
         row.put("Node", names.node(task.text("NodeID")));
         row.put("DesiredState", Text.capital(task.text("DesiredState")));
         row.put(

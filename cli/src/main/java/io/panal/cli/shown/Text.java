@@ -1,6 +1,6 @@
 package io.panal.cli.shown;
 
-import io.panal.cli.command.GoDurations;
+import io.panal.core.text.Durations;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -33,7 +33,7 @@ public final class Text {
     public static String ago(String timestamp, Instant now) {
         try {
             long seconds = Duration.between(Instant.parse(timestamp), now).toSeconds();
-            return GoDurations.human(seconds) + " ago";
+            return Durations.human(seconds) + " ago";
         } catch (DateTimeParseException _) {
             return "";
         }

@@ -1,13 +1,14 @@
 package io.panal.cli.shown;
 
 import io.panal.cli.command.CommandFailure;
-import io.panal.cli.command.GoDurations;
+import io.panal.core.text.Durations;
 import java.time.Instant;
 import java.time.LocalDate;
 import java.time.LocalDateTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeParseException;
+import java.util.Optional;
 
 /// Timestamps in the formats of `--since` and `--until`.
 public final class Timestamps {
@@ -15,33 +16,16 @@ public final class Timestamps {
 
     /// Converts a relative time (`42m`), a timestamp, a date or seconds to seconds since 1970 with nine decimals.
     public static String seconds(String text) throws CommandFailure {
-        try {
-            Instant then = Instant.now().minusNanos(GoDurations.nanoseconds(text));
-            return "%d.%09d".formatted(then.getEpochSecond(), then.getNano());
-        } catch (IllegalArgumentException notRelative) {
-            return absolute(text);
-        }
-    }
-
-    private static String absolute(String text) throws CommandFailure {
-        if (isSeconds(text)) {
+        Optional<Instant> then = Durations.parse(text).map(Instant.now()::minus);
+        if (then.isEmpty() && text.matches("[0-9.]+")) {
             return text;
         }
         try {
-            Instant then = instant(text);
-            return "%d.%09d".formatted(then.getEpochSecond(), then.getNano());
+            Instant at = then.orElseGet(() -> instant(text));
+            return "%d.%09d".formatted(at.getEpochSecond(), at.getNano());
         } catch (DateTimeParseException _) {
             throw CommandFailure.because("failed to parse value as time or duration: \"" + text + "\"");
         }
-    }
-
-    private static boolean isSeconds(String text) {
-        for (int i = 0; i < text.length(); i++) {
-            if ("0123456789.".indexOf(text.charAt(i)) < 0) {
-                return false;
-            }
-        }
-        return !text.isEmpty();
     }
 
     private static Instant instant(String text) {

@@ -3,13 +3,13 @@ package io.panal.cli.stack;
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
-import io.panal.cli.command.GoDurations;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.cli.deploy.ImagePinning;
 import io.panal.cli.deploy.Rollout;
 import io.panal.cli.deploy.StackDeployment;
 import io.panal.cli.deploy.TargetStack;
+import io.panal.core.text.Durations;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -62,7 +62,7 @@ final class StackDeploy implements Subcommand.Action {
     }
 
     private static Duration patience(Arguments arguments) {
-        return Duration.ofNanos(GoDurations.nanoseconds(arguments.text("timeout", PATIENCE)));
+        return Durations.parse(arguments.text("timeout", PATIENCE)).orElseThrow();
     }
 
     static ImagePinning pinning(Arguments arguments, Session session) throws CommandFailure {

@@ -4,8 +4,8 @@ import io.panal.cli.client.EngineClient;
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandFailure;
-import io.panal.cli.command.GoDurations;
 import io.panal.cli.json.JsonObject;
+import io.panal.core.text.Durations;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -71,7 +71,7 @@ final class Settings {
     }
 
     private static long duration(Arguments arguments, String name) {
-        return GoDurations.nanoseconds(arguments.text(name));
+        return Durations.parse(arguments.text(name)).orElseThrow().toNanos();
     }
 
     private static List<Map<String, @Nullable Object>> authorities(Arguments arguments) throws CommandFailure {

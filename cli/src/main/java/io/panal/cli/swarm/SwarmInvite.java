@@ -3,10 +3,10 @@ package io.panal.cli.swarm;
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
-import io.panal.cli.command.GoDurations;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
+import io.panal.core.text.Durations;
 import java.io.IOException;
 
 /// `swarm invite`: prints the line to standard output, and explanations to standard error.
@@ -37,7 +37,8 @@ final class SwarmInvite implements Subcommand.Action {
             session.err().println("All invitations of this manager have ended.");
             return 0;
         }
-        long validity = GoDurations.nanoseconds(arguments.text("expires", "1h"));
+        long validity =
+                Durations.parse(arguments.text("expires", "1h")).orElseThrow().toNanos();
         boolean isManager = arguments.isOn("manager");
         JsonObject invitation = session.engine()
                 .post(
@@ -70,7 +71,7 @@ final class SwarmInvite implements Subcommand.Action {
 
     /// `1h` instead of Go's `1h0m0s`.
     private static String shown(long nanoseconds) {
-        return GoDurations.shown(nanoseconds).replaceFirst("(?<=m)0s$", "").replaceFirst("(?<=h)0m$", "");
+        return Durations.format(nanoseconds).replaceFirst("(?<=m)0s$", "").replaceFirst("(?<=h)0m$", "");
     }
 
     private static String port(String url) {

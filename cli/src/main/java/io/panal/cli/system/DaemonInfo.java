@@ -1,8 +1,8 @@
 package io.panal.cli.system;
 
-import io.panal.cli.command.GoDurations;
 import io.panal.cli.json.JsonObject;
-import io.panal.cli.table.SizeFormat;
+import io.panal.core.text.Durations;
+import io.panal.core.text.Sizes;
 import java.util.List;
 import java.util.TreeSet;
 
@@ -108,7 +108,7 @@ final class DaemonInfo {
     }
 
     private static String human(long nanoseconds) {
-        return GoDurations.human(nanoseconds / SECOND);
+        return Durations.human(nanoseconds / SECOND);
     }
 
     private static void runtimes(Lines out, JsonObject info) {
@@ -152,7 +152,7 @@ final class DaemonInfo {
         out.addIf(" OSType:", info, "OSType");
         out.addIf(" Architecture:", info, "Architecture");
         out.add(" CPUs:", info.number("NCPU"));
-        out.add(" Total Memory:", SizeFormat.binary(info.number("MemTotal")));
+        out.add(" Total Memory:", Sizes.binary(info.number("MemTotal")));
         out.addIf(" Name:", info, "Name");
         out.addIf(" ID:", info, "ID");
         out.add(" Docker Root Dir:", info.text("DockerRootDir"));

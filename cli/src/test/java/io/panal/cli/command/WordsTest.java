@@ -59,44 +59,4 @@ class WordsTest {
                 .satisfies(failure ->
                         assertThat(((CommandFailure) failure).exitCode()).isEqualTo(125));
     }
-
-    @ParameterizedTest(name = "{0} is {1} ns, shown as {2}")
-    @CsvSource({
-        "5s, 5000000000, 5s",
-        "1m30s, 90000000000, 1m30s",
-        "2160h, 7776000000000000, 2160h0m0s",
-        "1.5s, 1500000000, 1.5s",
-        "500ms, 500000000, 500ms",
-        "10us, 10000, 10µs",
-        "0, 0, 0s",
-        "-1s, -1000000000, -1s"
-    })
-    void durationsAreGos(String text, long nanoseconds, String shown) {
-        assertThat(GoDurations.nanoseconds(text)).isEqualTo(nanoseconds);
-        assertThat(GoDurations.shown(nanoseconds)).isEqualTo(shown);
-    }
-
-    @ParameterizedTest(name = "{0} s ago: {1}")
-    @CsvSource({
-        "0, Less than a second",
-        "1, 1 second",
-        "59, 59 seconds",
-        "60, About a minute",
-        "150, 2 minutes",
-        "3600, About an hour",
-        "5400, 2 hours",
-        "172800, 2 days",
-        "1209600, 2 weeks",
-        "7776000, 3 months",
-        "63072000, 2 years"
-    })
-    void agesAreDockers(long seconds, String shown) {
-        assertThat(GoDurations.human(seconds)).isEqualTo(shown);
-    }
-
-    @ParameterizedTest(name = "{0} is {1} bytes")
-    @CsvSource({"64m, 67108864", "1g, 1073741824", "512, 512", "1.5kb, 1536", "2GiB, 2147483648", "x, -1", "1zz, -1"})
-    void sizesArePowersOf1024(String text, long bytes) {
-        assertThat(OptionValues.bytes(text)).isEqualTo(bytes);
-    }
 }

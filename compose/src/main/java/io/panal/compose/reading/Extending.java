@@ -3,6 +3,7 @@ package io.panal.compose.reading;
 import io.panal.compose.specification.Specification;
 import io.panal.compose.tree.Mapping;
 import io.panal.compose.tree.Place;
+import io.panal.core.text.Suggestions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -86,7 +87,8 @@ final class Extending {
         Optional<String> file = reference.text("file");
         Extending other = file.map(this::file).orElse(this);
         if (other.services.at(base).isEmpty()) {
-            String question = Nearest.question(base, other.services.entries().sequencedKeySet());
+            String question =
+                    Suggestions.question(base, other.services.entries().sequencedKeySet());
             findings.problem(place, trail, "there is no service `%s` in %s%s".formatted(base, other.path, question));
             return alone;
         }

@@ -9,6 +9,7 @@ import io.panal.compose.tree.Place;
 import io.panal.compose.tree.Scalar;
 import io.panal.compose.tree.Sequence;
 import io.panal.compose.tree.Tree;
+import io.panal.core.text.Suggestions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -114,7 +115,7 @@ final class LongForm {
             } else if (name.startsWith("x-")) {
                 written.put(name, entry.getValue());
             } else {
-                String nearest = Nearest.question(name, section.keys().sequencedKeySet());
+                String nearest = Suggestions.question(name, section.keys().sequencedKeySet());
                 findings.problem(place, trail.at(name), "is not a key of the specification" + nearest);
             }
         }

@@ -4,6 +4,7 @@ import io.panal.compose.tree.Mapping;
 import io.panal.compose.tree.Place;
 import io.panal.compose.tree.Scalar;
 import io.panal.compose.tree.Tree;
+import io.panal.core.text.Suggestions;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.SequencedMap;
@@ -88,7 +89,8 @@ final class ReferenceChecks {
         }
         String path = "; the path of a folder begins with `/`, `./` or `../`";
         boolean isPath = kind.equals("volumes") && name.contains("/");
-        String help = isPath ? path : Nearest.question(name, objects.entries().sequencedKeySet());
+        String help =
+                isPath ? path : Suggestions.question(name, objects.entries().sequencedKeySet());
         findings.problem(place, trail, "`%s` is not defined in `%s`%s".formatted(name, kind, help));
     }
 }

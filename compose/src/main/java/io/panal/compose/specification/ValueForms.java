@@ -1,6 +1,8 @@
 package io.panal.compose.specification;
 
 import io.panal.compose.tree.Scalar;
+import io.panal.core.text.Durations;
+import java.time.Duration;
 import java.util.Locale;
 import java.util.Optional;
 
@@ -24,7 +26,8 @@ public final class ValueForms {
             case COUNT -> plain(typed, text.equals("all") ? Optional.of("-1") : integer(text));
             case DECIMAL -> plain(typed, Units.number(text).map(_ -> text));
             case BYTES -> plain(typed, Units.bytes(text).map(String::valueOf));
-            case DURATION -> plain(typed, Units.duration(text).map(Units::written));
+            case DURATION ->
+                plain(typed, Units.duration(text).map(Duration::toNanos).map(Durations::format));
             case MODE -> mode(typed).map(mode -> Scalar.quoted(typed.place(), "0%o".formatted(mode)));
             case PORT -> plain(typed, integer(text).filter(ValueForms::isPort));
         };

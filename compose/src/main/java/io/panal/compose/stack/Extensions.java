@@ -8,6 +8,7 @@ import io.panal.core.model.ServiceExtensions.Hooks;
 import io.panal.core.model.ServiceExtensions.Missed;
 import io.panal.core.model.ServiceExtensions.Schedule;
 import io.panal.core.schedule.Cron;
+import io.panal.core.text.ImageNames;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -54,7 +55,10 @@ final class Extensions {
                         part.says("privileged"),
                         part.text("working_dir").orElse(""),
                         part.assignments("environment"),
-                        part.text("image").map(StackImageNames::full).orElse(""),
+                        part.text("image")
+                                .map(ImageNames::familiar)
+                                .map(ImageNames::tagged)
+                                .orElse(""),
                         part.says("per_replica")))
                 .toList();
     }

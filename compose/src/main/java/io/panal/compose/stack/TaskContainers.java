@@ -4,6 +4,7 @@ import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.ContainerSpec.DnsConfig;
 import io.panal.core.model.ContainerSpec.HealthConfig;
 import io.panal.core.model.ContainerSpec.Ulimit;
+import io.panal.core.text.ImageNames;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -15,7 +16,7 @@ final class TaskContainers {
 
     static ContainerSpec plan(ProjectPart service, Project project) {
         return new ContainerSpec(
-                StackImageNames.full(service.text("image").orElse("")),
+                ImageNames.tagged(ImageNames.familiar(service.text("image").orElse(""))),
                 project.labelled(service.pairs("labels")),
                 entrypoint(service),
                 command(service),

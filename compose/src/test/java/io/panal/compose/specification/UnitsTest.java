@@ -2,6 +2,8 @@ package io.panal.compose.specification;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.panal.core.text.Durations;
+import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -23,7 +25,6 @@ class UnitsTest {
         1x       |
         m        |
         1.2.3m   |
-        1e3      |
         """)
     void aSizeHasAUnitOrNone(String text, @Nullable Long bytes) {
         assertThat(Units.bytes(text).orElse(null)).isEqualTo(bytes);
@@ -50,6 +51,10 @@ class UnitsTest {
         99999999999999w  |
         """)
     void aTimeNeedsAUnit(String text, @Nullable String written) {
-        assertThat(Units.duration(text).map(Units::written).orElse(null)).isEqualTo(written);
+        assertThat(Units.duration(text)
+                        .map(Duration::toNanos)
+                        .map(Durations::format)
+                        .orElse(null))
+                .isEqualTo(written);
     }
 }

@@ -1,5 +1,6 @@
 package io.panal.containers.build;
 
+import io.panal.core.text.Booleans;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -118,7 +119,7 @@ record Checks(List<Found> found, String directive) {
                 broken.add(each.rule());
             }
         }
-        if (!broken.isEmpty() && option("error").equals("true")) {
+        if (!broken.isEmpty() && Booleans.isTrue(option("error"))) {
             throw new BuildException("lint violation found for rules: " + String.join(", ", broken));
         }
     }

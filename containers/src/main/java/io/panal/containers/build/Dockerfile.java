@@ -2,7 +2,7 @@ package io.panal.containers.build;
 
 import io.panal.containers.build.Instruction.Document;
 import io.panal.containers.build.Instruction.Place;
-import io.panal.core.Suggestions;
+import io.panal.core.text.Suggestions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;

@@ -1,6 +1,6 @@
 package io.panal.containers.build;
 
-import io.panal.core.Suggestions;
+import io.panal.core.text.Suggestions;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

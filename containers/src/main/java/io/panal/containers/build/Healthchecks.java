@@ -1,18 +1,14 @@
 package io.panal.containers.build;
 
+import io.panal.core.text.Durations;
+import java.time.Duration;
 import java.util.Locale;
-import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /// Reads `HEALTHCHECK`.
 final class Healthchecks {
-    private static final Pattern SPAN = Pattern.compile("([0-9]+(?:\\.[0-9]+)?)(ns|us|ms|s|m|h)");
-    private static final Map<String, Double> NANOS =
-            Map.of("ns", 1.0, "us", 1e3, "ms", 1e6, "s", 1e9, "m", 60e9, "h", 3600e9);
 
     private Healthchecks() {}
 
@@ -54,16 +50,14 @@ final class Healthchecks {
         if (text.isEmpty()) {
             return;
         }
-        Matcher span = SPAN.matcher(text);
-        double nanos = 0;
-        int end = 0;
-        while (span.find() && span.start() == end) {
-            nanos += Double.parseDouble(span.group(1)) * NANOS.getOrDefault(span.group(2), 0.0);
-            end = span.end();
+        Duration span = Durations.parse(text)
+                .orElseThrow(() -> new BuildException(Durations.refusal(text).orElseThrow()));
+        if (span.isZero()) {
+            return;
         }
-        if (end != text.length()) {
-            throw new BuildException("time: invalid duration \"%s\"".formatted(text));
+        if (span.toMillis() < 1) {
+            throw new BuildException("Interval \"%s\" cannot be less than 1ms".formatted(flag));
         }
-        check.put(key, (long) nanos);
+        check.put(key, span.toNanos());
     }
 }

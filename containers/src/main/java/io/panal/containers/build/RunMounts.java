@@ -1,6 +1,7 @@
 package io.panal.containers.build;
 
-import io.panal.core.Suggestions;
+import io.panal.core.text.Booleans;
+import io.panal.core.text.Suggestions;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -43,7 +44,7 @@ final class RunMounts {
         }
 
         boolean isSet(String name) {
-            return field(name).equals("true");
+            return Booleans.isTrue(field(name));
         }
 
         /// @param mode octal digits, for mounts without `mode`
@@ -132,7 +133,7 @@ final class RunMounts {
             if (alone && !SWITCHES.contains(name)) {
                 throw new BuildException("invalid field '%s' must be a key=value pair".formatted(pair));
             }
-            if (SWITCHES.contains(name) && !alone && !Set.of("true", "false").contains(parts[1])) {
+            if (SWITCHES.contains(name) && !alone && Booleans.parse(parts[1]).isEmpty()) {
                 throw new BuildException("invalid value for %s: %s".formatted(name, parts[1]));
             }
             fields.put(name, alone ? "true" : parts[1]);

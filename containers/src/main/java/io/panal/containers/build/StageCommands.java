@@ -1,6 +1,7 @@
 package io.panal.containers.build;
 
 import io.panal.containers.store.StoredImage;
+import io.panal.core.text.Sizes;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
@@ -9,10 +10,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 
 /// Creates the command for each `RUN` of a stage: arguments, variables and mounts.
 final class StageCommands {
@@ -244,14 +243,8 @@ final class StageCommands {
 
     /// @param text such as `10m`; empty for the kernel's default
     private static long size(String text) throws BuildException {
-        var parts = Pattern.compile("([0-9]{1,9})([bkmgBKMG]?)[bB]?").matcher(text);
-        if (text.isEmpty()) {
-            return 0;
-        }
-        if (!parts.matches()) {
-            throw new BuildException("invalid size: '%s'".formatted(text));
-        }
-        int power = Math.max(0, "bkmg".indexOf(parts.group(2).toLowerCase(Locale.ROOT)));
-        return Long.parseLong(parts.group(1)) << (parts.group(2).isEmpty() ? 0 : 10 * power);
+        return text.isEmpty()
+                ? 0
+                : Sizes.parse(text).orElseThrow(() -> new BuildException("invalid size: '%s'".formatted(text)));
     }
 }

@@ -1,6 +1,7 @@
 package io.panal.containers.lifecycle;
 
 import io.panal.containers.plan.ContainerPlan;
+import io.panal.core.text.ImageNames;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +33,7 @@ final class CollectorFile {
         ObjectNode configuration = file.putObject("Config");
         configuration.put("Hostname", plan.host().names().hostname());
         // The name as users write it.
-        configuration.put("Image", plan.image().replaceFirst("^docker\\.io/(library/)?", ""));
+        configuration.put("Image", ImageNames.familiar(plan.image()));
         ObjectNode labels = configuration.putObject("Labels");
         new TreeMap<>(plan.labels()).forEach(labels::put);
         Path fresh = directory.resolve(NAME + ".new");

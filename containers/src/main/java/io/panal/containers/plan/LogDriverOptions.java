@@ -2,6 +2,7 @@ package io.panal.containers.plan;
 
 import io.panal.containers.forwarding.LogSource;
 import io.panal.containers.forwarding.Receivers;
+import io.panal.core.text.Sizes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -60,9 +61,12 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
         // Forwarded lines are also written to a file, for `docker logs`.
         boolean isBounded = isForwarded || driver.equals("local");
         Map<String, String> usual = isBounded ? OF_LOCAL : Map.of("max-size", "0", "max-file", "1");
+        String size = said("max-size", usual);
         return new LogPlan(
                 true,
-                SizeOptions.bytes(said("max-size", usual)),
+                Sizes.parse(size)
+                        .orElseThrow(() -> new ContainersException(
+                                ContainersException.Reason.INVALID, "invalid size: '%s'".formatted(size))),
                 count(said("max-file", usual)),
                 attributes.isEmpty() ? Optional.empty() : Optional.of(attributes),
                 isForwarded ? Optional.of(forwarding(subject, attributes)) : Optional.empty());

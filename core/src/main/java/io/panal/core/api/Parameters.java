@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonUnwrapped;
 import io.panal.core.codec.Codec;
 import io.panal.core.host.Parameter;
 import io.panal.core.host.PlatformSpec;
+import io.panal.core.text.Booleans;
 import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
@@ -20,8 +21,6 @@ import tools.jackson.databind.node.ObjectNode;
 /// like dockerd.
 public final class Parameters {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
-    private static final List<String> YES = List.of("1", "t", "T", "TRUE", "true", "True");
-    private static final List<String> NO = List.of("0", "f", "F", "FALSE", "false", "False");
 
     private Parameters() {}
 
@@ -109,12 +108,8 @@ public final class Parameters {
     ///
     /// @throws ApiRefusal 400 for any other value
     public static boolean isYes(String name, String text) {
-        if (!YES.contains(text) && !NO.contains(text)) {
-            throw new ApiRefusal(
-                    400,
-                    "invalid value for %s: %s: strconv.ParseBool: parsing \"%s\": invalid syntax"
-                            .formatted(name, text, text));
-        }
-        return YES.contains(text);
+        return Booleans.parse(text)
+                .orElseThrow(() -> ApiRefusal.invalid(
+                        "invalid value for %s: %s: %s".formatted(name, text, Booleans.refusal(text))));
     }
 }

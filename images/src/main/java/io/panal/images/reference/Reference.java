@@ -1,5 +1,6 @@
 package io.panal.images.reference;
 
+import io.panal.core.text.ImageNames;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -7,20 +8,16 @@ import java.util.regex.Pattern;
 
 /// The name of an image: registry, path, and a tag, a digest or both.
 ///
-/// Parsed by docker's rules (`ParseNormalizedNamed` of its reference library): `nginx` means
-/// `docker.io/library/nginx`, and the first part is a host if it contains a dot, a colon or a capital letter, or is
-/// `localhost`.
+/// Parsed by docker's rules (`ParseNormalizedNamed` of its reference library); see [ImageNames].
 ///
 /// @param domain host and port; `docker.io` by default
 /// @param path such as `library/nginx`
 /// @param tag may be missing; [#taggedByDefault] adds `latest`
 public record Reference(String domain, String path, Optional<String> tag, Optional<Digest> digest) {
     /// The registry for names without a host.
-    public static final String DEFAULT_DOMAIN = "docker.io";
+    public static final String DEFAULT_DOMAIN = ImageNames.DEFAULT_DOMAIN;
 
-    private static final String LEGACY_DEFAULT_DOMAIN = "index.docker.io";
     private static final String DEFAULT_HOST = "registry-1.docker.io";
-    private static final String OFFICIAL = "library/";
     private static final int LONGEST_PATH = 255;
 
     private static final String DOMAIN_PART = "(?:[a-zA-Z0-9]|[a-zA-Z0-9][a-zA-Z0-9-]*[a-zA-Z0-9])";
@@ -44,15 +41,12 @@ public record Reference(String domain, String path, Optional<String> tag, Option
             throw new InvalidReferenceException(
                     "invalid repository name (%s), cannot specify 64-byte hexadecimal strings".formatted(text));
         }
-        Split split = Split.of(text);
-        String remote = split.remainder.contains(":")
-                ? split.remainder.substring(0, split.remainder.indexOf(':'))
-                : split.remainder;
+        String remote = ImageNames.remainder(text).split(":", 2)[0];
         if (!remote.equals(remote.toLowerCase(Locale.ROOT))) {
             throw new InvalidReferenceException(
                     "invalid reference format: repository name (%s) must be lowercase".formatted(remote));
         }
-        Matcher matcher = REFERENCE.matcher(split.domain + "/" + split.remainder);
+        Matcher matcher = REFERENCE.matcher(ImageNames.full(text));
         if (!matcher.matches()) {
             throw new InvalidReferenceException("invalid reference format");
         }
@@ -89,11 +83,7 @@ public record Reference(String domain, String path, Optional<String> tag, Option
 
     /// The short name, as users write it: `nginx`.
     public String familiarName() {
-        if (!domain.equals(DEFAULT_DOMAIN)) {
-            return name();
-        }
-        String rest = path.startsWith(OFFICIAL) ? path.substring(OFFICIAL.length()) : path;
-        return rest.contains("/") ? path : rest;
+        return ImageNames.familiar(name());
     }
 
     /// The short name with tag and digest: `nginx:1.27`.
@@ -140,24 +130,5 @@ public record Reference(String domain, String path, Optional<String> tag, Option
     private String suffix() {
         return tag.map(name -> ":" + name).orElse("")
                 + digest.map(exact -> "@" + exact).orElse("");
-    }
-
-    private record Split(String domain, String remainder) {
-        static Split of(String text) {
-            int slash = text.indexOf('/');
-            String first = slash < 0 ? "" : text.substring(0, slash);
-            boolean hasHost = slash >= 0
-                    && (first.contains(".")
-                            || first.contains(":")
-                            || first.equals("localhost")
-                            || !first.equals(first.toLowerCase(Locale.ROOT)));
-            String domain = hasHost ? first : DEFAULT_DOMAIN;
-            String remainder = hasHost ? text.substring(slash + 1) : text;
-            if (domain.equals(LEGACY_DEFAULT_DOMAIN)) {
-                domain = DEFAULT_DOMAIN;
-            }
-            boolean isOfficial = domain.equals(DEFAULT_DOMAIN) && !remainder.contains("/");
-            return new Split(domain, isOfficial ? OFFICIAL + remainder : remainder);
-        }
     }
 }

@@ -1,7 +1,7 @@
 package io.panal.images.transfer;
 
+import io.panal.core.text.Sizes;
 import java.util.LinkedHashMap;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import tools.jackson.databind.json.JsonMapper;
@@ -74,16 +74,7 @@ public record PullProgress(Optional<String> id, String status, Optional<Amount> 
     }
 
     /// Docker's format for sizes: four digits, powers of a thousand.
-    static String size(long bytes) {
-        String[] units = {"B", "kB", "MB", "GB", "TB", "PB", "EB"};
-        double value = bytes;
-        int unit = 0;
-        while (value >= 1000 && unit < units.length - 1) {
-            value /= 1000;
-            unit++;
-        }
-        int whole = (int) Math.log10(Math.max(1, value)) + 1;
-        String digits = String.format(Locale.ROOT, "%." + Math.max(0, 4 - whole) + "f", value);
-        return (digits.contains(".") ? digits.replaceAll("\\.?0+$", "") : digits) + units[unit];
+    private static String size(long bytes) {
+        return Sizes.decimal(bytes, 4);
     }
 }

@@ -1,8 +1,7 @@
 package io.panal.machines.model;
 
+import io.panal.core.text.Sizes;
 import java.math.BigDecimal;
-import java.util.Locale;
-import java.util.regex.Pattern;
 
 /// What a machine may use of its host; zero is no limit.
 ///
@@ -14,7 +13,6 @@ public record MachineLimits(long nanoCpus, long memoryBytes, long diskBytes) {
     private static final long SMALLEST_MEMORY = 256 * MEGABYTE;
     private static final long SMALLEST_DISK = 512 * MEGABYTE;
     private static final BigDecimal NANO = BigDecimal.valueOf(1_000_000_000L);
-    private static final Pattern SIZE = Pattern.compile("(\\d{1,12})(?:([kmgt])(?:i?b)?|b)?");
 
     public static MachineLimits none() {
         return new MachineLimits(0, 0, 0);
@@ -73,17 +71,9 @@ public record MachineLimits(long nanoCpus, long memoryBytes, long diskBytes) {
         if (text.isEmpty()) {
             return 0;
         }
-        var matcher = SIZE.matcher(text.toLowerCase(Locale.ROOT));
-        if (!matcher.matches()) {
-            throw new MachineFailure(
-                    "invalid value \"%s\" for %s: megabytes, or a size such as 512m or 2g".formatted(text, what));
-        }
-        var number = Long.parseLong(matcher.group(1));
-        var unit = matcher.group(2);
-        if (unit == null) {
-            return text.endsWith("b") || text.endsWith("B") ? number : number * MEGABYTE;
-        }
-        return number << (10 * (1 + "kmgt".indexOf(unit)));
+        return Sizes.parse(text.matches("[0-9.]+") ? text + "m" : text)
+                .orElseThrow(() -> new MachineFailure(
+                        "invalid value \"%s\" for %s: megabytes, or a size such as 512m or 2g".formatted(text, what)));
     }
 
     public long memoryMegabytes() {

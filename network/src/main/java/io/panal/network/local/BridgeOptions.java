@@ -1,5 +1,6 @@
 package io.panal.network.local;
 
+import io.panal.core.text.Booleans;
 import io.panal.network.plan.Cidr;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -41,14 +42,9 @@ record BridgeOptions(String device, boolean betweenContainers, boolean masquerad
 
     private static boolean isSet(Map<String, String> options, String key) throws InvalidNetworkException {
         String text = options.getOrDefault(key, "true");
-        return switch (text) {
-            case "1", "t", "T", "true", "TRUE", "True" -> true;
-            case "0", "f", "F", "false", "FALSE", "False" -> false;
-            default ->
-                throw InvalidNetworkException.invalid(
-                        "failed to parse %s value: %s (strconv.ParseBool: parsing \"%s\": invalid syntax)"
-                                .formatted(key, text, text));
-        };
+        return Booleans.parse(text)
+                .orElseThrow(() -> InvalidNetworkException.invalid(
+                        "failed to parse %s value: %s (%s)".formatted(key, text, Booleans.refusal(text))));
     }
 
     private static String published(String text) throws InvalidNetworkException {

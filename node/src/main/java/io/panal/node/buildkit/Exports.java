@@ -5,6 +5,7 @@ import io.panal.containers.build.BuildException;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.lifecycle.FileArchive;
 import io.panal.containers.store.StoredImage;
+import io.panal.core.text.Booleans;
 import io.panal.images.archive.TarWriter;
 import io.panal.images.manifest.Descriptor;
 import io.panal.images.reference.InvalidReferenceException;
@@ -83,7 +84,7 @@ final class Exports {
                 case "moby", "image" -> {
                     keep(progress, image, names);
                     // Runs last, because clients that push by themselves expect the complete image in the store.
-                    if (exporter.getAttrsOrDefault("push", "").equals("true")) {
+                    if (Booleans.isTrue(exporter.getAttrsOrDefault("push", ""))) {
                         pushed = Optional.of(push(progress, session, image, names));
                     }
                 }

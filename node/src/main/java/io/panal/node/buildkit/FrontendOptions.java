@@ -1,6 +1,7 @@
 package io.panal.node.buildkit;
 
 import io.panal.containers.build.BuildException;
+import io.panal.core.text.Booleans;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +50,7 @@ record FrontendOptions(Map<String, String> attributes) {
                 throw new BuildException("attestations are not supported: build without --%s"
                         .formatted(name.substring("attest:".length())));
             }
-            if (name.equals("multi-platform") && !each.getValue().equals("true")) {
+            if (name.equals("multi-platform") && !Booleans.isTrue(each.getValue())) {
                 continue;
             }
             boolean known = KNOWN.contains(name)

@@ -1,11 +1,11 @@
 package io.panal.node.configuration;
 
+import io.panal.core.text.Sizes;
 import io.panal.node.configuration.Key.Treatment;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -25,8 +25,6 @@ public record Configuration(ObjectNode values) {
 
     /// Like dockerd, combines the runtimes of the file with those of the flags.
     private static final String RUNTIMES = "runtimes";
-
-    private static final String NUMBER = "[0-9]+";
 
     /// The command line, which stays the same when the file changes.
     ///
@@ -180,12 +178,7 @@ public record Configuration(ObjectNode values) {
     public long bytes(String key) throws IOException {
         JsonNode value = values.path(key);
         String text = value instanceof StringNode word ? word.stringValue() : value.asString("0");
-        String letters = text.strip().toLowerCase(Locale.ROOT).replaceFirst("i?b$", "");
-        int power = letters.isEmpty() ? 0 : "kmgt".indexOf(letters.charAt(letters.length() - 1)) + 1;
-        String digits = power == 0 ? letters : letters.substring(0, letters.length() - 1);
-        if (!digits.matches(NUMBER) || digits.length() > 15) {
-            throw new IOException("%s: \"%s\" is not a size, such as 64M".formatted(key, text));
-        }
-        return Long.parseLong(digits) << (10 * power);
+        return Sizes.parse(text)
+                .orElseThrow(() -> new IOException("%s: \"%s\" is not a size, such as 64M".formatted(key, text)));
     }
 }

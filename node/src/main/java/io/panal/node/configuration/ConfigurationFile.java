@@ -1,6 +1,6 @@
 package io.panal.node.configuration;
 
-import io.panal.core.Suggestions;
+import io.panal.core.text.Suggestions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;

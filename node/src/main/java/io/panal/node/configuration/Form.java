@@ -1,5 +1,6 @@
 package io.panal.node.configuration;
 
+import io.panal.core.text.Booleans;
 import java.util.List;
 import java.util.function.Predicate;
 import tools.jackson.databind.JsonNode;
@@ -88,7 +89,7 @@ public enum Form {
     JsonNode ofFlags(List<String> words) {
         JsonNodeFactory nodes = JsonNodeFactory.instance;
         return switch (this) {
-            case SWITCH -> nodes.booleanNode(isYes(words.getLast()));
+            case SWITCH -> nodes.booleanNode(Booleans.isTrue(words.getLast()));
             case NUMBER -> nodes.numberNode(Long.parseLong(words.getLast()));
             case SIZE, TEXT -> nodes.stringNode(words.getLast());
             case LIST -> {
@@ -107,10 +108,6 @@ public enum Form {
                 yield named;
             }
         };
-    }
-
-    private static boolean isYes(String word) {
-        return List.of("1", "t", "T", "true", "True", "TRUE").contains(word);
     }
 
     private static ObjectNode pool(String text) {
@@ -133,7 +130,7 @@ public enum Form {
         String name = equals < 0 ? word : word.substring(0, equals);
         String value = equals < 0 ? "" : word.substring(equals + 1);
         switch (this) {
-            case SWITCHES -> named.put(name, value.isEmpty() || isYes(value));
+            case SWITCHES -> named.put(name, value.isEmpty() || Booleans.isTrue(value));
             case ULIMITS -> named.set(name, limit(name, value));
             case DRIVER_OPTIONS -> {
                 String[] option = value.split("=", 2);

@@ -1,6 +1,7 @@
 package io.panal.node.host;
 
 import io.panal.containers.plan.ContainersException;
+import io.panal.core.text.Booleans;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,9 +17,6 @@ import java.util.Optional;
 record SecurityOptions(boolean noNewPrivileges, boolean filtered, Optional<String> seccomp, Optional<String> appArmor) {
     /// Docker's name for its default profile; compose files that use it get ours.
     private static final String DOCKERS_PROFILE = "docker-default";
-
-    private static final List<String> YES = List.of("1", "t", "T", "true", "TRUE", "True");
-    private static final List<String> NO = List.of("0", "f", "F", "false", "FALSE", "False");
 
     /// @throws ContainersException with dockerd's message if it has one
     static SecurityOptions of(List<String> options) throws ContainersException {
@@ -87,9 +85,6 @@ record SecurityOptions(boolean noNewPrivileges, boolean filtered, Optional<Strin
     }
 
     private static boolean isYes(String option, String value) throws ContainersException {
-        if (!YES.contains(value) && !NO.contains(value)) {
-            throw unknown(option);
-        }
-        return YES.contains(value);
+        return Booleans.parse(value).orElseThrow(() -> unknown(option));
     }
 }

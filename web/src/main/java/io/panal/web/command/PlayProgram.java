@@ -4,9 +4,9 @@ import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandLine;
 import io.panal.cli.command.CommandUsage;
-import io.panal.cli.command.GoDurations;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
+import io.panal.core.text.Durations;
 import io.panal.machines.model.MachineLimits;
 import io.panal.web.play.Allowance;
 import io.panal.web.play.Playground;
@@ -73,7 +73,7 @@ public final class PlayProgram {
 
     private static Duration lifetime(Arguments arguments) throws CommandFailure {
         String text = arguments.text("duration", "4h");
-        Duration lifetime = Duration.ofNanos(GoDurations.nanoseconds(text));
+        Duration lifetime = Durations.parse(text).orElseThrow();
         if (lifetime.compareTo(Duration.ofMinutes(1)) < 0) {
             throw arguments.invalid("duration", text, "at least 1m");
         }

@@ -13,6 +13,7 @@ import io.panal.containers.store.StoredImage;
 import io.panal.core.codec.Codec;
 import io.panal.core.host.ContainerConfig;
 import io.panal.core.model.ContainerSpec;
+import io.panal.core.text.Durations;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.engine.images.ManifestJson;
 import io.panal.node.engine.networks.AttachedNetworks;
@@ -81,7 +82,7 @@ public final class ContainerJson {
     }
 
     private String since(Instant at) {
-        return DurationText.human(Duration.between(at, clock.instant()));
+        return Durations.human(Duration.between(at, clock.instant()).toSeconds());
     }
 
     private Optional<StoredImage> image(Container container) throws ContainersException {

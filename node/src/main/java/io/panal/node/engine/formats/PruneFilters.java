@@ -2,8 +2,8 @@ package io.panal.node.engine.formats;
 
 import io.panal.core.api.Filters;
 import io.panal.core.api.Query;
+import io.panal.core.text.Durations;
 import io.panal.http.HttpRefusal;
-import java.math.BigDecimal;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.LocalDate;
@@ -14,30 +14,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /// Selects what a `prune` removes, by label and age.
 ///
 /// @param until keeps what was created later
 public record PruneFilters(Filters filters, Optional<Instant> until) {
-    private static final Pattern PART = Pattern.compile("([0-9]+(?:\\.[0-9]+)?)(ns|us|µs|ms|s|m|h)");
-    private static final Pattern WHOLE = Pattern.compile("(?:" + PART.pattern() + ")+");
-    private static final Map<String, Long> UNITS = Map.of(
-            "ns",
-            1L,
-            "us",
-            1_000L,
-            "µs",
-            1_000L,
-            "ms",
-            1_000_000L,
-            "s",
-            1_000_000_000L,
-            "m",
-            60_000_000_000L,
-            "h",
-            3_600_000_000_000L);
 
     /// @param more keys that are accepted beside `label`, `label!` and `until`
     /// @throws Refusal for an unreadable time; nothing is removed then
@@ -66,8 +47,10 @@ public record PruneFilters(Filters filters, Optional<Instant> until) {
 
     /// Reads `10m` or `1h30m` (ago), a date, or a time as in [Times].
     private static Instant time(String text, Instant now) throws HttpRefusal {
-        if (WHOLE.matcher(text).matches()) {
-            return now.minus(duration(text));
+        // Docker takes `0` for a time, not for a duration.
+        Optional<Duration> ago = text.equals("0") ? Optional.empty() : Durations.parse(text);
+        if (ago.isPresent()) {
+            return now.minus(ago.get());
         }
         try {
             if (text.matches("[0-9]{4}-[0-9]{2}-[0-9]{2}")) {
@@ -82,15 +65,5 @@ public record PruneFilters(Filters filters, Optional<Instant> until) {
         return Times.parse(text)
                 .orElseThrow(() -> new HttpRefusal(
                         400, "invalid time \"%s\": use a duration such as 24h, or a date".formatted(text)));
-    }
-
-    private static Duration duration(String text) {
-        BigDecimal nanos = BigDecimal.ZERO;
-        Matcher parts = PART.matcher(text);
-        while (parts.find()) {
-            nanos = nanos.add(new BigDecimal(parts.group(1))
-                    .multiply(BigDecimal.valueOf(UNITS.getOrDefault(parts.group(2), 1L))));
-        }
-        return Duration.ofNanos(nanos.longValue());
     }
 }

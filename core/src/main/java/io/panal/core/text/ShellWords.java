@@ -1,14 +1,15 @@
-package io.panal.cli.service;
+package io.panal.core.text;
 
-import io.panal.cli.command.CommandFailure;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
-/// Splits a command like a shell: at blanks that are not quoted or escaped.
-final class ShellWords {
+/// Splits a command like a shell: at blanks that are not quoted or escaped. Expands nothing.
+public final class ShellWords {
     private ShellWords() {}
 
-    static List<String> split(String text) throws CommandFailure {
+    /// @return empty if a quote is not closed
+    public static Optional<List<String>> split(String text) {
         List<String> words = new ArrayList<>();
         var word = new StringBuilder();
         boolean inWord = false;
@@ -36,11 +37,11 @@ final class ShellWords {
             }
         }
         if (quote != 0) {
-            throw CommandFailure.because("EOF found when expecting closing quote");
+            return Optional.empty();
         }
         if (inWord) {
             words.add(word.toString());
         }
-        return words;
+        return Optional.of(words);
     }
 }

@@ -1,0 +1,59 @@
+package io.panal.core.text;
+
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Sizes in Docker's formats (its library go-units).
+public final class Sizes {
+    private static final Pattern SIZE =
+            Pattern.compile("(\\+?(?:[0-9]++\\.?[0-9]*+|\\.[0-9]++)(?:e[-+]?[0-9]++)?) ?(?:([kmgtp])(?:i?b)?|b)?");
+    private static final List<String> BINARY = List.of("B", "KiB", "MiB", "GiB", "TiB", "PiB", "EiB");
+    private static final List<String> DECIMAL = List.of("B", "kB", "MB", "GB", "TB", "PB", "EB");
+
+    private Sizes() {}
+
+    /// Converts `64m`, `1.5 GiB` or `4096` to bytes. All units are powers of 1024.
+    ///
+    /// @return empty if the text is no size, is negative, or exceeds 8 EiB
+    public static Optional<Long> parse(String text) {
+        Matcher size = SIZE.matcher(text.toLowerCase(Locale.ROOT));
+        if (!size.matches()) {
+            return Optional.empty();
+        }
+        int power = size.group(2) == null ? 0 : "kmgtp".indexOf(size.group(2)) + 1;
+        double bytes = Math.scalb(Double.parseDouble(size.group(1)), 10 * power);
+        return bytes < 0x1p63 ? Optional.of((long) bytes) : Optional.empty();
+    }
+
+    /// Powers of 1024 with four digits: `23.54GiB`.
+    public static String binary(long bytes) {
+        return scaled(bytes, 1024, BINARY, 4);
+    }
+
+    /// Powers of 1000 with three digits: `4.26MB`.
+    public static String decimal(long bytes) {
+        return decimal(bytes, 3);
+    }
+
+    /// Powers of 1000 with this number of digits.
+    public static String decimal(long bytes, int digits) {
+        return scaled(bytes, 1000, DECIMAL, digits);
+    }
+
+    private static String scaled(long bytes, int base, List<String> units, int digits) {
+        double value = bytes;
+        int unit = 0;
+        while (value >= base && unit < units.size() - 1) {
+            value /= base;
+            unit++;
+        }
+        BigDecimal rounded = new BigDecimal(value).round(new MathContext(digits));
+        String text = rounded.signum() == 0 ? "0" : rounded.stripTrailingZeros().toPlainString();
+        return text + units.get(unit);
+    }
+}

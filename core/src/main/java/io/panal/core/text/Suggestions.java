@@ -1,0 +1,58 @@
+package io.panal.core.text;
+
+import java.util.Collection;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/// Suggests a known word for a misspelt one.
+public final class Suggestions {
+    private Suggestions() {}
+
+    /// Returns Docker's ` (did you mean X?)`, or an empty text if no known word is within two mistakes.
+    public static String of(String word, Collection<String> known) {
+        return nearest(word, new TreeSet<>(known), 2)
+                .map(" (did you mean %s?)"::formatted)
+                .orElse("");
+    }
+
+    /// The same question for messages about compose files, where one letter in three may be wrong.
+    public static String question(String word, Collection<String> known) {
+        return nearest(word, known, (Math.min(word.length(), 12) + 1) / 3)
+                .map("; did you mean `%s`?"::formatted)
+                .orElse("");
+    }
+
+    /// A mistake is a letter that is wrong, missing, added, or swapped with the next one.
+    private static Optional<String> nearest(String word, Collection<String> known, int mostMistakes) {
+        Optional<String> nearest = Optional.empty();
+        int least = mostMistakes + 1;
+        for (String each : known) {
+            if (Math.abs(each.length() - word.length()) < least) {
+                int mistakes = distance(word.toLowerCase(Locale.ROOT), each.toLowerCase(Locale.ROOT));
+                nearest = mistakes < least ? Optional.of(each) : nearest;
+                least = Math.min(least, mistakes);
+            }
+        }
+        return nearest;
+    }
+
+    private static int distance(String one, String other) {
+        int[][] distances = new int[one.length() + 1][other.length() + 1];
+        for (int i = 0; i <= one.length(); i++) {
+            for (int j = 0; j <= other.length(); j++) {
+                distances[i][j] = i == 0 || j == 0 ? i + j : step(one, other, distances, i, j);
+            }
+        }
+        return distances[one.length()][other.length()];
+    }
+
+    private static int step(String one, String other, int[][] distances, int i, int j) {
+        boolean isSame = one.charAt(i - 1) == other.charAt(j - 1);
+        int least = Math.min(
+                distances[i - 1][j - 1] + (isSame ? 0 : 1), Math.min(distances[i - 1][j], distances[i][j - 1]) + 1);
+        boolean isSwapped =
+                i > 1 && j > 1 && one.charAt(i - 1) == other.charAt(j - 2) && one.charAt(i - 2) == other.charAt(j - 1);
+        return isSwapped ? Math.min(least, distances[i - 2][j - 2] + 1) : least;
+    }
+}
