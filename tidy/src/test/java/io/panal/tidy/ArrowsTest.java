@@ -23,7 +23,7 @@ class ArrowsTest {
             containerd |
             buildkit   |
             kernel     |
-            machines   | core
+            machines   | core kernel
             compose    | core
             http       | core kernel
             images     | core http
@@ -31,7 +31,7 @@ class ArrowsTest {
             containers | core images kernel containerd
             consensus  | core kernel
             node       | core images kernel http network containers consensus buildkit
-            cli        | core compose machines
+            cli        | core compose kernel machines
             simulator  | core cli
             web        | core compose images kernel http machines cli
             program    | core compose images kernel http network containers consensus node machines cli simulator web containerd buildkit

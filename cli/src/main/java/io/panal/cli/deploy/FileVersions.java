@@ -6,13 +6,10 @@ import io.panal.cli.client.RefusedException;
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.json.Json;
 import io.panal.cli.json.JsonObject;
+import io.panal.core.Hashes;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -132,11 +129,6 @@ record FileVersions(Map<ObjectKind, Map<String, FileVersion>> held) {
     /// A secret's hash includes the swarm's id, so that its name alone does not let anybody guess the content.
     private static String hash(String swarm, JsonObject file) {
         String all = String.join("\n", swarm, Json.plain(file.at("Templating")), file.text("Name"), file.text("Data"));
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(all.getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(digest).substring(0, HASH_DIGITS);
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every Java has SHA-256", impossible);
-        }
+        return Hashes.hex(all).substring(0, HASH_DIGITS);
     }
 }

@@ -1,11 +1,8 @@
 package io.panal.cli.doctor;
 
 import io.panal.cli.json.JsonObject;
-import java.io.ByteArrayInputStream;
-import java.nio.charset.StandardCharsets;
-import java.security.cert.CertificateException;
-import java.security.cert.CertificateFactory;
-import java.security.cert.X509Certificate;
+import io.panal.kernel.crypto.Pem;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -89,12 +86,11 @@ final class SwarmChecks {
 
     private static Instant end(String pem) {
         try {
-            var read = CertificateFactory.getInstance("X.509")
-                    .generateCertificate(new ByteArrayInputStream(pem.getBytes(StandardCharsets.US_ASCII)));
-            return read instanceof X509Certificate certificate
-                    ? certificate.getNotAfter().toInstant()
-                    : Instant.MAX;
-        } catch (CertificateException none) {
+            return Pem.certificates(pem).stream()
+                    .findFirst()
+                    .map(root -> root.getNotAfter().toInstant())
+                    .orElse(Instant.MAX);
+        } catch (IOException _) {
             return Instant.MAX;
         }
     }

@@ -1,6 +1,7 @@
 package io.panal.cli.json;
 
 import io.panal.core.codec.JsonTrees;
+import io.panal.core.codec.JsonWriter;
 import java.io.IOException;
 import java.io.InputStream;
 import org.jspecify.annotations.Nullable;
@@ -60,17 +61,17 @@ public final class Json {
 
     /// On one line without blanks, like Go's `json.Marshal`.
     public static String compact(@Nullable Object value) {
-        return new Writer("", true).write(value);
+        return new JsonWriter("", true).write(value);
     }
 
     /// Like [#compact(Object)], but without escaping `<`, `>` and `&`.
     public static String plain(@Nullable Object value) {
-        return new Writer("", false).write(value);
+        return new JsonWriter("", false).write(value);
     }
 
     /// On several lines with this indentation, like Go's `json.MarshalIndent`.
     public static String indented(@Nullable Object value, String indentation) {
-        return new Writer(indentation, true).write(value);
+        return new JsonWriter(indentation, true).write(value);
     }
 
     /// A text in double quotes, like Go's `strconv.Quote`, which does not escape markup.

@@ -8,11 +8,8 @@ import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.progress.Display;
 import io.panal.cli.progress.Watch;
+import io.panal.core.Hashes;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
 
 /// `swarm ca`: prints the root certificate, or rotates it.
@@ -115,7 +112,7 @@ final class SwarmAuthority implements Subcommand.Action {
 
     private static boolean look(Display display, JsonObject swarm, List<JsonObject> nodes) {
         JsonObject wanted = swarm.tree("TLSInfo");
-        display.line(ROOT, "sha256:" + digest(wanted.text("TrustRoot")));
+        display.line(ROOT, "sha256:" + Hashes.hex(wanted.text("TrustRoot")));
         int certificates = 0;
         int roots = 0;
         for (JsonObject node : nodes) {
@@ -129,14 +126,5 @@ final class SwarmAuthority implements Subcommand.Action {
         display.bar(CERTIFICATES, "", certificates, nodes.size(), "nodes");
         display.bar(ROOTS, "", issuedAll ? roots : 0, nodes.size(), "nodes");
         return issuedAll && roots == nodes.size();
-    }
-
-    private static String digest(String text) {
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(text.getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(hash);
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException(impossible);
-        }
     }
 }

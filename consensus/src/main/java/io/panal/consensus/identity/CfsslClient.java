@@ -2,6 +2,7 @@ package io.panal.consensus.identity;
 
 import io.panal.core.codec.Codec;
 import io.panal.kernel.crypto.Pem;
+import io.panal.kernel.crypto.TlsContexts;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
@@ -10,7 +11,6 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.security.GeneralSecurityException;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -20,9 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
-import javax.net.ssl.TrustManager;
 import tools.jackson.databind.JsonNode;
 
 /// Calls cfssl's `sign` over TLS, within limits of time and size. Does not check the certificate that it returns.
@@ -35,15 +33,7 @@ final class CfsslClient {
     /// @param root must have signed the server's own certificate
     /// @param caller empty to send no certificate
     CfsslClient(X509Certificate root, Optional<Identity> caller) {
-        try {
-            tls = SSLContext.getInstance("TLS");
-            tls.init(
-                    caller.stream().map(Identity::keys).toArray(KeyManager[]::new),
-                    new TrustManager[] {new TrustedRoots(List.of(root)).validator()},
-                    null);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has TLS", e);
-        }
+        tls = TlsContexts.of(caller.map(Identity::keys), TlsContexts.trusting(List.of(root)));
     }
 
     X509Certificate sign(String url, Map<String, Object> request, Duration limit) throws IOException {

@@ -1,10 +1,9 @@
 package io.panal.consensus.log;
 
 import io.panal.consensus.identity.Identity;
-import java.security.GeneralSecurityException;
+import io.panal.kernel.crypto.TlsContexts;
 import java.util.List;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.SSLContext;
+import java.util.Optional;
 import javax.net.ssl.TrustManager;
 import org.apache.ratis.thirdparty.io.netty.handler.codec.http2.Http2SecurityUtil;
 import org.apache.ratis.thirdparty.io.netty.handler.ssl.ApplicationProtocolConfig;
@@ -35,20 +34,14 @@ final class EngineTls {
     }
 
     private static SslContext context(Identity identity, TrustManager trust, boolean isClient) {
-        try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(new KeyManager[] {identity.keys()}, new TrustManager[] {trust}, null);
-            return new JdkSslContext(
-                    context,
-                    isClient,
-                    Http2SecurityUtil.CIPHERS,
-                    SupportedCipherSuiteFilter.INSTANCE,
-                    HTTP_2,
-                    isClient ? ClientAuth.NONE : ClientAuth.OPTIONAL,
-                    PROTOCOLS,
-                    false);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has TLS", e);
-        }
+        return new JdkSslContext(
+                TlsContexts.of(Optional.of(identity.keys()), trust),
+                isClient,
+                Http2SecurityUtil.CIPHERS,
+                SupportedCipherSuiteFilter.INSTANCE,
+                HTTP_2,
+                isClient ? ClientAuth.NONE : ClientAuth.OPTIONAL,
+                PROTOCOLS,
+                false);
     }
 }

@@ -1,5 +1,6 @@
 package io.panal.containers.build;
 
+import io.panal.core.Hashes;
 import io.panal.images.archive.FileNames;
 import io.panal.images.archive.TarEntry;
 import io.panal.images.archive.TarReader;

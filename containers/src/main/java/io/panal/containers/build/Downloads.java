@@ -1,5 +1,6 @@
 package io.panal.containers.build;
 
+import io.panal.core.Hashes;
 import io.panal.images.client.TimedBody;
 import java.io.IOException;
 import java.io.InputStream;

@@ -6,10 +6,12 @@ import io.panal.images.archive.TarReader;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
+import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.List;
 import java.util.Map;
@@ -156,7 +158,7 @@ final class FileSet implements AutoCloseable {
     /// Adds a file's content to a hash.
     void update(MessageDigest hash, Placed placed) throws IOException {
         try (InputStream content = content(placed)) {
-            Hashes.update(hash, content);
+            content.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), hash));
         }
     }
 

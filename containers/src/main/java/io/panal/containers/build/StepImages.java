@@ -4,6 +4,7 @@ import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.store.ImageLayer;
 import io.panal.containers.store.ImageStore;
 import io.panal.containers.store.StoredImage;
+import io.panal.core.Hashes;
 import io.panal.images.archive.TarWriter;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -35,7 +36,7 @@ final class StepImages {
     /// @param settings instructions after that image that changed no files
     static String name(Optional<StoredImage> before, List<String> settings, String what) {
         String id = before.map(image -> image.configuration().id()).orElse("scratch");
-        return ImageStore.BUILD_STEP + Hashes.of(id + "\n" + String.join("\n", settings) + "\n" + what);
+        return ImageStore.BUILD_STEP + Hashes.hex(id + "\n" + String.join("\n", settings) + "\n" + what);
     }
 
     Optional<StoredImage> find(String name) throws IOException {

@@ -1,6 +1,7 @@
 package io.panal.containers.store;
 
 import io.panal.containers.plan.ContainersException;
+import io.panal.core.Hashes;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -28,7 +29,7 @@ public final class BlobFile implements AutoCloseable {
     private final Path file;
     private final Path blobs;
     private final FileChannel channel;
-    private final MessageDigest hash = ImageDocuments.sha256();
+    private final MessageDigest hash = Hashes.sha256();
     private long offset;
 
     /// @param file taken from `partial`; if it exists, its content is continued

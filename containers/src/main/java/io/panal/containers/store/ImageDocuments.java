@@ -1,12 +1,9 @@
 package io.panal.containers.store;
 
 import io.panal.containers.plan.HealthPlan;
+import io.panal.core.Hashes;
 import io.panal.images.manifest.ConfigurationDocument;
-import java.io.IOException;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -134,24 +131,7 @@ public final class ImageDocuments {
     }
 
     public static String digest(byte[] content) {
-        return "sha256:" + HexFormat.of().formatHex(sha256().digest(content));
-    }
-
-    static String digest(InputStream content) throws IOException {
-        var sha = sha256();
-        var piece = new byte[1 << 16];
-        for (int count = content.read(piece); count >= 0; count = content.read(piece)) {
-            sha.update(piece, 0, count);
-        }
-        return "sha256:" + HexFormat.of().formatHex(sha.digest());
-    }
-
-    static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException absent) {
-            throw new IllegalStateException("every Java has SHA-256", absent);
-        }
+        return "sha256:" + HexFormat.of().formatHex(Hashes.sha256().digest(content));
     }
 
     /// containerd's labels on a manifest, which protect the configuration and the layers from garbage collection.

@@ -1,5 +1,6 @@
 package io.panal.images.layout;
 
+import io.panal.core.Hashes;
 import io.panal.images.manifest.Descriptor;
 import io.panal.images.manifest.MediaType;
 import io.panal.images.reference.Digest;
@@ -37,8 +38,8 @@ public final class LayoutWriter {
     /// Compresses a tar stream with gzip; equal tars give equal layers.
     public Layer layer(InputStream tar) throws IOException {
         Path draft = Files.createTempFile(directory, "layer", "");
-        MessageDigest plain = Digest.sha256();
-        MessageDigest packed = Digest.sha256();
+        MessageDigest plain = Hashes.sha256();
+        MessageDigest packed = Hashes.sha256();
         try (OutputStream file = new BufferedOutputStream(Files.newOutputStream(draft), 1 << 16);
                 OutputStream gzip = new QuickGzip(new DigestOutputStream(file, packed));
                 OutputStream sink = new DigestOutputStream(gzip, plain)) {

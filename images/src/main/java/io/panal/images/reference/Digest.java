@@ -1,5 +1,6 @@
 package io.panal.images.reference;
 
+import io.panal.core.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
@@ -54,7 +55,7 @@ public record Digest(String algorithm, String hex) {
 
     /// The SHA-256 of some bytes.
     public static Digest of(byte[] bytes) {
-        return finished(sha256().digest(bytes));
+        return finished(Hashes.sha256().digest(bytes));
     }
 
     /// The SHA-256 of a text in UTF-8.
@@ -65,11 +66,6 @@ public record Digest(String algorithm, String hex) {
     /// The digest for a finished SHA-256 hash.
     public static Digest finished(byte[] hash) {
         return new Digest("sha256", HexFormat.of().formatHex(hash));
-    }
-
-    /// A new SHA-256 computation.
-    public static MessageDigest sha256() {
-        return hasher("SHA-256");
     }
 
     /// A new computation of this digest's algorithm.

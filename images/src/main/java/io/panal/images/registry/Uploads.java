@@ -1,5 +1,6 @@
 package io.panal.images.registry;
 
+import io.panal.core.Hashes;
 import io.panal.images.reference.Digest;
 import java.io.IOException;
 import java.io.InputStream;
@@ -32,7 +33,7 @@ final class Uploads {
     /// One upload. Its monitor protects the file and outlives it, so threads that waited for the monitor must check
     /// the file again.
     private static final class Upload {
-        private final MessageDigest hash = Digest.sha256();
+        private final MessageDigest hash = Hashes.sha256();
         /// The number of bytes of the file that `hash` includes; negative after its result was read.
         private long hashed;
         private volatile @Nullable Thread sender;

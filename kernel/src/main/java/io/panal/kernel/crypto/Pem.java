@@ -4,6 +4,8 @@ import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.MessageDigest;
@@ -17,10 +19,8 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.openssl.PEMKeyPair;
 import org.bouncycastle.openssl.PEMParser;
-import org.bouncycastle.openssl.jcajce.JcaPEMKeyConverter;
 
 /// The text form of certificates, keys and requests (RFC 7468).
 public final class Pem {
@@ -45,6 +45,15 @@ public final class Pem {
             throw new IOException("the text contains an invalid certificate: " + e.getMessage(), e);
         }
         return List.copyOf(found);
+    }
+
+    /// All certificates in a file, at least one.
+    public static List<X509Certificate> certificates(Path file) throws IOException {
+        List<X509Certificate> found = certificates(Files.readString(file));
+        if (found.isEmpty()) {
+            throw new IOException("no CERTIFICATE block in " + file);
+        }
+        return found;
     }
 
     /// The certificates as text, in the list's order.
@@ -83,42 +92,36 @@ public final class Pem {
         return "-----BEGIN " + label + "-----\n" + ENCODER.encodeToString(content) + "\n-----END " + label + "-----\n";
     }
 
-    /// Converts an unencrypted key in any form that `openssl` writes (PKCS#8, SEC 1, PKCS#1) to PKCS#8 text.
-    ///
-    /// @throws IOException if the text has no such key
-    public static String normalKey(String text) throws IOException {
-        try (var parser = new PEMParser(new StringReader(text))) {
-            var converter = new JcaPEMKeyConverter();
-            for (Object found = parser.readObject(); found != null; found = parser.readObject()) {
-                if (found instanceof PEMKeyPair pair) {
-                    return text(converter.getPrivateKey(pair.getPrivateKeyInfo()));
-                }
-                if (found instanceof PrivateKeyInfo info) {
-                    return text(converter.getPrivateKey(info));
-                }
-            }
-        }
-        throw new IOException("the text contains no unencrypted private key");
-    }
-
-    /// Reads an unencrypted PKCS#8 key for elliptic curves or RSA.
+    /// Reads an unencrypted key in any form that `openssl` writes: PKCS#8, SEC 1 or PKCS#1.
     ///
     /// @throws IOException if the text has no such key
     public static PrivateKey key(String text) throws IOException {
         List<byte[]> blocks = blocks(text, "PRIVATE KEY");
-        if (blocks.isEmpty()) {
-            throw new IOException("the text contains no PRIVATE KEY block");
-        }
-        var specification = new PKCS8EncodedKeySpec(blocks.getFirst());
-        try {
-            return KeyFactory.getInstance("EC").generatePrivate(specification);
-        } catch (GeneralSecurityException notElliptic) {
+        var specification = new PKCS8EncodedKeySpec(blocks.isEmpty() ? OlderKeys.pkcs8(text) : blocks.getFirst());
+        var unknown = new IOException("the private key is not an EC, RSA or EdDSA key");
+        for (String algorithm : List.of("EC", "RSA", "EdDSA")) {
             try {
-                return KeyFactory.getInstance("RSA").generatePrivate(specification);
-            } catch (GeneralSecurityException e) {
-                e.addSuppressed(notElliptic);
-                throw new IOException("the private key is neither an EC nor an RSA key: " + e.getMessage(), e);
+                return KeyFactory.getInstance(algorithm).generatePrivate(specification);
+            } catch (GeneralSecurityException other) {
+                unknown.addSuppressed(other);
             }
+        }
+        throw unknown;
+    }
+
+    /// A class of its own, so that only those who have such a key wait for Bouncy Castle to load.
+    private static final class OlderKeys {
+        static byte[] pkcs8(String text) throws IOException {
+            try (var parser = new PEMParser(new StringReader(text))) {
+                for (Object found = parser.readObject(); found != null; found = parser.readObject()) {
+                    if (found instanceof PEMKeyPair pair) {
+                        return pair.getPrivateKeyInfo().getEncoded();
+                    }
+                }
+            } catch (IllegalStateException notBase64) {
+                throw new IOException("the private key is damaged: " + notBase64.getMessage(), notBase64);
+            }
+            throw new IOException("the text contains no unencrypted private key");
         }
     }
 

@@ -1,4 +1,5 @@
-/// Reads and writes PEM texts, and replaces the JDK's AES-GCM and SHA-256 by those of the host's OpenSSL.
+/// Reads and writes PEM texts, makes TLS contexts, and replaces the JDK's AES-GCM and SHA-256 by those of the
+/// host's OpenSSL.
 ///
 /// The JDK's own are slow without the second compiler (C2). Start at [OpenSsl#use].
 ///

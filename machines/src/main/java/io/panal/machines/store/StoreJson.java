@@ -1,12 +1,11 @@
 package io.panal.machines.store;
 
 import io.panal.core.codec.JsonTrees;
+import io.panal.core.codec.JsonWriter;
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.ObjectReadContext;
-import tools.jackson.core.io.JsonStringEncoder;
 import tools.jackson.core.json.JsonFactory;
 
 /// The JSON files of machines, as the maps and lists of [JsonTrees].
@@ -52,46 +51,6 @@ public final class StoreJson {
 
     /// Writes JSON with an indentation of four spaces, as docker-machine does.
     public static String pretty(Object value) {
-        var out = new StringBuilder();
-        write(out, value, "\n");
-        return out.toString();
-    }
-
-    private static void write(StringBuilder out, Object value, String newLine) {
-        switch (value) {
-            case Map<?, ?> map -> {
-                var deeper = newLine + "    ";
-                var separator = "";
-                out.append('{');
-                for (var entry : map.entrySet()) {
-                    out.append(separator).append(deeper);
-                    quote(out, entry.getKey().toString());
-                    out.append(": ");
-                    write(out, entry.getValue(), deeper);
-                    separator = ",";
-                }
-                out.append(map.isEmpty() ? "" : newLine).append('}');
-            }
-            case List<?> list -> {
-                var deeper = newLine + "    ";
-                var separator = "";
-                out.append('[');
-                for (var element : list) {
-                    out.append(separator).append(deeper);
-                    write(out, element, deeper);
-                    separator = ",";
-                }
-                out.append(list.isEmpty() ? "" : newLine).append(']');
-            }
-            case Number number -> out.append(number);
-            case Boolean bool -> out.append(bool);
-            default -> quote(out, value.toString());
-        }
-    }
-
-    private static void quote(StringBuilder out, String text) {
-        out.append('"')
-                .append(JsonStringEncoder.getInstance().quoteAsCharArray(text))
-                .append('"');
+        return new JsonWriter("    ", false).write(value);
     }
 }

@@ -24,7 +24,7 @@ public final class DaemonProbe {
     /// @param certificates a directory with ca.pem, cert.pem and key.pem
     public static DaemonProbe with(Path certificates) throws IOException {
         TrialHandshake.prepare();
-        return new DaemonProbe(Contexts.of(certificates, "cert.pem", "key.pem"));
+        return new DaemonProbe(MachineAuthority.context(certificates, "cert.pem", "key.pem"));
     }
 
     /// The body of `GET path`.

@@ -1,26 +1,26 @@
 package io.panal.machines.tls;
 
-import java.io.ByteArrayInputStream;
+import io.panal.kernel.crypto.Pem;
+import io.panal.kernel.crypto.TlsContexts;
+import io.panal.machines.store.MachineStorage;
 import java.io.IOException;
 import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.security.GeneralSecurityException;
-import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.security.SecureRandom;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
-import java.security.spec.PKCS8EncodedKeySpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Date;
 import java.util.List;
 import java.util.Optional;
+import javax.net.ssl.SSLContext;
 import org.bouncycastle.asn1.x500.X500Name;
 import org.bouncycastle.asn1.x509.BasicConstraints;
 import org.bouncycastle.asn1.x509.ExtendedKeyUsage;
@@ -59,7 +59,9 @@ public final class MachineAuthority {
                 found(directory);
             }
             var authority = new MachineAuthority(
-                    directory, certificate(directory.resolve("ca.pem")), privateKey(directory.resolve("ca-key.pem")));
+                    directory,
+                    Pem.certificates(directory.resolve("ca.pem")).getFirst(),
+                    Pem.key(Files.readString(directory.resolve("ca-key.pem"))));
             if (!Files.exists(directory.resolve("cert.pem"))) {
                 authority.give(
                         new Wanted("client", KeyPurposeId.id_kp_clientAuth, Optional.empty()),
@@ -113,8 +115,8 @@ public final class MachineAuthority {
                     false,
                     wanted.alternatives().orElseThrow());
         }
-        PemFiles.write(keyFile, "PRIVATE KEY", pair.getPrivate().getEncoded());
-        PemFiles.write(certificateFile, "CERTIFICATE", signed(builder, key));
+        write(keyFile, "PRIVATE KEY", pair.getPrivate().getEncoded());
+        write(certificateFile, "CERTIFICATE", signed(builder, key));
     }
 
     private static void found(Path directory) throws IOException, GeneralSecurityException, OperatorCreationException {
@@ -123,11 +125,8 @@ public final class MachineAuthority {
         var builder = builder(new X500Name("CN=" + name), name, pair);
         builder.addExtension(Extension.basicConstraints, true, new BasicConstraints(0));
         builder.addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign | KeyUsage.cRLSign));
-        PemFiles.write(
-                directory.resolve("ca-key.pem"),
-                "PRIVATE KEY",
-                pair.getPrivate().getEncoded());
-        PemFiles.write(directory.resolve("ca.pem"), "CERTIFICATE", signed(builder, pair.getPrivate()));
+        write(directory.resolve("ca-key.pem"), "PRIVATE KEY", pair.getPrivate().getEncoded());
+        write(directory.resolve("ca.pem"), "CERTIFICATE", signed(builder, pair.getPrivate()));
     }
 
     private static X509v3CertificateBuilder builder(X500Name issuer, String commonName, KeyPair pair) {
@@ -153,12 +152,16 @@ public final class MachineAuthority {
         return generator.generateKeyPair();
     }
 
-    static X509Certificate certificate(Path file) throws IOException, GeneralSecurityException {
-        return (X509Certificate) CertificateFactory.getInstance("X.509")
-                .generateCertificate(new ByteArrayInputStream(PemFiles.read(file)));
+    private static void write(Path file, String label, byte[] content) throws IOException {
+        MachineStorage.writeWhole(file, Pem.text(label, content));
     }
 
-    static PrivateKey privateKey(Path file) throws IOException, GeneralSecurityException {
-        return KeyFactory.getInstance("EC").generatePrivate(new PKCS8EncodedKeySpec(PemFiles.read(file)));
+    /// TLS that trusts one authority and presents one certificate.
+    ///
+    /// @param directory contains `ca.pem` and the two files
+    static SSLContext context(Path directory, String certificate, String key) throws IOException {
+        return TlsContexts.of(
+                Optional.of(TlsContexts.keys(directory.resolve(certificate), directory.resolve(key))),
+                TlsContexts.trusting(Pem.certificates(directory.resolve("ca.pem"))));
     }
 }

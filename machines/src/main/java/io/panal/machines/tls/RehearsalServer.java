@@ -38,8 +38,8 @@ public final class RehearsalServer implements AutoCloseable {
 
     /// @param certificates a directory written by [MachineAuthority#certify]
     public static RehearsalServer start(Path certificates, Conversation conversation) throws IOException {
-        SSLServerSocketFactory factory =
-                Contexts.of(certificates, "server.pem", "server-key.pem").getServerSocketFactory();
+        SSLServerSocketFactory factory = MachineAuthority.context(certificates, "server.pem", "server-key.pem")
+                .getServerSocketFactory();
         var socket = (SSLServerSocket) factory.createServerSocket(0, 1, InetAddress.getLoopbackAddress());
         socket.setNeedClientAuth(true);
         var server = new RehearsalServer(socket, conversation);

@@ -1,8 +1,6 @@
 package io.panal.network.local;
 
-import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
+import io.panal.core.Hashes;
 import java.security.SecureRandom;
 import java.util.HexFormat;
 
@@ -21,12 +19,6 @@ public final class NetworkIds {
 
     /// The id that belongs to a name, for example of a built-in network. It is the same on each host.
     public static String derived(String name) {
-        try {
-            byte[] hash =
-                    MessageDigest.getInstance("SHA-256").digest(("network " + name).getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(hash);
-        } catch (NoSuchAlgorithmException impossible) {
-            throw new IllegalStateException("every Java has SHA-256", impossible);
-        }
+        return Hashes.hex("network " + name);
     }
 }

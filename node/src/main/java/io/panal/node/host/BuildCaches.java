@@ -1,19 +1,16 @@
 package io.panal.node.host;
 
 import io.panal.containers.build.Build;
+import io.panal.core.Hashes;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -69,7 +66,7 @@ public final class BuildCaches {
 
     /// Waits until the cache is free for the requested kind of sharing.
     Use use(Build.Mount.Cache wanted) throws IOException, InterruptedException {
-        Use use = new Use(claimed(hash(wanted.id()), wanted.sharing()));
+        Use use = new Use(claimed(Hashes.hex(wanted.id()), wanted.sharing()));
         try {
             if (!Files.exists(use.files())) {
                 make(wanted, use.files());
@@ -122,15 +119,6 @@ public final class BuildCaches {
             }
         } finally {
             delete(begun);
-        }
-    }
-
-    private static String hash(String id) {
-        try {
-            byte[] hash = MessageDigest.getInstance("SHA-256").digest(id.getBytes(StandardCharsets.UTF_8));
-            return HexFormat.of().formatHex(hash);
-        } catch (NoSuchAlgorithmException absent) {
-            throw new IllegalStateException("every Java has SHA-256", absent);
         }
     }
 

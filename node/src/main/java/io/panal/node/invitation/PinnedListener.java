@@ -4,6 +4,7 @@ import io.panal.consensus.identity.Authority;
 import io.panal.consensus.identity.NodeName;
 import io.panal.consensus.identity.NodeRole;
 import io.panal.consensus.identity.SigningRequest;
+import io.panal.core.Hashes;
 import io.panal.http.ClientLimits;
 import io.panal.http.Handler;
 import io.panal.http.HttpRefusal;
@@ -13,9 +14,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.NetworkInterface;
-import java.security.GeneralSecurityException;
 import java.security.KeyPair;
-import java.security.MessageDigest;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
@@ -76,13 +75,8 @@ final class PinnedListener implements Closeable {
     }
 
     private static String pin(X509Certificate certificate) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256")
-                    .digest(certificate.getPublicKey().getEncoded());
-            return "sha256//" + Base64.getEncoder().encodeToString(digest);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        byte[] digest = Hashes.sha256().digest(certificate.getPublicKey().getEncoded());
+        return "sha256//" + Base64.getEncoder().encodeToString(digest);
     }
 
     @Override

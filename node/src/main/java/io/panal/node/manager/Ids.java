@@ -1,8 +1,7 @@
 package io.panal.node.manager;
 
+import io.panal.core.Hashes;
 import java.math.BigInteger;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.security.PublicKey;
 import java.security.SecureRandom;
 
@@ -21,12 +20,8 @@ public final class Ids {
 
     /// Returns the id that belongs to a key: the first 128 bits of the key's SHA-256.
     public static String of(PublicKey key) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(key.getEncoded());
-            return written(new BigInteger(1, digest, 0, BITS / Byte.SIZE));
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        byte[] digest = Hashes.sha256().digest(key.getEncoded());
+        return written(new BigInteger(1, digest, 0, BITS / Byte.SIZE));
     }
 
     private static String written(BigInteger number) {

@@ -6,12 +6,11 @@ import static java.lang.System.Logger.Level.WARNING;
 import io.panal.consensus.identity.CertificateFiles;
 import io.panal.consensus.identity.EncryptionKey;
 import io.panal.consensus.identity.Identity;
+import io.panal.core.Hashes;
 import io.panal.core.model.Cluster;
 import io.panal.core.store.View;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
@@ -91,12 +90,8 @@ public final class KeyLock implements AutoCloseable {
 
     /// Distinguishes unlock keys without revealing them.
     private static long purpose(EncryptionKey key) {
-        try {
-            byte[] digest = MessageDigest.getInstance("SHA-256").digest(key.encoded());
-            return ByteBuffer.wrap(digest).getLong();
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
+        byte[] digest = Hashes.sha256().digest(key.encoded());
+        return ByteBuffer.wrap(digest).getLong();
     }
 
     @Override

@@ -95,7 +95,7 @@ public final class SwarmKeys implements KeyMaker {
             return Optional.empty();
         }
         try {
-            Authority given = Authority.read(certificate, Pem.normalKey(key));
+            Authority given = Authority.read(certificate, key);
             checkRoot(given.certificate());
             return Optional.of(given);
         } catch (IOException unreadable) {

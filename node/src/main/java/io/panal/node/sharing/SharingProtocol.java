@@ -3,17 +3,15 @@ package io.panal.node.sharing;
 import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.NodeName;
 import io.panal.images.client.OwnRegistry;
+import io.panal.kernel.crypto.TlsContexts;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.Socket;
-import java.security.GeneralSecurityException;
 import java.util.List;
-import javax.net.ssl.KeyManager;
-import javax.net.ssl.SSLContext;
+import java.util.Optional;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
-import javax.net.ssl.TrustManager;
 
 /// The protocol for fetching a piece: TLS 1.3 with both nodes' certificates, and one piece for each connection. The
 /// client sends a digest and an offset; the server answers with the number of bytes and the bytes, or with the reason
@@ -27,13 +25,7 @@ final class SharingProtocol {
     private SharingProtocol() {}
 
     static SSLSocketFactory sockets(Identity identity) {
-        try {
-            SSLContext context = SSLContext.getInstance("TLS");
-            context.init(new KeyManager[] {identity.keys()}, new TrustManager[] {identity.anyNode()}, null);
-            return context.getSocketFactory();
-        } catch (GeneralSecurityException impossible) {
-            throw new IllegalStateException("TLS cannot be set up", impossible);
-        }
+        return TlsContexts.of(Optional.of(identity.keys()), identity.anyNode()).getSocketFactory();
     }
 
     /// @return the other node's name

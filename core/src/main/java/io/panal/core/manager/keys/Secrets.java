@@ -1,8 +1,8 @@
 package io.panal.core.manager.keys;
 
+import io.panal.core.Hashes;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 
 /// Generates keys of 256 bits. The same seed gives the same keys. A generated key, or this object's present state,
@@ -26,13 +26,9 @@ public final class Secrets {
     }
 
     private static byte[] digest(byte[] content, byte purpose) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            digest.update(content);
-            digest.update(purpose);
-            return digest.digest();
-        } catch (NoSuchAlgorithmException missing) {
-            throw new IllegalStateException("every Java has SHA-256", missing);
-        }
+        MessageDigest digest = Hashes.sha256();
+        digest.update(content);
+        digest.update(purpose);
+        return digest.digest();
     }
 }

@@ -1,12 +1,12 @@
-package io.panal.cli.json;
+package io.panal.core.codec;
 
 import java.math.BigDecimal;
 import java.util.Collection;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/// Writes one tree.
-final class Writer {
+/// Writes one tree of [JsonTrees] as Go's `encoding/json` does.
+public final class JsonWriter {
     private static final String HEXADECIMAL = "0123456789abcdef";
 
     private final StringBuilder out = new StringBuilder();
@@ -15,12 +15,12 @@ final class Writer {
     private int depth;
 
     /// @param escapesMarkup whether `<`, `>` and `&` are escaped
-    Writer(String indentation, boolean escapesMarkup) {
+    public JsonWriter(String indentation, boolean escapesMarkup) {
         this.indentation = indentation;
         this.escapesMarkup = escapesMarkup;
     }
 
-    String write(@Nullable Object value) {
+    public String write(@Nullable Object value) {
         value(value);
         return out.toString();
     }

@@ -1,0 +1,108 @@
+package io.panal.kernel.crypto;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
+import java.security.PrivateKey;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.TrustManagerFactory;
+import javax.net.ssl.X509ExtendedTrustManager;
+import javax.net.ssl.X509TrustManager;
+
+/// Makes the JDK's TLS contexts from keys and certificates.
+public final class TlsContexts {
+    private static final char[] NO_PASSWORD = {};
+
+    private TlsContexts() {}
+
+    /// @param keys empty to present no certificate
+    public static SSLContext of(Optional<KeyManager> keys, TrustManager trust) {
+        try {
+            SSLContext context = SSLContext.getInstance("TLS");
+            context.init(keys.stream().toArray(KeyManager[]::new), new TrustManager[] {trust}, null);
+            return context;
+        } catch (GeneralSecurityException impossible) {
+            throw new IllegalStateException("every Java has TLS", impossible);
+        }
+    }
+
+    /// Presents the certificates of one PEM file, with the key of another.
+    public static KeyManager keys(Path chain, Path key) throws IOException {
+        return keys(Pem.certificates(chain), Pem.key(Files.readString(key)));
+    }
+
+    public static KeyManager keys(List<X509Certificate> chain, PrivateKey key) throws IOException {
+        try {
+            KeyStore store = emptyStore();
+            store.setKeyEntry("own", key, NO_PASSWORD, chain.toArray(X509Certificate[]::new));
+            var factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+            factory.init(store, NO_PASSWORD);
+            return factory.getKeyManagers()[0];
+        } catch (GeneralSecurityException refused) {
+            throw new IOException("the key cannot be used for TLS: " + refused.getMessage(), refused);
+        }
+    }
+
+    /// Accepts the certificates that one of these roots has signed.
+    public static X509TrustManager trusting(List<X509Certificate> roots) {
+        try {
+            KeyStore store = emptyStore();
+            for (X509Certificate root : roots) {
+                store.setCertificateEntry("root-" + store.size(), root);
+            }
+            var factory = TrustManagerFactory.getInstance("PKIX");
+            factory.init(store);
+            return (X509TrustManager) factory.getTrustManagers()[0];
+        } catch (GeneralSecurityException | IOException impossible) {
+            throw new IllegalStateException("could not hold the trusted roots in memory", impossible);
+        }
+    }
+
+    /// Accepts any certificate. Only for users who have asked for that: insecure registries, and `--tls` without
+    /// `--tlsverify`.
+    public static TrustManager trustingAnyone() {
+        return new Anyone();
+    }
+
+    /// The default type PKCS12 would encrypt the key in ten thousand rounds, which takes longer than a handshake.
+    private static KeyStore emptyStore() throws IOException, GeneralSecurityException {
+        KeyStore store = KeyStore.getInstance("JKS");
+        store.load(null, NO_PASSWORD);
+        return store;
+    }
+
+    private static final class Anyone extends X509ExtendedTrustManager {
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) {}
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) {}
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) {}
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) {}
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String type) {}
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String type) {}
+
+        @Override
+        public X509Certificate[] getAcceptedIssuers() {
+            return new X509Certificate[0];
+        }
+    }
+}
