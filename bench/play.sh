@@ -22,11 +22,11 @@ play ls >/dev/null # builds what is not built yet
 begin=$(now)
 play --listen "127.0.0.1:$port" >"$directory.log" 2>&1 &
 server=$!
-until curl -fs -o /dev/null "$url/"; do sleep 0.02; done
+until token=$(grep -o 'token=.*' "$directory.log") && curl -fs -o /dev/null "$url/"; do sleep 0.02; done
 row "from panal play to its page" $((($(now) - begin) / 1000000)) ms
 
 begin=$(now)
-key=$(curl -fs -d '{"template":"3-managers-2-workers"}' "$url/api/sessions" | sed 's/.*"key":"\([^"]*\)".*/\1/')
+key=$(curl -fs -d '{"template":"3-managers-2-workers"}' "$url/api/sessions?$token" | sed 's/.*"key":"\([^"]*\)".*/\1/')
 until curl -fs "$url/api/sessions/$key" | grep -q '"state":"ready"'; do sleep 0.05; done
 row "3 managers and 2 workers, formed and ready" $((($(now) - begin) / 1000000)) ms
 note=$(curl -fs "$url/api/sessions/$key" | sed 's/.*"note":"\([^"]*\)".*/\1/')

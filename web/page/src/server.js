@@ -1,6 +1,17 @@
 // The two ways to the server: a question with its answer, and a connection that lasts.
 import { signal } from '@preact/signals';
 
+// The link's token stays in this origin's storage, and leaves the address bar. A cookie would go to all ports of the host.
+const given = new URL(location.href).searchParams.get('token');
+if (given) {
+    localStorage.setItem('panal.token', given);
+    history.replaceState(null, '', location.pathname);
+}
+const token = () => encodeURIComponent(localStorage.getItem('panal.token') ?? '');
+
+/** The header that says who asks. */
+export const authorization = () => ({ Authorization: 'Bearer ' + token() });
+
 /** An answer that is an error; `status` is 0 when the server was not reached. */
 export class Refusal extends Error {
     /** @param {number} status @param {string} message */
@@ -29,7 +40,7 @@ export async function ask(method, path, body) {
         answer = await fetch(path, {
             method,
             body: isPlain ? JSON.stringify(body) : /** @type {BodyInit | undefined} */ (body),
-            headers: isPlain ? { 'Content-Type': 'application/json' } : {},
+            headers: { ...authorization(), ...(isPlain ? { 'Content-Type': 'application/json' } : {}) },
         });
         text = await answer.text();
     } catch (unreachable) {
@@ -81,6 +92,7 @@ export function connect(path, onMessage, more = {}) {
     function open() {
         const url = new URL(typeof path === 'string' ? path : path(), location.href);
         url.protocol = url.protocol.replace('http', 'ws');
+        url.searchParams.set('token', token());
         const mine = (socket = new WebSocket(url));
         mine.binaryType = 'arraybuffer';
         mine.onopen = () => {

@@ -1,5 +1,5 @@
-// Chromium without a window, for the tests. PANAL_PLAY is the address of a server that runs, such as
-// http://127.0.0.1:8880; CHROMIUM names another browser than Debian's.
+// Chromium without a window, for the tests. PANAL_PLAY is the link that a running server printed, such as
+// http://127.0.0.1:8880/?token=...; CHROMIUM names another browser than Debian's.
 import { strict as assert } from 'node:assert';
 import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
@@ -16,7 +16,7 @@ const READY_MS = 180_000;
  * @param {import('playwright-core').BrowserContextOptions} [options]
  */
 export async function openBrowser(options) {
-    assert.ok(server, 'PANAL_PLAY is not set: it is the address of a server that runs');
+    assert.ok(server, 'PANAL_PLAY is not set: it is the link that a running server printed');
     const browser = await chromium.launch({
         executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',
         args: ['--disable-quic', '--disable-component-update', '--disable-sync'],
@@ -28,6 +28,7 @@ export async function openBrowser(options) {
     const errors = [];
     page.on('pageerror', (error) => errors.push(String(error.stack)));
     page.on('console', (line) => line.type() === 'error' && errors.push(line.text()));
+    await page.goto(server);
     return {
         page,
         async close() {

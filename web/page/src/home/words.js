@@ -25,7 +25,7 @@ addWords({
     'home.fullWhat': ['Try again when a session has ended, or use fewer machines.', 'Prueba de nuevo cuando termine una sesión, o usa menos máquinas.'],
     'home.licences': ['Licences', 'Licencias'],
     'home.noRight': ['You need an invitation', 'Necesitas una invitación'],
-    'home.noRightWhat': ['Your teacher has a link to this server. Open it, or paste it here.', 'Tu profesor tiene un enlace a este servidor. Ábrelo, o pégalo aquí.'],
+    'home.noRightWhat': ['Open the link that panal play printed or your teacher gave you, or paste it here.', 'Abre el enlace que mostró panal play o que te dio tu profesor, o pégalo aquí.'],
     'home.token': ['Link or token', 'Enlace o token'],
     'home.enter': ['Enter', 'Entrar'],
 });

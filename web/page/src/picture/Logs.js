@@ -4,7 +4,7 @@ import { useSignal } from '@preact/signals';
 import { Button } from '../parts/Button.js';
 import { Dialog } from '../parts/dialogs.js';
 import { html } from '../parts/html.js';
-import { ask } from '../server.js';
+import { authorization } from '../server.js';
 import { say } from '../words.js';
 import { engineOf } from './engine.js';
 import { openFrames } from './frames.js';
@@ -23,13 +23,15 @@ const NEAR_END = 40;
  */
 async function follow(scope, of, onLines, signal) {
     const path = `${engineOf(scope)}/${of.kind}s/${of.id}`;
-    const about = await ask('GET', path);
-    const spec = of.kind === 'service' ? about.Spec.TaskTemplate : about.Spec;
-    const answer = await fetch(path + '/logs?follow=1&stdout=1&stderr=1&details=1&tail=300', { signal });
+    const answer = await fetch(path + '/logs?follow=1&stdout=1&stderr=1&details=1&tail=300', { signal, headers: authorization() });
     if (!answer.ok || !answer.body) throw new Error(await answer.text());
-    const lines = openFrames(Boolean(spec.ContainerSpec?.TTY));
     const reader = answer.body.getReader();
-    for (let part = await reader.read(); !part.done; part = await reader.read()) onLines(lines(part.value));
+    let lines;
+    for (let part = await reader.read(); !part.done; part = await reader.read()) {
+        // A frame begins with its stream's number, a terminal's line with its details.
+        lines ??= openFrames(part.value[0] > 3);
+        onLines(lines(part.value));
+    }
 }
 
 /**

@@ -12,7 +12,7 @@ import java.io.IOException;
 final class DashboardCommand implements Subcommand.Action {
     private static final String OPTIONS = """
             -H, --host list      A manager's engine, of Panal or Docker; repeat it to name several, of which any may answer (default the engine of other commands)
-            --listen string      Address of the page; with TLS and tokens if other hosts can reach it (default "127.0.0.1:8881")
+            --listen string      Address of the page; with TLS if other hosts can reach it (default "127.0.0.1:8881")
             --read-only          Refuse all changes to the cluster
             --tls                Use TLS to the engine; implied by --tlsverify
             --tlscacert string   Trust engines with certificates signed only by this CA

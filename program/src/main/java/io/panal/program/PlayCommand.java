@@ -16,7 +16,7 @@ final class PlayCommand implements Subcommand.Action {
             --disk-size string   Disk of each machine in MB, or with a unit (default "8g")
             --duration duration  Time until a session ends, such as 90m (default "4h")
             --lessons string     Directory with your own courses in Killercoda's format
-            --listen string      Address of the server; with TLS and tokens if other hosts can reach it (default "127.0.0.1:8880")
+            --listen string      Address of the server; with TLS if other hosts can reach it (default "127.0.0.1:8880")
             --machines uint      Maximum number of machines in a session (default 5)
             --memory string      Memory that all machines of a session may use together, such as 4g (default all)
             --tlscert string     Certificate of the server (default a self-signed one)

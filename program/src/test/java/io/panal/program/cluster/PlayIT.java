@@ -24,7 +24,8 @@ class PlayIT {
     /// Two of these tests run whole lessons.
     private static final Duration WHOLE_LESSONS = Duration.ofMinutes(15);
     private static final Path PAGE = Path.of("..", "web", "page");
-    private static final Pattern GREETING = Pattern.compile("The playground is open: (http://127\\.0\\.0\\.1:\\d+)/");
+    private static final Pattern GREETING =
+            Pattern.compile("The playground is open: (http://127\\.0\\.0\\.1:\\d+/\\?token=[\\w-]{22})");
 
     private Path directory;
 
@@ -98,7 +99,12 @@ class PlayIT {
         Process again = serve(log);
         try {
             String url = awaitGreeting(log);
-            assertThat(Commands.run("curl", "-s", url + "/api/sessions").must())
+            assertThat(Commands.run("curl", "-s", url.replaceFirst("[?].*", "api/sessions"))
+                            .must())
+                    .as("root on 127.0.0.1, without the token")
+                    .contains("only a teacher");
+            assertThat(Commands.run("curl", "-s", url.replace("/?", "/api/sessions?"))
+                            .must())
                     .contains("\"name\":\"session %s\"".formatted(number), "\"state\":\"running\"");
         } finally {
             again.destroy();

@@ -3,7 +3,6 @@ package io.panal.web.cluster;
 import io.panal.cli.client.DaemonAddress;
 import io.panal.cli.client.HttpConnection;
 import io.panal.cli.client.Response;
-import io.panal.core.api.Query;
 import io.panal.http.Exchange;
 import io.panal.http.HttpRefusal;
 import java.io.IOException;
@@ -12,7 +11,6 @@ import java.io.OutputStream;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
 import java.util.regex.Pattern;
 
 /// Forwards the page's requests to an Engine API: method, path, parameters and both bodies.
@@ -22,12 +20,9 @@ public final class EngineProxy {
     /// The HTTP methods of the Engine API.
     public static final List<String> METHODS = List.of("GET", "HEAD", "POST", "PUT", "DELETE");
 
-    private static final Pattern VERSION = Pattern.compile("/v[0-9]+\\.[0-9]+(?=/)");
-
-    /// Requests that show the cluster's state. Join tokens, the unlock key, configs and containers' files are
-    /// excluded, because some of them would allow a reader to change things.
-    private static final Set<String> READABLE =
-            Set.of("_ping", "events", "info", "networks", "nodes", "services", "tasks", "version");
+    /// All that a reader may ask of the engine. The picture shows the rest, field by field: the engine's own objects
+    /// contain the environment of services, in their specs, previous specs, tasks and labels.
+    private static final Pattern LOGS = Pattern.compile("(/v[0-9.]+)?/(services|tasks)/\\w[\\w.-]*/logs(\\?.*)?");
 
     private static final List<String> REQUEST_HEADERS =
             List.of("Accept", "Content-Type", "X-Registry-Auth", "X-Registry-Config");
@@ -64,18 +59,10 @@ public final class EngineProxy {
         }
     }
 
-    /// @throws Refusal 403 for requests that a reader may not make: everything except `GET` and `HEAD`, and
-    /// everything beyond the cluster's state
-    public static void refuseChange(String method, String target) throws HttpRefusal {
-        if (!method.equals("GET") && !method.equals("HEAD")) {
-            throw new HttpRefusal(403, "you may view this cluster, but not change it");
-        }
-        String path = VERSION.matcher(target.split("\\?", 2)[0]).replaceFirst("");
-        String[] segments = path.split("/", -1);
-        boolean isPlain =
-                List.of(segments).stream().noneMatch(part -> Query.decode(part).matches("\\.\\.?"));
-        if (segments.length < 2 || !isPlain || !READABLE.contains(segments[1])) {
-            throw new HttpRefusal(403, "read-only users have no access to " + path);
+    /// @throws HttpRefusal 403 for requests that a reader may not make
+    public static void requireLogs(String method, String target) throws HttpRefusal {
+        if (!method.equals("GET") || !LOGS.matcher(target).matches()) {
+            throw new HttpRefusal(403, "you may view this cluster's picture and logs, but nothing else");
         }
     }
 

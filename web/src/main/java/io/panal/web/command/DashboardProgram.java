@@ -25,13 +25,13 @@ public final class DashboardProgram {
                 managers, arguments.isOn("read-only"), new DockerClient(session.variable("PATH")));
         Path directory = Files.createDirectories(Path.of(session.variable("HOME"), ".panal", "dashboard"));
         var address = PageAddress.address(arguments, "127.0.0.1:8881");
-        var entrance = PageAddress.of(address, session, directory, Optional.empty());
+        var entrance = PageAddress.of(address, directory, Optional.empty());
         PageFiles pages = PageFiles.of(Path.of(session.variable("PANAL_HOME"), "page"));
         var over = new CountDownLatch(1);
         Runtime.getRuntime().addShutdownHook(new Thread(over::countDown, "interrupted"));
         try (var server = new DashboardServer(cluster, entrance.guard(), pages)) {
             int port = server.listen(address, entrance.tls()).getPort();
-            greet(session, entrance.url(port), entrance.guard(), managers);
+            greet(session, entrance, port, managers);
             over.await();
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
@@ -39,17 +39,15 @@ public final class DashboardProgram {
         return 0;
     }
 
-    private static void greet(Session session, String url, Guard guard, List<DaemonAddress> managers) {
+    private static void greet(Session session, PageAddress entrance, int port, List<DaemonAddress> managers)
+            throws IOException {
+        Guard.Tokens tokens = entrance.guard().tokens();
         String names =
                 String.join(", ", managers.stream().map(DaemonAddress::name).toList());
-        session.out().println("The dashboard of %s is open: %s".formatted(names, url));
-        guard.tokens().ifPresent(tokens -> greet(session, url, tokens));
+        session.out()
+                .println("The dashboard of %s is open: %s".formatted(names, entrance.link(port, tokens.teacher())));
+        session.out().println("  only to view it: " + entrance.link(port, tokens.student()));
         session.out().println("Press Ctrl-C to end it.");
         session.out().flush();
-    }
-
-    private static void greet(Session session, String url, Guard.Tokens tokens) {
-        session.out().println("  to change the cluster: %s?token=%s".formatted(url, tokens.teacher()));
-        session.out().println("  only to view it:       %s?token=%s".formatted(url, tokens.student()));
     }
 }

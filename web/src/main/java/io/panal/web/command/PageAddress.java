@@ -2,7 +2,6 @@ package io.panal.web.command;
 
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandFailure;
-import io.panal.cli.command.Session;
 import io.panal.http.Tls;
 import io.panal.machines.store.MachineStorage;
 import io.panal.machines.tls.MachineAuthority;
@@ -16,13 +15,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Base64;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
-/// The address of a page, and who may use it: on the loopback the user of this program, elsewhere everybody who has
-/// a link with a token, over TLS.
+/// The address of a page, and who may use it: everybody who has a link with a token.
 ///
 /// @param tls present if other hosts can reach the address
 record PageAddress(InetSocketAddress address, Guard guard, Optional<Tls> tls) {
@@ -31,8 +27,7 @@ record PageAddress(InetSocketAddress address, Guard guard, Optional<Tls> tls) {
     /// @param arguments with the option `listen`, and optionally `tlscert` and `tlskey` for the server
     /// @param usual the default address
     /// @param directory for tokens and a certificate
-    static PageAddress of(Arguments arguments, Session session, String usual, Path directory)
-            throws CommandFailure, IOException {
+    static PageAddress of(Arguments arguments, String usual, Path directory) throws CommandFailure, IOException {
         if (arguments.has("tlscert") != arguments.has("tlskey")) {
             throw CommandFailure.because("--tlscert and --tlskey must be given together");
         }
@@ -40,28 +35,27 @@ record PageAddress(InetSocketAddress address, Guard guard, Optional<Tls> tls) {
                 ? Optional.of(new Tls(
                         Optional.empty(), Path.of(arguments.text("tlscert")), Path.of(arguments.text("tlskey"))))
                 : Optional.empty();
-        return of(address(arguments, usual), session, directory, own);
+        return of(address(arguments, usual), directory, own);
     }
 
     /// @param own the user's server certificate, instead of a self-signed one
-    static PageAddress of(InetSocketAddress address, Session session, Path directory, Optional<Tls> own)
-            throws IOException {
+    static PageAddress of(InetSocketAddress address, Path directory, Optional<Tls> own) throws IOException {
         if (address.getAddress().isLoopbackAddress()) {
-            return new PageAddress(address, new Guard(users(session), Optional.empty(), false), Optional.empty());
+            // Any user can take this port when the server has ended, and then gets the token from open pages.
+            return new PageAddress(address, new Guard(new Guard.Tokens(token(), token()), false), Optional.empty());
         }
         Tls tls = own.isPresent() ? own.orElseThrow() : certified(directory.resolve("tls"), address);
-        return new PageAddress(
-                address, new Guard(users(session), Optional.of(tokens(directory)), true), Optional.of(tls));
+        return new PageAddress(address, new Guard(tokens(directory), true), Optional.of(tls));
     }
 
-    /// The URL for a browser.
+    /// The URL for a browser that has this token.
     ///
     /// @param port on which the server listens, because the address may leave the choice to it
-    String url(int port) throws UnknownHostException {
+    String link(int port, String token) throws UnknownHostException {
         String host = address.getAddress().isAnyLocalAddress()
                 ? InetAddress.getLocalHost().getHostName()
                 : address.getHostString();
-        return "%s://%s:%d/".formatted(guard.isTls() ? "https" : "http", host, port);
+        return "%s://%s:%d/?token=%s".formatted(guard.isTls() ? "https" : "http", host, port, token);
     }
 
     static InetSocketAddress address(Arguments arguments, String usual) throws CommandFailure {
@@ -77,19 +71,6 @@ record PageAddress(InetSocketAddress address, Guard guard, Optional<Tls> tls) {
         } catch (UnknownHostException unknown) {
             throw arguments.invalid("listen", text, "no host has this name");
         }
-    }
-
-    /// Root, who runs this program, and the user who called sudo.
-    private static Set<Integer> users(Session session) throws IOException {
-        var users = new HashSet<Integer>(List.of(0));
-        users.add((Integer) Files.getAttribute(Path.of("/proc/self"), "unix:uid"));
-        for (String variable : List.of("SUDO_UID", "PKEXEC_UID")) {
-            String id = session.variable(variable);
-            if (id.matches("\\d{1,9}")) {
-                users.add(Integer.valueOf(id));
-            }
-        }
-        return users;
     }
 
     private static Tls certified(Path directory, InetSocketAddress address) throws IOException {

@@ -13,7 +13,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 
 /// `panal play` without a subcommand: serves until it is interrupted.
@@ -33,7 +32,7 @@ final class Serving {
 
     int run() throws CommandFailure, IOException {
         Path directory = playground.directory();
-        var entrance = PageAddress.of(arguments, session, "127.0.0.1:8880", directory);
+        var entrance = PageAddress.of(arguments, "127.0.0.1:8880", directory);
         PageFiles pages = PageFiles.of(Path.of(session.variable("PANAL_HOME"), "page"));
         var lessons = new ArrayList<>(List.of(Path.of(session.variable("PANAL_HOME"), "examples", "lessons")));
         if (arguments.has("lessons")) {
@@ -65,16 +64,10 @@ final class Serving {
     }
 
     private void greet(PageAddress entrance, int port) throws IOException {
-        String url = entrance.url(port);
-        Optional<Guard.Tokens> tokens = entrance.guard().tokens();
-        session.out().println("The playground is open: " + url);
-        if (tokens.isPresent()) {
-            session.out()
-                    .println("  for you:      %s?token=%s"
-                            .formatted(url, tokens.orElseThrow().teacher()));
-            session.out()
-                    .println("  for students: %s?token=%s"
-                            .formatted(url, tokens.orElseThrow().student()));
+        Guard.Tokens tokens = entrance.guard().tokens();
+        session.out().println("The playground is open: " + entrance.link(port, tokens.teacher()));
+        if (entrance.guard().isTls()) {
+            session.out().println("That link is only for you. For students: " + entrance.link(port, tokens.student()));
             session.out()
                     .println("Students are root in their machines, which share this host's kernel:"
                             + " give the links only to people whom you would let use this host.");

@@ -65,7 +65,6 @@ public final class PageFiles {
         String name = isFile ? exchange.path() : INDEX;
         Path file = Optional.ofNullable(files.get(name)).orElseThrow();
         exchange.answerHeader("Content-Security-Policy", POLICY);
-        exchange.answerHeader("X-Content-Type-Options", "nosniff");
         exchange.answerHeader("Referrer-Policy", "no-referrer");
         // Except for the page itself, file names contain a hash of their content.
         exchange.answerHeader("Cache-Control", name.equals(INDEX) ? "no-cache" : "public, max-age=31536000, immutable");

@@ -43,7 +43,7 @@ public final class DashboardServer implements Closeable {
     private final Router router = new Router(call -> {
         throw new HttpRefusal(404, "there is no %s %s".formatted(call.exchange().method(), call.path()));
     });
-    private final HttpServer server = new HttpServer(this::answer, ClientLimits.standard(), Map.of());
+    private final HttpServer server = new HttpServer(this::answer, ClientLimits.standard(), Guard.HEADERS);
 
     /// The cluster to show.
     ///
@@ -80,20 +80,20 @@ public final class DashboardServer implements Closeable {
         guard.check(exchange);
         if (exchange.path().startsWith("/api/")) {
             if (guard.role(exchange) == VisitorRole.NONE) {
-                throw new HttpRefusal(401, "this dashboard belongs to somebody else: ask its owner for a link");
+                throw new HttpRefusal(
+                        401, "the token is missing or no longer valid: open the link that panal dashboard printed");
             }
-            exchange.answerHeader("Cache-Control", "no-store");
             router.handle(exchange);
-        } else if (exchange.path().equals("/") && exchange.query().text("token").isEmpty()) {
-            exchange.answerHeader("Location", "/cluster");
+        } else if (exchange.path().equals("/")) {
+            exchange.answerHeader("Location", "/cluster" + exchange.target().substring(1));
             exchange.respondEmpty(302);
-        } else if (!guard.takeToken(exchange)) {
+        } else {
             pages.answer(exchange);
         }
     }
 
     /// Users of the second link can only read.
-    private boolean isReader(Call call) throws IOException {
+    private boolean isReader(Call call) {
         return cluster.readOnly() || guard.role(call.exchange()) != VisitorRole.TEACHER;
     }
 
@@ -116,7 +116,7 @@ public final class DashboardServer implements Closeable {
     private void engine(Call call) throws IOException {
         String target = EngineProxy.after(call.exchange().target(), 3);
         if (isReader(call)) {
-            EngineProxy.refuseChange(call.exchange().method(), target);
+            EngineProxy.requireLogs(call.exchange().method(), target);
         }
         EngineProxy.pass(call.exchange(), target, managers.answering());
     }

@@ -26,7 +26,7 @@ public final class Gate {
         return playground;
     }
 
-    public VisitorRole role(Call call) throws IOException {
+    public VisitorRole role(Call call) {
         return guard.role(call.exchange());
     }
 

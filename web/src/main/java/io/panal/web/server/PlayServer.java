@@ -19,7 +19,6 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /// The playground's server, with the page and all calls that it uses.
@@ -33,7 +32,7 @@ public final class PlayServer implements Closeable {
     private final Router router = new Router(call -> {
         throw new HttpRefusal(404, "there is no %s %s".formatted(call.exchange().method(), call.path()));
     });
-    private final HttpServer server = new HttpServer(this::answer, ClientLimits.standard(), Map.of());
+    private final HttpServer server = new HttpServer(this::answer, ClientLimits.standard(), Guard.HEADERS);
     private final Forwarder forwarder;
     private final Gate gate;
     private final Thread expiry;
@@ -84,9 +83,8 @@ public final class PlayServer implements Closeable {
     private void answer(Exchange exchange) throws IOException {
         guard.check(exchange);
         if (exchange.path().startsWith("/api/")) {
-            exchange.answerHeader("Cache-Control", "no-store");
             router.handle(exchange);
-        } else if (!guard.takeToken(exchange)) {
+        } else {
             pages.answer(exchange);
         }
     }

@@ -45,15 +45,20 @@ class EngineProxyTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/v1.41/services?x=1", "/tasks", "/services/web/logs?stdout=1"})
-    void aReaderReadsTheCluster(String target) throws Exception {
-        EngineProxy.refuseChange("GET", target);
+    @ValueSource(strings = {"/v1.41/tasks/a1/logs", "/services/web/logs?stdout=1"})
+    void aReaderReadsLogs(String target) throws Exception {
+        EngineProxy.requireLogs("GET", target);
     }
 
     @ParameterizedTest
     @CsvSource({
         "POST,/services/create",
         "GET,/swarm",
+        "GET,/services",
+        "GET,/services/logs",
+        "GET,/services/web?x=/logs",
+        "GET,/services/web%3f/logs",
+        "GET,/tasks/a1",
         "GET,/v1.41/swarm/unlockkey",
         "GET,/containers/x/archive?path=/",
         "GET,/services/../swarm",
@@ -62,6 +67,6 @@ class EngineProxyTest {
         "GET,/%73warm"
     })
     void aReaderGetsNothingElse(String method, String target) {
-        assertThatThrownBy(() -> EngineProxy.refuseChange(method, target)).isInstanceOf(HttpRefusal.class);
+        assertThatThrownBy(() -> EngineProxy.requireLogs(method, target)).isInstanceOf(HttpRefusal.class);
     }
 }

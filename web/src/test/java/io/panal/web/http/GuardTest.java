@@ -11,30 +11,20 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Uses real connections over the loopback, of this process's own user.
 class GuardTest {
-    private static final int SOMEBODY_ELSE = 54_321;
-
-    private static int ownUser() throws IOException {
-        return (int) Files.getAttribute(Path.of("/proc/self"), "unix:uid");
-    }
-
     /// The status line and headers of the answer to a request with these headers.
     private static String ask(Guard guard, String target, String headers) throws IOException {
         try (var server = new HttpServer(
                 exchange -> {
                     guard.check(exchange);
-                    if (!guard.takeToken(exchange)) {
-                        exchange.respond(
-                                200, "text/plain", guard.role(exchange).name().getBytes(StandardCharsets.UTF_8));
-                    }
+                    exchange.respond(
+                            200, "text/plain", guard.role(exchange).name().getBytes(StandardCharsets.UTF_8));
                 },
                 ClientLimits.standard(),
                 Map.of())) {
@@ -54,23 +44,8 @@ class GuardTest {
     private static final Guard.Tokens TOKENS = new Guard.Tokens("for-the-teacher", "for-the-class");
 
     @Test
-    void whoSitsAtTheHostIsATeacher() throws IOException {
-        var guard = new Guard(Set.of(ownUser()), Optional.empty(), false);
-
-        assertThat(ask(guard, "/", "Host: 127.0.0.1:PORT\r\n")).contains("200").endsWith("TEACHER");
-        assertThat(ask(guard, "/", "Host: localhost:PORT\r\n")).endsWith("TEACHER");
-    }
-
-    @Test
-    void otherUsersOfTheHostAreNobody() throws IOException {
-        var guard = new Guard(Set.of(SOMEBODY_ELSE), Optional.empty(), false);
-
-        assertThat(ask(guard, "/", "Host: 127.0.0.1:PORT\r\n")).endsWith("NONE");
-    }
-
-    @Test
     void anotherSitesPageIsRefused() throws IOException {
-        var guard = new Guard(Set.of(ownUser()), Optional.empty(), false);
+        var guard = new Guard(TOKENS, false);
 
         assertThat(ask(guard, "/", "Host: 127.0.0.1:PORT\r\nOrigin: http://example.org\r\n"))
                 .contains(" 403 ");
@@ -79,26 +54,17 @@ class GuardTest {
                 .contains(" 200 ");
     }
 
-    @Test
-    void aTokenIsTakenOutOfTheLinkAndKept() throws IOException {
-        var guard = new Guard(Set.of(SOMEBODY_ELSE), Optional.of(TOKENS), false);
-
-        assertThat(ask(guard, "/?token=for-the-class", "Host: play.example.org\r\n"))
-                .contains(" 303 ")
-                .containsIgnoringCase("set-cookie: panal=for-the-class; Path=/; HttpOnly; SameSite=Strict")
-                .containsIgnoringCase("location: /\r\n");
-        assertThat(ask(guard, "/?token=guessed", "Host: play.example.org\r\n")).contains(" 401 ");
-    }
-
-    @Test
-    void aTokenSaysWhatItsBearerMay() throws IOException {
-        var guard = new Guard(Set.of(SOMEBODY_ELSE), Optional.of(TOKENS), false);
-
-        assertThat(ask(guard, "/", "Host: a\r\nCookie: x=y; panal=for-the-teacher\r\n"))
-                .endsWith("TEACHER");
-        assertThat(ask(guard, "/", "Host: a\r\nCookie: panal=for-the-class\r\n"))
-                .endsWith("STUDENT");
-        assertThat(ask(guard, "/", "Host: a\r\nCookie: panal=\r\n")).endsWith("NONE");
-        assertThat(ask(guard, "/", "Host: a\r\n")).endsWith("NONE");
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            /                       | Accept: */*                           | NONE
+            /?token=guessed         | Accept: */*                           | NONE
+            /                       | Cookie: panal=for-the-teacher         | NONE
+            /                       | Authorization: Bearer for-the-teacher | TEACHER
+            /                       | Authorization: Bearer for-the-class   | STUDENT
+            /?token=for-the-teacher | Accept: */*                           | TEACHER
+            """)
+    void onlyATokenGivesRightsAlsoOnTheLoopback(String target, String header, String role) throws IOException {
+        assertThat(ask(new Guard(TOKENS, false), target, "Host: 127.0.0.1:PORT\r\n" + header + "\r\n"))
+                .endsWith(role);
     }
 }

@@ -17,11 +17,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 @Timeout(30)
 class DashboardServerTest {
@@ -33,13 +34,14 @@ class DashboardServerTest {
     private FakeEngine engine;
     private DashboardServer server;
     private String url;
+    private String token = "owner";
 
     private void begin(boolean readOnly) throws Exception {
         engine = new FakeEngine();
         Files.writeString(page.resolve("index.html"), "the page");
         var cluster = new DashboardServer.Cluster(List.of(engine.endpoint()), readOnly, new DockerClient(""));
-        int user = (Integer) Files.getAttribute(Path.of("/proc/self"), "unix:uid");
-        server = new DashboardServer(cluster, new Guard(Set.of(user), Optional.empty(), false), PageFiles.of(page));
+        server =
+                new DashboardServer(cluster, new Guard(new Guard.Tokens("owner", "reader"), false), PageFiles.of(page));
         var address = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         url = "http://127.0.0.1:" + server.listen(address, Optional.empty()).getPort();
     }
@@ -52,8 +54,9 @@ class DashboardServerTest {
     }
 
     private HttpResponse<String> ask(String method, String path, String... headers) throws Exception {
-        var request =
-                HttpRequest.newBuilder(URI.create(url + path)).method(method, HttpRequest.BodyPublishers.noBody());
+        var request = HttpRequest.newBuilder(URI.create(url + path))
+                .header("Authorization", "Bearer " + token)
+                .method(method, HttpRequest.BodyPublishers.noBody());
         return browser.send(
                 (headers.length == 0 ? request : request.headers(headers)).build(), BodyHandlers.ofString());
     }
@@ -71,10 +74,40 @@ class DashboardServerTest {
     }
 
     @Test
-    void whoOnlyReadsChangesNothing() throws Exception {
-        begin(true);
+    void withoutATokenNobodyOnThisHostGetsAnything() throws Exception {
+        begin(false);
+        token = "guessed";
 
-        assertThat(ask("GET", "/api/cluster/engine/nodes").statusCode()).isEqualTo(200);
+        assertThat(ask("GET", "/api/cluster/engine/swarm").statusCode()).isEqualTo(401);
+        assertThat(ask("GET", "/?token=owner").headers().firstValue("Location")).contains("/cluster?token=owner");
+    }
+
+    @Test
+    void noAnswerOfTheApiRunsAsAPage() throws Exception {
+        begin(false);
+
+        for (String path : List.of("/api/cluster/engine/containers/x/json", "/api/missing")) {
+            var headers = ask("GET", path).headers();
+            assertThat(headers.firstValue("Content-Security-Policy").orElseThrow())
+                    .startsWith("sandbox;");
+            assertThat(headers.firstValue("X-Content-Type-Options")).contains("nosniff");
+        }
+        assertThat(ask("GET", "/cluster").headers().allValues("Content-Security-Policy"))
+                .singleElement()
+                .asString()
+                .doesNotContain("sandbox");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, owner", "false, reader"})
+    void whoOnlyReadsChangesNothingAndSeesNoSpec(boolean readOnly, String shown) throws Exception {
+        begin(readOnly);
+        token = shown;
+
+        assertThat(ask("GET", "/api/cluster/engine/services/web/logs").body()).startsWith("GET /services/web/logs");
+        for (String path : List.of("services", "services/web", "tasks", "tasks/a1", "containers/a1/json")) {
+            assertThat(ask("GET", "/api/cluster/engine/" + path).statusCode()).isEqualTo(403);
+        }
         assertThat(ask("POST", "/api/cluster/engine/services/create").statusCode())
                 .isEqualTo(403);
         assertThat(ask("GET", "/api/cluster/engine/swarm").statusCode()).isEqualTo(403);
