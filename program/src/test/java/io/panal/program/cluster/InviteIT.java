@@ -90,6 +90,15 @@ class InviteIT {
         assertThat(place.inside("first", "cat /var/log/panal.log").must())
                 .contains("host used an invitation")
                 .doesNotContain(secret, "SWMTKN");
+
+        place.docker("first", "swarm", "join-token", "--rotate", "worker").must();
+        assertThat(place.inside("fresh", asRoot).err()).containsAnyOf("has expired", "Failed to connect");
+
+        String next = place.panal("first", "swarm", "invite").must().replace("| sudo sh", "");
+        assertThat(place.inside("fresh", next).out()).contains("SWMTKN");
+        place.docker("first", "swarm", "leave", "--force").must();
+        place.docker("first", "swarm", "init").must();
+        assertThat(place.inside("fresh", next).out()).doesNotContain("SWMTKN");
     }
 
     @Test

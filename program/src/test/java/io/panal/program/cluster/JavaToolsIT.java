@@ -102,7 +102,12 @@ class JavaToolsIT {
         place.inside(MACHINE, buildah + building).must();
         place.inside(MACHINE, buildah + "push %1$s docker-archive:/root/built.tar:%1$s".formatted(built))
                 .must();
-        place.inside(MACHINE, "docker load -i /root/built.tar").must();
+        place.docker(
+                        MACHINE,
+                        "load",
+                        "-i",
+                        Path.of(seen).resolveSibling("built.tar").toString())
+                .must();
 
         assertThat(place.docker(MACHINE, "run", "--rm", "--entrypoint", "ls", built, "/backend.jar")
                         .must())
