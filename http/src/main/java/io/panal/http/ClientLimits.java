@@ -14,14 +14,24 @@ import java.time.Duration;
 public record ClientLimits(int lineBytes, int headerBytes, int bodyBytes, Connections connections, Timeouts timeouts) {
     private static final int KIB = 1024;
 
-    /// The daemon's limits. The largest JSON bodies are secrets and configs, with less than 1 MB.
+    /// For a server whose clients may be strangers.
     public static ClientLimits standard() {
+        return of(false);
+    }
+
+    /// For the Engine API: whoever can send it a request is root.
+    public static ClientLimits ofRoot() {
+        return of(true);
+    }
+
+    /// The largest JSON bodies are secrets and configs, with less than 1 MB.
+    private static ClientLimits of(boolean areTrusted) {
         return new ClientLimits(
                 // The request line contains build arguments.
                 KIB * KIB,
                 64 * KIB,
                 8 * KIB * KIB,
-                new Connections(1024, 4096),
+                new Connections(1024, 4096, areTrusted),
                 new Timeouts(
                         Duration.ofSeconds(10),
                         Duration.ofSeconds(30),
@@ -35,14 +45,16 @@ public record ClientLimits(int lineBytes, int headerBytes, int bodyBytes, Connec
         long files = OpenFiles.most();
         int fresh = (int) Math.min(connections.fresh(), files / 16);
         int used = (int) Math.min(connections.used(), files / 8);
-        return new ClientLimits(lineBytes, headerBytes, bodyBytes, new Connections(fresh, used), timeouts);
+        return new ClientLimits(
+                lineBytes, headerBytes, bodyBytes, new Connections(fresh, used, connections.areTrusted()), timeouts);
     }
 
     /// Number of connections for each listener, see [ConnectionLimits].
     ///
     /// @param fresh connections without a request so far
     /// @param used connections that have sent a request
-    public record Connections(int fresh, int used) {}
+    /// @param areTrusted whether a client that can send a request may use any amount of memory
+    public record Connections(int fresh, int used, boolean areTrusted) {}
 
     /// Time limits for a client.
     ///

@@ -97,6 +97,21 @@ final class Connection extends ChannelInboundHandlerAdapter {
             }
             default -> ReferenceCountUtil.release(message);
         }
+        chargeBuffers(context);
+    }
+
+    /// Charges the connection for what its handler, or its client, has not read yet.
+    private void chargeBuffers(ChannelHandlerContext context) {
+        Exchange exchange = current;
+        long unread = exchange == null
+                ? 0
+                : OutboundBytes.BUFFER_BYTES + exchange.arriving().heldBytes();
+        entry.hold(ConnectionLimits.Use.BUFFERS, unread + context.channel().bytesBeforeWritable());
+    }
+
+    /// Charges the connection for a body or a message that its handler collects. Thread-safe.
+    void chargeBody(long bytes) {
+        entry.hold(ConnectionLimits.Use.BODY, bytes);
     }
 
     private void begin(ChannelHandlerContext context, HttpObject part) {
@@ -112,8 +127,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         } else if (part instanceof HttpRequest request) {
             cancelDeadline();
             headBegun = false;
-            var body =
-                    new InboundBytes(context.channel(), limits.timeouts().body(), () -> sendContinue(context, request));
+            var body = new InboundBytes(context.channel(), limits, () -> sendContinue(context, request));
             var exchange = new Exchange(context.channel(), this, request, body, limits);
             current = exchange;
             bodyComplete = false;
@@ -217,6 +231,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
         current = null;
         reusing = false;
         entry.endRequest();
+        chargeBuffers(context);
         closeAfter(context, limits.timeouts().idle());
         RequestCodec codec = context.pipeline().get(RequestCodec.class);
         codec.readNext();
@@ -319,6 +334,7 @@ final class Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void channelWritabilityChanged(ChannelHandlerContext context) {
+        chargeBuffers(context);
         if (current != null) {
             current.wakeWriter();
         }

@@ -1,140 +1,113 @@
 package io.panal.http;
 
 import io.netty.channel.Channel;
-import java.net.Inet6Address;
-import java.net.InetSocketAddress;
-import java.net.SocketAddress;
-import java.util.Arrays;
-import java.util.Comparator;
-import java.util.HashMap;
-import java.util.LinkedHashSet;
+import io.netty.channel.ChannelHandlerContext;
+import io.panal.kernel.listener.Budget;
 import java.util.Map;
-import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
-/// Limits the connections of one listener. Connections without a request so far (fresh) and those that have sent one
-/// (used) are counted separately, so that unauthenticated clients cannot displace others.
+/// Limits the number and the memory of one listener's connections, each by a [Budget].
 ///
-/// If a limit is reached, the address with the most connections loses the one that has been idle longest; a
-/// connection with a request in progress is never closed. Only the listener's event loop uses this.
+/// Connections without a request so far (fresh) and those that have sent one (used) are counted separately. A trusted
+/// client's memory counts only until its first request, and its request in progress is never displaced.
 final class ConnectionLimits {
-    /// The owner of an IPv6 network has 2^64 addresses, so the whole network counts as one.
-    private static final int NETWORK_BYTES = 8;
+    private static final int PLAIN_BYTES = 8 << 10;
+    /// A record of TLS, and the longest message of a handshake that Java accepts.
+    private static final int TLS_BYTES = 64 << 10;
 
     private final ClientLimits.Connections limits;
-    private final Idle fresh = new Idle();
-    private final Idle idle = new Idle();
+    private final Budget fresh;
+    private final Budget used;
+    private final Budget memory = new Budget(2 * Budget.memoryBytes());
+    /// Trusted connections with a request in progress.
     private int busy;
 
     ConnectionLimits(ClientLimits.Connections limits) {
         this.limits = limits;
+        this.fresh = new Budget(limits.fresh());
+        this.used = new Budget(limits.used());
     }
 
-    /// An open connection.
+    /// What a connection needs memory for.
+    enum Use {
+        HEAD,
+        BODY,
+        BUFFERS
+    }
+
+    /// An open connection. Only the listener's event loop uses it, except for [#hold].
     final class Entry {
         private final Channel channel;
-        private final String address;
+        private final String source;
+        private final int leastBytes;
+        private final Budget.Share bytes;
+        private final Map<Use, Long> held = new ConcurrentHashMap<>();
+        private Budget.Share place;
         private boolean isBusy;
 
-        private Entry(Channel channel) {
+        private Entry(Channel channel, int leastBytes) {
             this.channel = channel;
-            this.address = address(channel.remoteAddress());
+            this.source = Budget.source(channel.remoteAddress());
+            this.leastBytes = leastBytes;
+            this.place = fresh.take(source, 1, this::drop);
+            this.bytes = memory.take(source, leastBytes, this::drop);
+        }
+
+        /// Registers the memory that the connection now needs for one purpose; this may close it.
+        void hold(Use use, long wanted) {
+            held.put(use, wanted);
+            bytes.resize(leastBytes
+                    + held.values().stream().mapToLong(Long::longValue).sum());
         }
 
         /// Registers the beginning of a request.
         ///
         /// @return false if the limit is reached
         boolean beginRequest() {
-            if (!channel.isOpen()) {
+            if (!channel.isOpen() || busy >= limits.used()) {
                 return false;
             }
-            if (!idle.remove(this)) {
-                if (busy + idle.count >= limits.used() && !idle.dropOne()) {
-                    return false;
-                }
-                fresh.remove(this);
+            place.close();
+            if (limits.areTrusted()) {
+                bytes.close();
+                isBusy = true;
+                used.keepFree(++busy);
+            } else {
+                place = used.take(source, 1, this::drop);
             }
-            isBusy = true;
-            busy++;
             return true;
         }
 
         /// Registers the end of a request.
         void endRequest() {
-            isBusy = false;
-            busy--;
-            idle.add(this);
+            hold(Use.BODY, 0);
+            bytes.touch();
+            leave();
+            place = used.take(source, 1, this::drop);
         }
 
-        private void remove() {
-            if (isBusy) {
-                busy--;
-            } else if (!fresh.remove(this)) {
-                idle.remove(this);
-            }
+        private void leave() {
+            busy -= isBusy ? 1 : 0;
+            isBusy = false;
+            place.close();
         }
 
         /// Closes the socket without TLS's closing message, for which the client might never read.
         private void drop() {
-            var _ = channel.pipeline().firstContext().close();
+            ChannelHandlerContext first = channel.pipeline().firstContext();
+            if (first != null) {
+                var _ = first.close();
+            }
         }
     }
 
     /// Registers a new connection.
-    Entry register(Channel channel) {
-        if (fresh.count >= limits.fresh()) {
-            boolean _ = fresh.dropOne();
-        }
-        Entry entry = new Entry(channel);
-        fresh.add(entry);
-        channel.closeFuture().addListener(_ -> entry.remove());
+    Entry register(Channel channel, boolean isTls) {
+        Entry entry = new Entry(channel, isTls ? TLS_BYTES : PLAIN_BYTES);
+        channel.closeFuture().addListener(_ -> {
+            entry.leave();
+            entry.bytes.close();
+        });
         return entry;
-    }
-
-    private static String address(SocketAddress from) {
-        return switch (from) {
-            case InetSocketAddress internet
-            when internet.getAddress() instanceof Inet6Address six ->
-                Arrays.toString(Arrays.copyOf(six.getAddress(), NETWORK_BYTES));
-            case InetSocketAddress internet -> internet.getHostString();
-            case null, default -> "";
-        };
-    }
-
-    /// Connections that may be closed, by address, the longest idle first.
-    private static final class Idle {
-        private final Map<String, LinkedHashSet<Entry>> byAddress = new HashMap<>();
-        private int count;
-
-        void add(Entry entry) {
-            if (byAddress
-                    .computeIfAbsent(entry.address, _ -> new LinkedHashSet<>())
-                    .add(entry)) {
-                count++;
-            }
-        }
-
-        boolean remove(Entry entry) {
-            LinkedHashSet<Entry> same = byAddress.get(entry.address);
-            if (same == null || !same.remove(entry)) {
-                return false;
-            }
-            count--;
-            if (same.isEmpty()) {
-                byAddress.remove(entry.address);
-            }
-            return true;
-        }
-
-        /// @return false if there is none
-        boolean dropOne() {
-            Optional<Entry> longest = byAddress.values().stream()
-                    .max(Comparator.comparingInt(LinkedHashSet::size))
-                    .map(LinkedHashSet::getFirst);
-            longest.ifPresent(entry -> {
-                remove(entry);
-                entry.drop();
-            });
-            return longest.isPresent();
-        }
     }
 }

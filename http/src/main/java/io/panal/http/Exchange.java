@@ -130,6 +130,8 @@ public final class Exchange {
     /// @throws Refusal 413 if it is longer than the server's limit; does not read the rest
     public byte[] bodyBytes() throws IOException {
         long announced = HttpUtil.getContentLength(request, 0L);
+        boolean isUnknown = HttpUtil.isTransferEncodingChunked(request);
+        charge(isUnknown ? limits.bodyBytes() : announced > limits.bodyBytes() ? 0 : announced);
         byte[] bytes = announced > limits.bodyBytes() ? new byte[0] : body.readNBytes(limits.bodyBytes() + 1);
         if (announced > limits.bodyBytes() || bytes.length > limits.bodyBytes()) {
             throw new HttpRefusal(413, "request body too large: the limit is %d bytes".formatted(limits.bodyBytes()));
@@ -298,6 +300,11 @@ public final class Exchange {
         } else if (request.protocolVersion().equals(HttpVersion.HTTP_1_0)) {
             head.headers().set(HttpHeaderNames.CONNECTION, HttpHeaderValues.KEEP_ALIVE);
         }
+    }
+
+    /// Charges the listener's budget for bytes that are collected and then copied.
+    void charge(long bytes) {
+        connection.chargeBody(2 * bytes);
     }
 
     InboundBytes arriving() {

@@ -194,12 +194,13 @@ public final class HttpServer implements Closeable {
             tcp.config().setKeepAlive(true).setTcpKeepIdle(PROBE_SECONDS).setTcpKeepIntvl(PROBE_SECONDS);
         }
         listener.tls().ifPresent(context -> channel.pipeline().addLast(new PlainHttpDetector(context)));
-        ConnectionLimits.Entry entry = listener.connections().register(channel);
+        ConnectionLimits.Entry entry =
+                listener.connections().register(channel, listener.tls().isPresent());
         var connection = new Connection(this::start, listener.limits(), fixedHeaders, entry);
         var decoding = new HttpDecoderConfig()
                 .setMaxInitialLineLength(limits.lineBytes())
                 .setMaxHeaderSize(limits.headerBytes());
-        channel.pipeline().addLast(new HeadWatch(connection), new RequestCodec(decoding), connection);
+        channel.pipeline().addLast(new HeadWatch(connection), new RequestCodec(decoding, entry), connection);
     }
 
     private void start(Exchange exchange) {

@@ -7,16 +7,19 @@ import io.netty.channel.Channel;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/// Passes bytes from the event loop to a blocking reader. Pauses the socket while more than a megabyte is waiting.
+/// Passes bytes from the event loop to a blocking reader. Pauses the socket while too much is waiting.
 final class InboundBytes extends InputStream {
-    private static final int HIGH_BYTES = 1 << 20;
-    private static final int LOW_BYTES = 1 << 18;
+    private static final int TRUSTED_BYTES = 1 << 20;
+    private static final int STRANGERS_BYTES = 1 << 17;
+    /// A client that sends single bytes fills the memory with their buffers.
+    private static final int PIECES_MAX = 256;
 
+    private final boolean isTrusted;
+    private final int mostBytes;
     private final Channel channel;
     private final ArrayDeque<ByteBuf> arrived = new ArrayDeque<>();
     private final Runnable onFirstRead;
@@ -27,11 +30,13 @@ final class InboundBytes extends InputStream {
     private long patienceNanos;
     private @Nullable IOException failure;
 
-    /// @param patience longest pause between bytes before a read fails with 408; zero waits for ever
+    /// @param limits a read fails with 408 after the longest pause within a body
     /// @param onFirstRead called once, before the reader first waits
-    InboundBytes(Channel channel, Duration patience, Runnable onFirstRead) {
+    InboundBytes(Channel channel, ClientLimits limits, Runnable onFirstRead) {
         this.channel = channel;
-        this.patienceNanos = patience.toNanos();
+        this.patienceNanos = limits.timeouts().body().toNanos();
+        this.isTrusted = limits.connections().areTrusted();
+        this.mostBytes = isTrusted ? TRUSTED_BYTES : STRANGERS_BYTES;
         this.onFirstRead = onFirstRead;
     }
 
@@ -41,9 +46,10 @@ final class InboundBytes extends InputStream {
             bytes.release();
             return;
         }
-        arrived.add(bytes);
         waitingBytes += bytes.readableBytes();
-        if (waitingBytes > HIGH_BYTES) {
+        // A slice of one byte would keep its whole buffer.
+        arrived.add(isTrusted ? bytes : unpooled(bytes));
+        if (waitingBytes > mostBytes || arrived.size() > PIECES_MAX) {
             paused = true;
             channel.config().setAutoRead(false);
         }
@@ -58,11 +64,15 @@ final class InboundBytes extends InputStream {
     /// Ends the stream after the waiting bytes, which then need no release: nobody may be left to read them.
     synchronized void outliveConnection() {
         for (int left = arrived.size(); left > 0; left--) {
-            ByteBuf pooled = arrived.remove();
-            arrived.add(Unpooled.wrappedBuffer(ByteBufUtil.getBytes(pooled)));
-            pooled.release();
+            arrived.add(unpooled(arrived.remove()));
         }
         end();
+    }
+
+    private static ByteBuf unpooled(ByteBuf pooled) {
+        ByteBuf copy = Unpooled.wrappedBuffer(ByteBufUtil.getBytes(pooled));
+        pooled.release();
+        return copy;
     }
 
     /// The request's body has ended, and raw bytes follow; reading them has no time limit.
@@ -82,6 +92,11 @@ final class InboundBytes extends InputStream {
         }
         discard();
         notifyAll();
+    }
+
+    /// The memory of the waiting bytes.
+    synchronized long heldBytes() {
+        return waitingBytes + arrived.size() * 128L;
     }
 
     @Override
@@ -117,7 +132,7 @@ final class InboundBytes extends InputStream {
                 arrived.remove().release();
             }
             waitingBytes -= count;
-            if (paused && waitingBytes < LOW_BYTES) {
+            if (paused && waitingBytes < mostBytes / 4 && arrived.size() < PIECES_MAX / 4) {
                 paused = false;
                 Connection.resumeReading(channel);
             }

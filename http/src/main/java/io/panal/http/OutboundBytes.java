@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 
 /// Passes bytes from a blocking writer to the event loop. Writing waits while the client does not read.
 final class OutboundBytes extends OutputStream {
-    private static final int BUFFER_BYTES = 1 << 15;
+    static final int BUFFER_BYTES = 1 << 15;
 
     private final Channel channel;
     private final Function<ByteBuf, Object> framing;

@@ -3,6 +3,7 @@ package io.panal.http;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.CombinedChannelDuplexHandler;
+import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
@@ -18,23 +19,34 @@ import java.util.List;
 final class RequestCodec extends CombinedChannelDuplexHandler<RequestCodec.Decoder, RequestCodec.Encoder> {
     private final Decoder decoder;
 
-    RequestCodec(HttpDecoderConfig configuration) {
+    RequestCodec(HttpDecoderConfig configuration, ConnectionLimits.Entry entry) {
         var encoder = new Encoder();
-        decoder = new Decoder(configuration, encoder);
+        decoder = new Decoder(configuration, encoder, entry);
         init(decoder, encoder);
     }
 
     /// Allows the next request; call this on the event loop.
     void readNext() {
         decoder.isBetween = false;
+        decoder.headBytes = 0;
     }
 
     static final class Decoder extends RequestDecoder {
-        private final Encoder encoder;
-        private boolean isBetween;
+        /// A byte of a head is copied into buffers and strings.
+        private static final int BYTES_PER_BYTE = 4;
+        /// Each header, parameter and segment of the path becomes several objects.
+        private static final int BYTES_PER_PART = 256;
 
-        private Decoder(HttpDecoderConfig configuration, Encoder encoder) {
+        private final Encoder encoder;
+        private final ConnectionLimits.Entry entry;
+        private boolean isBetween;
+        private long headBytes;
+        /// Netty's buffers keep the size of the connection's largest head.
+        private long mostHeadBytes;
+
+        private Decoder(HttpDecoderConfig configuration, Encoder encoder, ConnectionLimits.Entry entry) {
             super(configuration);
+            this.entry = entry;
             this.encoder = encoder;
         }
 
@@ -45,13 +57,31 @@ final class RequestCodec extends CombinedChannelDuplexHandler<RequestCodec.Decod
                 return;
             }
             int known = out.size();
+            int start = bytes.readerIndex();
             super.decode(context, bytes, out);
+            if (out.size() > known
+                    && out.getLast() instanceof HttpContent content
+                    && content.content().isReadable()) {
+                headBytes = 0;
+            } else {
+                charge(bytes, start);
+            }
             for (Object part : out.subList(known, out.size())) {
                 if (part instanceof HttpRequest request) {
                     encoder.answered = request.method();
                 }
                 isBetween = part instanceof LastHttpContent;
             }
+        }
+
+        /// Charges the connection for what was read of a head, a chunk's size or trailers, and for a line that waits.
+        private void charge(ByteBuf bytes, int start) {
+            for (int at = start; at < bytes.readerIndex(); at++) {
+                headBytes += "\n&/".indexOf(bytes.getByte(at)) < 0 ? BYTES_PER_BYTE : BYTES_PER_PART;
+            }
+            long waiting = bytes.readerIndex() == start ? bytes.readableBytes() : 0;
+            mostHeadBytes = Math.max(mostHeadBytes, headBytes + BYTES_PER_BYTE * waiting);
+            entry.hold(ConnectionLimits.Use.HEAD, mostHeadBytes);
         }
     }
 

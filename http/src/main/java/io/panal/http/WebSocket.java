@@ -35,6 +35,7 @@ public final class WebSocket implements Closeable {
     private static final int MOST_BYTES = 1 << 20;
     private static final int CHUNK_BYTES = 1 << 14;
 
+    private final Exchange exchange;
     private final Duplex wire;
     private final EmbeddedChannel arriving = new EmbeddedChannel(
             new WebSocket13FrameDecoder(WebSocketDecoderConfig.newBuilder()
@@ -45,7 +46,8 @@ public final class WebSocket implements Closeable {
     private final ReentrantLock sending = new ReentrantLock();
     private volatile long heardNanos = System.nanoTime();
 
-    private WebSocket(Duplex wire) {
+    private WebSocket(Exchange exchange, Duplex wire) {
+        this.exchange = exchange;
         this.wire = wire;
     }
 
@@ -71,7 +73,7 @@ public final class WebSocket implements Closeable {
         String key = exchange.header("Sec-WebSocket-Key")
                 .orElseThrow(() -> new HttpRefusal(400, "Sec-WebSocket-Key is missing"));
         exchange.answerHeader("Sec-WebSocket-Accept", accepted(key.strip()));
-        return new WebSocket(exchange.upgrade(""));
+        return new WebSocket(exchange, exchange.upgrade(""));
     }
 
     static String accepted(String key) {
@@ -89,6 +91,7 @@ public final class WebSocket implements Closeable {
     /// @return empty if the client has closed the connection or violated the protocol
     public Optional<Message> receive() throws IOException {
         byte[] chunk = new byte[CHUNK_BYTES];
+        long collected = 0;
         while (true) {
             Object next = arriving.readInbound();
             if (next instanceof WebSocketFrame frame) {
@@ -103,6 +106,9 @@ public final class WebSocket implements Closeable {
                 return Optional.empty();
             }
             heardNanos = System.nanoTime();
+            // The answers to pings arrive between the parts of a message too.
+            collected = Math.min(collected + count, 2 * MOST_BYTES);
+            exchange.charge(collected);
             try {
                 arriving.writeInbound(Unpooled.copiedBuffer(chunk, 0, count));
             } catch (CorruptedWebSocketFrameException broken) {

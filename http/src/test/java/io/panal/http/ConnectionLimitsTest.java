@@ -56,7 +56,7 @@ class ConnectionLimitsTest {
         var timeouts = new ClientLimits.Timeouts(firstByte, LONG, LONG, LONG);
         server = new HttpServer(
                 router,
-                new ClientLimits(1024, 2048, 1000, new ClientLimits.Connections(FRESH, USED), timeouts),
+                new ClientLimits(1024, 2048, 1000, new ClientLimits.Connections(FRESH, USED, true), timeouts),
                 Map.of());
         server.listenUnix(folder.resolve("api.sock"));
         address = server.listenTcp(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));

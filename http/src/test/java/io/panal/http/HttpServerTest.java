@@ -31,7 +31,7 @@ class HttpServerTest {
             1024,
             2048,
             1000,
-            new ClientLimits.Connections(8, 4),
+            new ClientLimits.Connections(8, 4, true),
             new ClientLimits.Timeouts(
                     Duration.ofSeconds(2), Duration.ofSeconds(2), Duration.ofSeconds(2), Duration.ofSeconds(20)));
 

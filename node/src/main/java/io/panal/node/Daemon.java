@@ -236,8 +236,8 @@ public final class Daemon {
                                     registry));
                     HttpServer metrics = new HttpServer(engine.metricsHandler(), ClientLimits.standard(), Map.of());
                     HttpServer tasks =
-                            new HttpServer(engine.tasksHandler(), ClientLimits.standard(), Engine.headers(VERSION));
-                    HttpServer server = new HttpServer(engine, ClientLimits.standard(), Engine.headers(VERSION))) {
+                            new HttpServer(engine.tasksHandler(), ClientLimits.ofRoot(), Engine.headers(VERSION));
+                    HttpServer server = new HttpServer(engine, ClientLimits.ofRoot(), Engine.headers(VERSION))) {
                 registries.use(registry);
                 tasks.listenUnix(tasksSocket());
                 Listeners.open(server, options.sockets());

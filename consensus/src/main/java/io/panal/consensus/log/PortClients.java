@@ -1,15 +1,12 @@
 package io.panal.consensus.log;
 
+import io.panal.kernel.listener.Budget;
 import io.panal.kernel.time.Stopwatch;
-import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import java.util.ArrayDeque;
-import java.util.Arrays;
-import java.util.Comparator;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -34,13 +31,11 @@ final class PortClients {
     static final int CONNECTIONS_PER_NODE = 100;
 
     private static final int SOURCES_REMEMBERED = 4096;
-    private static final int IPV6_NETWORK_BYTES = 8;
 
     private final InstantSource time;
-    private final Map<String, Deque<Client>> strangers = new HashMap<>();
+    private final Budget strangers = new Budget(STRANGERS_MAX);
     private final Map<String, Allowance> allowances = new Remembered();
     private final Map<String, Integer> nodes = new HashMap<>();
-    private int count;
 
     /// How many handshakes an address may still begin.
     private static final class Allowance {
@@ -92,7 +87,7 @@ final class PortClients {
     /// @param close closes the connection when another one needs its place; must not block
     /// @return empty if the address has opened too many connections recently
     synchronized Optional<Client> register(InetAddress from, Runnable close) {
-        String source = source(from);
+        String source = Budget.source(new InetSocketAddress(from, 0));
         Instant now = time.instant();
         Allowance allowance = allowances.computeIfAbsent(source, _ -> new Allowance(now));
         allowance.refill(now);
@@ -100,53 +95,18 @@ final class PortClients {
             return Optional.empty();
         }
         allowance.left--;
-        if (count >= STRANGERS_MAX) {
-            makeRoom();
-        }
-        Client client = new Client(source, close);
-        strangers.computeIfAbsent(source, _ -> new ArrayDeque<>()).add(client);
-        count++;
-        return Optional.of(client);
-    }
-
-    private void makeRoom() {
-        strangers.values().stream()
-                .max(Comparator.comparingInt(Deque::size))
-                .map(Deque::getFirst)
-                .ifPresent(oldest -> {
-                    remove(oldest);
-                    oldest.close.run();
-                });
-    }
-
-    private boolean remove(Client client) {
-        Deque<Client> others = strangers.get(client.source);
-        if (others == null || !others.remove(client)) {
-            return false;
-        }
-        count--;
-        if (others.isEmpty()) {
-            strangers.remove(client.source);
-        }
-        return true;
-    }
-
-    /// The owner of an IPv6 network has practically unlimited addresses, so the whole network counts as one.
-    private static String source(InetAddress address) {
-        return address instanceof Inet6Address
-                ? Arrays.toString(Arrays.copyOf(address.getAddress(), IPV6_NETWORK_BYTES))
-                : address.getHostAddress();
+        return Optional.of(new Client(source, close));
     }
 
     /// One connection.
     final class Client {
         private final String source;
-        private final Runnable close;
+        private final Budget.Share share;
         private Optional<String> node = Optional.empty();
 
         private Client(String source, Runnable close) {
             this.source = source;
-            this.close = close;
+            this.share = strangers.take(source, 1, close);
         }
 
         /// Registers the connection's node after it has sent its certificate.
@@ -154,7 +114,7 @@ final class PortClients {
         /// @return false if the node has too many connections
         boolean isOf(String nodeId) {
             synchronized (PortClients.this) {
-                if (!remove(this)) {
+                if (!share.release()) {
                     return false;
                 }
                 Allowance allowance = allowances.computeIfAbsent(source, _ -> new Allowance(time.instant()));
@@ -172,7 +132,7 @@ final class PortClients {
         /// Unregisters the connection.
         void ended() {
             synchronized (PortClients.this) {
-                boolean _ = remove(this);
+                share.close();
                 node.ifPresent(known -> nodes.computeIfPresent(known, (_, open) -> open == 1 ? null : open - 1));
                 node = Optional.empty();
             }

@@ -1,5 +1,7 @@
 package io.panal.network.names;
 
+import io.panal.kernel.listener.Acceptor;
+import io.panal.kernel.listener.Budget;
 import io.panal.network.plan.TaskNetwork;
 import java.io.Closeable;
 import java.io.IOException;
@@ -38,7 +40,8 @@ public final class Resolver implements Closeable {
     private static final Pattern TASKS_OF_SERVICE = Pattern.compile("tasks\\.[^.]+");
 
     private static final int LARGEST_BYTES = 65_535;
-    private static final int MOST_FORWARDED = 1024;
+    /// The most that a connection or a forwarded query holds, beside the query itself.
+    private static final int CLIENT_BYTES = LARGEST_BYTES + (8 << 10);
     /// Limits for one task, so that it cannot use up the process's threads and open files, which all tasks
     /// share.
     private static final int MOST_FORWARDED_PER_TASK = 128;
@@ -52,7 +55,8 @@ public final class Resolver implements Closeable {
     private final UpstreamServers upstream;
     private final Map<String, Sockets> served = new ConcurrentHashMap<>();
     private final ConcurrentLinkedQueue<Client> added = new ConcurrentLinkedQueue<>();
-    private final Semaphore forwarding = new Semaphore(MOST_FORWARDED);
+    /// For the connections and forwarded queries of all tasks.
+    private final Budget memory = new Budget(4 * Budget.memoryBytes());
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition namesChanged = lock.newCondition();
     private volatile NameTable names = NameTable.EMPTY;
@@ -237,7 +241,8 @@ public final class Resolver implements Closeable {
     }
 
     private void answerStream(Client client, SocketChannel stream) {
-        try (stream) {
+        try (stream;
+                Budget.Share share = memory.take(client.sockets(), CLIENT_BYTES, () -> Acceptor.drop(stream))) {
             stream.socket().setSoTimeout(STREAM_PATIENCE_MILLIS);
             byte[] length = stream.socket().getInputStream().readNBytes(2);
             while (length.length == 2) {
@@ -248,6 +253,7 @@ public final class Resolver implements Closeable {
                 if (query.isEmpty()) {
                     return;
                 }
+                share.resize(CLIENT_BYTES + 3L * bytes);
                 ByteBuffer answer = answerFromNames(client, query.get(), false)
                         .orElseGet(() -> forward(client, query.get(), false));
                 ByteBuffer out = ByteBuffer.allocate(2 + answer.remaining());
@@ -308,22 +314,15 @@ public final class Resolver implements Closeable {
         if (!own.tryAcquire()) {
             return query.failure();
         }
-        try {
-            return forwardWithPermit(client, query, datagram);
-        } finally {
-            own.release();
-        }
-    }
-
-    private ByteBuffer forwardWithPermit(Client client, DnsMessage query, boolean datagram) {
-        if (!forwarding.tryAcquire()) {
-            return query.failure();
-        }
-        try {
+        // The query is held as bytes and as a name.
+        long bytes = CLIENT_BYTES + 2L * query.asReceived().remaining();
+        try (var _ = memory.take(client.sockets(), bytes, Thread.currentThread()::interrupt)) {
             // The names may have changed since the first search, so they are always searched again.
             return awaitNames(client, query, datagram).orElseGet(() -> askServers(client, query, datagram));
         } finally {
-            forwarding.release();
+            own.release();
+            // A displaced query is still answered, with a failure.
+            boolean _ = Thread.interrupted();
         }
     }
 

@@ -62,6 +62,9 @@ public record UpstreamServers(NetworkNamespace host, Path configuration, Map<Ser
                 }
                 refused = Optional.of(answer);
             } catch (IOException | IllegalArgumentException unusable) {
+                if (Thread.currentThread().isInterrupted()) {
+                    return refused;
+                }
                 avoidedUntil.put(server, System.nanoTime() + AVOIDED.toNanos());
                 Resolver.LOG.log(
                         System.Logger.Level.DEBUG,

@@ -6,6 +6,7 @@ import static io.panal.kernel.netfilter.Expression.isProtocol;
 import static io.panal.kernel.netfilter.Expression.one;
 import static io.panal.kernel.netfilter.Expression.port;
 
+import io.panal.kernel.listener.Acceptor;
 import io.panal.kernel.netfilter.Expression;
 import io.panal.kernel.netfilter.Nftables;
 import io.panal.kernel.netfilter.Protocol;
@@ -36,9 +37,9 @@ final class Ipv6Relay implements Closeable {
     /// The highest free port is used, because programs and the kernel's ephemeral ports use lower ones.
     private static final int LAST_PORT = 65_535;
 
-    private final TcpRelay relay;
+    private final Acceptor relay;
 
-    private Ipv6Relay(TcpRelay relay) {
+    private Ipv6Relay(Acceptor relay) {
         this.relay = relay;
     }
 

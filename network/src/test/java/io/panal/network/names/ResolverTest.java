@@ -2,10 +2,12 @@ package io.panal.network.names;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.panal.kernel.listener.Budget;
 import io.panal.kernel.system.NetworkNamespace;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Socket;
+import java.net.SocketTimeoutException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -66,6 +68,42 @@ class ResolverTest {
 
         assertThat(answered).isEqualTo(64);
         assertThat(isAnswered(connected(task("other")))).isTrue();
+    }
+
+    @Test
+    void manyTasksTogetherKeepNoOtherOut() throws IOException {
+        // Each connection sends the longest query.
+        byte[] query = ByteBuffer.allocate(2 + 65_535)
+                .putShort((short) 65_535)
+                .put(QUERY)
+                .array();
+        long fitting = 4 * Budget.memoryBytes() / (4 * 65_535);
+        InputStream early = connected(task("early"));
+        assertThat(isAnswered(early)).isTrue();
+        List<Socket> hostile = new ArrayList<>();
+        for (int task = 0; hostile.size() <= fitting; task++) {
+            int port = task("hostile-" + task).tcpPort();
+            for (int i = 0; i < 64; i++) {
+                hostile.add(new Socket(Resolver.ADDRESS, port));
+                clients.add(hostile.getLast());
+                hostile.getLast().getOutputStream().write(query);
+                boolean _ = isAnswered(hostile.getLast().getInputStream());
+            }
+        }
+
+        assertThat(isAnswered(connected(task("late")))).isTrue();
+        assertThat(hostile).anyMatch(ResolverTest::isClosed);
+        assertThat(isClosed(clients.getFirst())).isFalse();
+    }
+
+    private static boolean isClosed(Socket client) {
+        try {
+            client.setSoTimeout(1);
+            client.getInputStream().readAllBytes();
+            return true;
+        } catch (IOException failed) {
+            return !(failed instanceof SocketTimeoutException);
+        }
     }
 
     private static boolean isAnswered(InputStream from) {

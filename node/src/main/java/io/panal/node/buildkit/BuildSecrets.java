@@ -3,6 +3,8 @@ package io.panal.node.buildkit;
 import com.google.protobuf.ByteString;
 import io.panal.buildkit.ssh.BytesMessage;
 import io.panal.containers.build.Build;
+import io.panal.kernel.listener.Acceptor;
+import io.panal.kernel.listener.Budget;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.System.Logger;
@@ -21,12 +23,14 @@ import java.util.Optional;
 final class BuildSecrets implements Build.Entrusted, Closeable {
     private static final Logger LOG = System.getLogger(BuildSecrets.class.getName());
     private static final int PIECE_BYTES = 1 << 14;
+    private static final int USERS_MAX = 64;
 
     private final BuildSession session;
     private final Path directory;
     private final Map<String, Agent> agents = new HashMap<>();
+    private final Budget users = new Budget(USERS_MAX);
 
-    private record Agent(Path path, ServerSocketChannel socket) {}
+    private record Agent(Path path, Acceptor socket) {}
 
     /// @param directory for the agents' sockets
     BuildSecrets(BuildSession session, Path directory) {
@@ -48,23 +52,16 @@ final class BuildSecrets implements Build.Entrusted, Closeable {
             }
             Path path = directory.resolve("agent-%d.sock".formatted(agents.size()));
             ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
-            known = new Agent(path, socket);
+            try {
+                socket.bind(UnixDomainSocketAddress.of(path));
+            } catch (IOException failed) {
+                socket.close();
+                throw failed;
+            }
+            known = new Agent(path, Acceptor.start(socket, users, (user, _) -> relay(id, user)));
             agents.put(id, known);
-            socket.bind(UnixDomainSocketAddress.of(path));
-            var _ = Thread.ofVirtual().name("ssh-agent").start(() -> accept(id, socket));
         }
         return Optional.of(known.path());
-    }
-
-    private void accept(String id, ServerSocketChannel socket) {
-        try {
-            while (true) {
-                SocketChannel user = socket.accept();
-                var _ = Thread.ofVirtual().name("ssh-agent-user").start(() -> relay(id, user));
-            }
-        } catch (IOException closed) {
-            LOG.log(Level.DEBUG, () -> "ssh agent returned id=%s reason=%s".formatted(id, closed));
-        }
     }
 
     private void relay(String id, SocketChannel user) {

@@ -1,36 +1,28 @@
 package io.panal.node.registry;
 
-import static java.lang.System.Logger.Level.DEBUG;
 import static java.lang.System.Logger.Level.WARNING;
 
 import io.panal.core.codec.Codec;
-import io.panal.node.sharing.ConnectionRelay;
+import io.panal.kernel.listener.Acceptor;
+import io.panal.kernel.listener.Budget;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.LockSupport;
 
 /// A port of this host that forwards its clients to the registry's node.
 final class RegistryPort implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(RegistryPort.class.getName());
-    /// A docker client opens about five connections.
-    private static final int MOST_CLIENTS = 200;
+    /// A relayed connection, and TLS to the registry's node.
+    private static final int CLIENT_BYTES = Acceptor.RELAY_BYTES + (48 << 10);
 
-    private static final Duration AFTER_FAILURE = Duration.ofMillis(100);
     private static final int LONGEST_HEAD = 64 << 10;
     private static final int PATIENCE_MILLIS = 5000;
 
-    private final ServerSocket socket;
-    private final Connector connector;
-    private final Set<Socket> clients = ConcurrentHashMap.newKeySet();
+    private final Acceptor acceptor;
 
     /// Opens connections to the registry.
     interface Connector {
@@ -38,64 +30,32 @@ final class RegistryPort implements AutoCloseable {
         Socket open() throws IOException, InterruptedException;
     }
 
-    private RegistryPort(ServerSocket socket, Connector connector) {
-        this.socket = socket;
-        this.connector = connector;
+    private RegistryPort(Acceptor acceptor) {
+        this.acceptor = acceptor;
     }
 
     /// @throws IOException if the port is in use
     static RegistryPort open(InetSocketAddress address, Connector connector) throws IOException {
-        ServerSocket socket = new ServerSocket();
-        try {
-            socket.setReuseAddress(true);
-            socket.bind(address);
-        } catch (IOException taken) {
-            socket.close();
-            throw taken;
-        }
-        RegistryPort port = new RegistryPort(socket, connector);
-        Thread _ = Thread.ofVirtual().name("registry-port").start(port::accept);
-        return port;
+        return new RegistryPort(Acceptor.start(
+                Acceptor.bind(address),
+                new Budget(2 * Budget.memoryBytes() / CLIENT_BYTES),
+                (client, share) -> forward(client.socket(), connector, share)));
     }
 
     int port() {
-        return socket.getLocalPort();
+        return acceptor.port();
     }
 
-    private void accept() {
-        while (!socket.isClosed()) {
-            try {
-                Socket client = socket.accept();
-                Thread _ = Thread.ofVirtual().name("registry-client").start(() -> forward(client));
-            } catch (IOException failed) {
-                if (!socket.isClosed()) {
-                    LOG.log(WARNING, "refused a client of the registry reason=" + failed.getMessage());
-                    LockSupport.parkNanos(AFTER_FAILURE.toNanos());
-                }
-            }
+    private static void forward(Socket client, Connector connector, Budget.Share share)
+            throws IOException, InterruptedException {
+        Socket server;
+        try {
+            server = connector.open();
+        } catch (IOException unreachable) {
+            refuse(client, "the swarm's registry: " + unreachable.getMessage());
+            return;
         }
-    }
-
-    private void forward(Socket client) {
-        clients.add(client);
-        try (client) {
-            if (clients.size() <= MOST_CLIENTS && !socket.isClosed()) {
-                Socket server;
-                try {
-                    server = connector.open();
-                } catch (IOException unreachable) {
-                    refuse(client, "the swarm's registry: " + unreachable.getMessage());
-                    return;
-                }
-                ConnectionRelay.join(client, server);
-            }
-        } catch (IOException gone) {
-            LOG.log(DEBUG, () -> "a client of the registry has left reason=" + gone);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        } finally {
-            clients.remove(client);
-        }
+        Acceptor.relay(client, server, share);
     }
 
     /// Answers the first request with an error in the registry's format.
@@ -132,9 +92,6 @@ final class RegistryPort implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        socket.close();
-        for (Socket client : List.copyOf(clients)) {
-            client.close();
-        }
+        acceptor.close();
     }
 }

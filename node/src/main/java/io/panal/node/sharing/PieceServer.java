@@ -8,23 +8,21 @@ import io.panal.consensus.identity.NodeName;
 import io.panal.containers.store.ImageStore;
 import io.panal.core.sharing.Sharing;
 import io.panal.images.registry.RegistryServer;
+import io.panal.kernel.listener.Acceptor;
+import io.panal.kernel.listener.Budget;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
@@ -32,11 +30,9 @@ import javax.net.ssl.SSLSocketFactory;
 /// Serves pieces of this node's images to other nodes.
 final class PieceServer implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(PieceServer.class.getName());
-    /// Limit for one address: the leader sends at most three nodes, but several may share a gateway.
-    private static final int CONNECTIONS_PER_ADDRESS = 16;
+    /// The most that a connection holds during its handshake; a transfer holds three times as much.
+    private static final int HANDSHAKE_BYTES = 64 << 10;
 
-    private static final int CONNECTIONS = 256;
-    private static final Duration AFTER_FAILURE = Duration.ofMillis(100);
     private static final int CHUNK = 64 << 10;
     private static final Duration PERMIT_PATIENCE = Duration.ofSeconds(3);
     /// Time limit without progress in a transfer.
@@ -47,16 +43,21 @@ final class PieceServer implements AutoCloseable {
     private final ImageStore store;
     private final Supplier<Optional<RegistryServer>> registry;
     private final SSLSocketFactory sockets;
-    private final ServerSocket socket;
     private final FetchPermits permits = new FetchPermits();
-    private final Map<InetAddress, Integer> connections = new ConcurrentHashMap<>();
+    /// By node and not by address, because containers have their node's address.
+    private final Budget nodes = new Budget(2 * Budget.memoryBytes() / (3 * HANDSHAKE_BYTES));
+    private final Acceptor acceptor;
 
     private PieceServer(
-            ImageStore store, Supplier<Optional<RegistryServer>> registry, Identity identity, ServerSocket socket) {
+            ImageStore store,
+            Supplier<Optional<RegistryServer>> registry,
+            Identity identity,
+            ServerSocketChannel socket) {
         this.store = store;
         this.registry = registry;
         this.sockets = SharingProtocol.sockets(identity);
-        this.socket = socket;
+        var strangers = new Budget(Budget.memoryBytes() / HANDSHAKE_BYTES);
+        this.acceptor = Acceptor.start(socket, strangers, (client, share) -> watch(client.socket(), share));
     }
 
     /// @param registry the swarm's registry while this host keeps it
@@ -64,63 +65,21 @@ final class PieceServer implements AutoCloseable {
     /// @throws IOException if the port is in use
     static PieceServer open(ImageStore store, Supplier<Optional<RegistryServer>> registry, Identity identity, int port)
             throws IOException {
-        ServerSocket socket = new ServerSocket();
-        try {
-            socket.setReuseAddress(true);
-            socket.bind(new InetSocketAddress(port));
-        } catch (IOException taken) {
-            socket.close();
-            throw taken;
-        }
-        PieceServer server = new PieceServer(store, registry, identity, socket);
-        Thread _ = Thread.ofVirtual().name("image-server").start(server::accept);
-        return server;
+        return new PieceServer(store, registry, identity, Acceptor.bind(new InetSocketAddress(port)));
     }
 
     int port() {
-        return socket.getLocalPort();
+        return acceptor.port();
     }
 
     void permit(String node, String piece) {
         permits.give(node, piece);
     }
 
-    private void accept() {
-        while (!socket.isClosed()) {
-            try {
-                Socket client = socket.accept();
-                Thread _ = Thread.ofVirtual().name("image-visitor").start(() -> handle(client));
-            } catch (IOException failed) {
-                if (!socket.isClosed()) {
-                    LOG.log(WARNING, "refused a node that wanted to fetch an image reason=" + failed.getMessage());
-                    // For example, this process may have no free file descriptor for a moment.
-                    LockSupport.parkNanos(AFTER_FAILURE.toNanos());
-                }
-            }
-        }
-    }
-
-    private void handle(Socket client) {
-        InetAddress address = client.getInetAddress();
-        try (client) {
-            boolean isOneTooMany = connections.merge(address, 1, Integer::sum) > CONNECTIONS_PER_ADDRESS
-                    || connections.values().stream().mapToInt(Integer::intValue).sum() > CONNECTIONS;
-            if (!isOneTooMany) {
-                watch(client);
-            }
-        } catch (IOException gone) {
-            LOG.log(DEBUG, () -> "connection not closed address=%s reason=%s".formatted(address, gone));
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        } finally {
-            connections.computeIfPresent(address, (_, count) -> count == 1 ? null : count - 1);
-        }
-    }
-
     /// Closes a connection whose client reads nothing for a while, because a blocking write has no time limit.
-    private void watch(Socket client) throws IOException, InterruptedException {
+    private void watch(Socket client, Budget.Share stranger) throws IOException, InterruptedException {
         AtomicLong taken = new AtomicLong();
-        Thread serving = Thread.ofVirtual().name("image-lender").start(() -> serve(client, taken));
+        Thread serving = Thread.ofVirtual().name("image-lender").start(() -> serve(client, stranger, taken));
         long before = -1;
         while (!serving.join(STALL_LIMIT)) {
             long now = taken.get();
@@ -131,30 +90,13 @@ final class PieceServer implements AutoCloseable {
         }
     }
 
-    private void serve(Socket client, AtomicLong taken) {
+    private void serve(Socket client, Budget.Share stranger, AtomicLong taken) {
         try (SSLSocket socket = (SSLSocket) sockets.createSocket(client, InputStream.nullInputStream(), true)) {
             socket.setNeedClientAuth(true);
             NodeName peer = SharingProtocol.handshake(socket);
-            DataOutputStream out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream(), CHUNK));
-            SharingProtocol.Question question = SharingProtocol.Question.read(
-                    new DataInputStream(new BufferedInputStream(socket.getInputStream())));
-            if (!permits.take(peer.nodeId(), question.piece(), PERMIT_PATIENCE)) {
-                LOG.log(
-                        WARNING,
-                        () -> "refused to send part of an image node=%s piece=%s".formatted(peer, question.piece()));
-                SharingProtocol.refuse(out, "the leader has not allowed node %s to fetch it".formatted(peer.nodeId()));
-                return;
-            }
-            Optional<RegistryServer> here = registry.get();
-            if (!List.of(Sharing.REGISTRY, Sharing.PUSH).contains(question.piece())) {
-                sendPiece(question, out, taken);
-            } else if (here.isEmpty()) {
-                SharingProtocol.refuse(out, "this node does not keep the registry");
-            } else if (question.piece().equals(Sharing.PUSH)) {
-                permitPush(socket, out, here.get());
-            } else {
-                taken.set(UNLIMITED);
-                connectRegistry(socket, out, here.get().address());
+            stranger.close();
+            try (Budget.Share share = nodes.take(peer.nodeId(), 1, Thread.currentThread()::interrupt)) {
+                answer(socket, peer, share, taken);
             }
         } catch (IOException gone) {
             LOG.log(
@@ -166,6 +108,31 @@ final class PieceServer implements AutoCloseable {
         }
     }
 
+    private void answer(SSLSocket socket, NodeName peer, Budget.Share share, AtomicLong taken)
+            throws IOException, InterruptedException {
+        DataOutputStream out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream(), CHUNK));
+        SharingProtocol.Question question =
+                SharingProtocol.Question.read(new DataInputStream(new BufferedInputStream(socket.getInputStream())));
+        if (!permits.take(peer.nodeId(), question.piece(), PERMIT_PATIENCE)) {
+            LOG.log(
+                    WARNING,
+                    () -> "refused to send part of an image node=%s piece=%.80s".formatted(peer, question.piece()));
+            SharingProtocol.refuse(out, "the leader has not allowed node %s to fetch it".formatted(peer.nodeId()));
+            return;
+        }
+        Optional<RegistryServer> here = registry.get();
+        if (!List.of(Sharing.REGISTRY, Sharing.PUSH).contains(question.piece())) {
+            sendPiece(question, out, taken, share);
+        } else if (here.isEmpty()) {
+            SharingProtocol.refuse(out, "this node does not keep the registry");
+        } else if (question.piece().equals(Sharing.PUSH)) {
+            permitPush(socket, out, here.get());
+        } else {
+            taken.set(UNLIMITED);
+            connectRegistry(socket, out, here.get().address(), share);
+        }
+    }
+
     private static void permitPush(SSLSocket client, DataOutputStream out, RegistryServer here) throws IOException {
         SharingProtocol.writeLength(out, 0);
         out.flush();
@@ -173,15 +140,17 @@ final class PieceServer implements AutoCloseable {
         out.flush();
     }
 
-    private static void connectRegistry(SSLSocket client, DataOutputStream out, InetSocketAddress here)
-            throws IOException {
+    private static void connectRegistry(
+            SSLSocket client, DataOutputStream out, InetSocketAddress here, Budget.Share share)
+            throws IOException, InterruptedException {
         Socket inside = new Socket(here.getAddress(), here.getPort());
         SharingProtocol.writeLength(out, 0);
         out.flush();
-        ConnectionRelay.join(client, inside);
+        Acceptor.relay(client, inside, share);
     }
 
-    private void sendPiece(SharingProtocol.Question question, DataOutputStream out, AtomicLong taken)
+    private void sendPiece(
+            SharingProtocol.Question question, DataOutputStream out, AtomicLong taken, Budget.Share share)
             throws IOException {
         Optional<Long> size = store.size(question.piece());
         if (size.isEmpty() || question.offset() < 0 || question.offset() > size.get()) {
@@ -194,6 +163,7 @@ final class PieceServer implements AutoCloseable {
             for (int count = content.read(chunk); count >= 0; count = content.read(chunk)) {
                 out.write(chunk, 0, count);
                 taken.addAndGet(count);
+                share.touch();
             }
         }
         out.flush();
@@ -201,6 +171,6 @@ final class PieceServer implements AutoCloseable {
 
     @Override
     public void close() throws IOException {
-        socket.close();
+        acceptor.close();
     }
 }

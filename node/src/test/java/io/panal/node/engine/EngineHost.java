@@ -87,7 +87,7 @@ final class EngineHost implements AutoCloseable {
                                 new DockerPaths(
                                         directory.resolve("docker"), directory.resolve("data"), Optional.empty())),
                         registry));
-        server = new HttpServer(engine, ClientLimits.standard(), Engine.headers("0.1.0"));
+        server = new HttpServer(engine, ClientLimits.ofRoot(), Engine.headers("0.1.0"));
         server.listenUnix(socket());
         docker = new StockDocker("unix://" + socket());
     }

@@ -14,6 +14,7 @@ import io.panal.images.registry.RegistryServer;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -28,6 +29,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
 class SharedImagesTest {
@@ -90,6 +93,29 @@ class SharedImagesTest {
         SharingCluster.Member curious = town.join("curious");
         assertThatThrownBy(() -> curious.images.ensure(NAME + "@" + image.digest(), ""))
                 .hasMessageContaining("No such image");
+    }
+
+    /// A container's connections have its node's address.
+    @ParameterizedTest
+    @ValueSource(ints = {20, 600})
+    void idleConnectionsFromItsOwnAddressDoNotCutANodeOff(int count) throws Exception {
+        SharingCluster.Member builder = town.join("builder");
+        SharingCluster.Member wanting = town.join("wanting");
+        StoredImage image = builder.build(NAME);
+        String pinned = NAME + "@" + image.digest();
+        town.order(pinned);
+        List<Socket> idle = new ArrayList<>();
+        try {
+            for (int i = 0; i < count; i++) {
+                idle.add(new Socket(InetAddress.getLoopbackAddress(), builder.port));
+            }
+
+            assertThat(wanting.images.ensure(pinned, "")).isEqualTo(pinned);
+        } finally {
+            for (Socket socket : idle) {
+                socket.close();
+            }
+        }
     }
 
     private RegistryServer registry() throws IOException {

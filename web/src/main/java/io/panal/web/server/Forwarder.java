@@ -2,14 +2,12 @@ package io.panal.web.server;
 
 import io.panal.http.Exchange;
 import io.panal.http.HttpRefusal;
+import io.panal.kernel.listener.Acceptor;
+import io.panal.kernel.listener.Budget;
 import java.io.Closeable;
 import java.io.IOException;
-import java.io.OutputStream;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
-import java.net.ServerSocket;
 import java.net.Socket;
 import java.util.HashMap;
 import java.util.List;
@@ -21,12 +19,12 @@ import java.util.stream.Collectors;
 ///
 /// Each target has its own port, so pages that students serve have another origin than the playground.
 final class Forwarder implements Closeable {
-    private static final Logger LOG = System.getLogger(Forwarder.class.getName());
     private static final int MOST = 200;
     private static final int CONNECT_MILLISECONDS = 5000;
 
     private final InetAddress listen;
     private final Map<InetSocketAddress, ForwardedPort> open = new HashMap<>();
+    private final Budget clients = new Budget(2 * Budget.memoryBytes() / Acceptor.RELAY_BYTES);
 
     /// @param listen the address at which this host can be reached
     Forwarder(InetAddress listen) {
@@ -34,7 +32,7 @@ final class Forwarder implements Closeable {
     }
 
     /// @param session to which the machine belongs
-    private record ForwardedPort(String session, ServerSocket socket) {}
+    private record ForwardedPort(String session, Acceptor socket) {}
 
     /// @param target a port of one of the session's machines
     /// @return the URL for the browser that sent this request
@@ -44,47 +42,23 @@ final class Forwarder implements Closeable {
             if (open.size() >= MOST) {
                 throw new HttpRefusal(409, "%d ports are open already".formatted(MOST));
             }
-            var opened = new ServerSocket(0, 50, listen);
-            forwarded = new ForwardedPort(session, opened);
+            forwarded = new ForwardedPort(
+                    session,
+                    Acceptor.start(
+                            Acceptor.bind(new InetSocketAddress(listen, 0)),
+                            clients,
+                            (client, share) -> forward(client.socket(), target, share)));
             open.put(target, forwarded);
-            Thread.ofVirtual().name("forward " + target).start(() -> accept(opened, target));
         }
         String host = exchange.header("Host").orElse("localhost").replaceFirst(":\\d+$", "");
-        return "http://%s:%d/".formatted(host, forwarded.socket().getLocalPort());
+        return "http://%s:%d/".formatted(host, forwarded.socket().port());
     }
 
-    private static void accept(ServerSocket listening, InetSocketAddress target) {
-        try {
-            while (true) {
-                Socket client = listening.accept();
-                Thread.ofVirtual().name("forward").start(() -> join(client, target));
-            }
-        } catch (IOException closed) {
-            LOG.log(Level.DEBUG, () -> "forwarding over target=%s reason=%s".formatted(target, closed.getMessage()));
-        }
-    }
-
-    private static void join(Socket client, InetSocketAddress target) {
-        try (client;
-                var server = new Socket()) {
+    private static void forward(Socket client, InetSocketAddress target, Budget.Share share)
+            throws IOException, InterruptedException {
+        try (var server = new Socket()) {
             server.connect(target, CONNECT_MILLISECONDS);
-            Thread back = Thread.ofVirtual().name("forward back").start(() -> copy(server, client));
-            copy(client, server);
-            back.join();
-        } catch (IOException unreachable) {
-            LOG.log(Level.DEBUG, () -> "not forwarded target=%s reason=%s".formatted(target, unreachable.getMessage()));
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private static void copy(Socket from, Socket to) {
-        try {
-            OutputStream target = to.getOutputStream();
-            from.getInputStream().transferTo(target);
-            to.shutdownOutput();
-        } catch (IOException over) {
-            LOG.log(Level.DEBUG, () -> "connection over reason=" + over.getMessage());
+            Acceptor.relay(client, server, share);
         }
     }
 

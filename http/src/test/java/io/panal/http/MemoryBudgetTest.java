@@ -1,0 +1,140 @@
+package io.panal.http;
+
+import static java.nio.charset.StandardCharsets.US_ASCII;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Named.named;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.net.SocketTimeoutException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// A stranger's connections, each within the limits of one, attack a process with less memory than any daemon.
+@Timeout(60)
+class MemoryBudgetTest {
+    private static final int CONNECTIONS = 200;
+    private static final String HEAD = "POST /read HTTP/1.1\r\nHost: x\r\n";
+
+    private static Process server;
+    private static InetSocketAddress address;
+
+    /// Prints its port, and serves until its input ends.
+    static final class Server {
+        static void main() throws IOException {
+            Handler handler = exchange -> exchange.respond(
+                    200, "", exchange.path().equals("/read") ? exchange.bodyBytes() : new byte[32 << 10]);
+            try (var http = new HttpServer(handler, ClientLimits.standard(), Map.of())) {
+                IO.println(http.listenTcp(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                        .getPort());
+                int _ = System.in.read();
+            }
+        }
+    }
+
+    @BeforeAll
+    static void start() throws IOException {
+        server = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "--enable-native-access=ALL-UNNAMED",
+                        "-XX:+UseSerialGC",
+                        "-XX:TieredStopAtLevel=1",
+                        "-Xmx48m",
+                        "-XX:+ExitOnOutOfMemoryError",
+                        "-cp",
+                        System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
+                        Server.class.getName())
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        int port = Integer.parseInt(server.inputReader().readLine());
+        address = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+    }
+
+    @AfterAll
+    static void stop() {
+        server.destroyForcibly();
+    }
+
+    static Stream<Named<String>> attacks() {
+        return Stream.of(
+                named("tiny headers", HEAD + "a:b\r\n".repeat(12_000)),
+                named("tiny trailers", HEAD + "Transfer-Encoding: chunked\r\n\r\n0\r\n" + "a:b\r\n".repeat(12_000)),
+                named("a long line", "GET /" + "a".repeat(500_000)),
+                named(
+                        "many parameters",
+                        HEAD.replace("read", "read?" + "a=b&".repeat(12_000)) + "Content-Length: 1\r\n\r\n"),
+                named("unfinished bodies", HEAD + "Content-Length: 500001\r\n\r\n" + "a".repeat(500_000)));
+    }
+
+    @ParameterizedTest
+    @MethodSource("attacks")
+    void theAttackerLosesConnectionsAndOthersAreServed(String attack) throws IOException {
+        List<Socket> hostile = new ArrayList<>();
+        try (var waiting = new Socket(address.getAddress(), address.getPort(), InetAddress.ofLiteral("127.0.0.2"), 0)) {
+            waiting.getOutputStream().write(HEAD.getBytes(US_ASCII));
+            for (int i = 0; i < CONNECTIONS; i++) {
+                hostile.add(new Socket(address.getAddress(), address.getPort()));
+                boolean _ = isSent(hostile.getLast(), attack);
+            }
+            awaitLosses(hostile);
+
+            waiting.getOutputStream().write("Connection: close\r\n\r\n".getBytes(US_ASCII));
+            assertThat(waiting.getInputStream()).asString(US_ASCII).startsWith("HTTP/1.1 200 OK");
+        } finally {
+            for (Socket socket : hostile) {
+                socket.close();
+            }
+        }
+    }
+
+    private static boolean isSent(Socket socket, String text) {
+        try {
+            socket.getOutputStream().write(text.getBytes(US_ASCII));
+            return true;
+        } catch (IOException displaced) {
+            return false;
+        }
+    }
+
+    /// Waits until the server has closed most connections, or has died.
+    private static void awaitLosses(List<Socket> hostile) {
+        List<Socket> open = new ArrayList<>(hostile);
+        while (open.size() > CONNECTIONS / 4) {
+            open.removeIf(MemoryBudgetTest::isClosed);
+        }
+    }
+
+    private static boolean isClosed(Socket socket) {
+        try {
+            socket.setSoTimeout(1);
+            return socket.getInputStream().read() < 0;
+        } catch (IOException failed) {
+            return !(failed instanceof SocketTimeoutException);
+        }
+    }
+
+    @Test
+    void aClientThatAsksAndNeverReadsIsDisconnected() throws IOException {
+        try (var hostile = new Socket(address.getAddress(), address.getPort())) {
+            while (isSent(hostile, "GET /large HTTP/1.1\r\nHost: x\r\n\r\n".repeat(100))) {
+                assertThat(server.isAlive()).isTrue();
+            }
+        }
+        try (var next = new Socket(address.getAddress(), address.getPort())) {
+            next.getOutputStream().write("GET /large HTTP/1.0\r\n\r\n".getBytes(US_ASCII));
+            assertThat(next.getInputStream().readAllBytes()).hasSizeGreaterThan(32 << 10);
+        }
+    }
+}

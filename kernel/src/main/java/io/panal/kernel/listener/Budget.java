@@ -1,0 +1,127 @@
+package io.panal.kernel.listener;
+
+import java.net.Inet6Address;
+import java.net.InetSocketAddress;
+import java.net.SocketAddress;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/// Limits the sum of what a listener's connections hold: their number, or their memory. Thread-safe.
+///
+/// A full budget refuses nobody, because idle connections could then keep all others out. Instead, the source that
+/// holds the most loses its largest connection, and among equal ones the one that has been idle longest.
+public final class Budget {
+    private static final int IPV6_NETWORK_BYTES = 8;
+
+    private final long most;
+    private final Map<Object, Source> sources = new HashMap<>();
+    private long sum;
+
+    private static final class Source {
+        private final Set<Share> shares = new LinkedHashSet<>();
+        private long sum;
+    }
+
+    public Budget(long most) {
+        this.most = most;
+    }
+
+    /// The bytes that one listener may use: a sixteenth of the heap, which is 8 MB in the smallest daemon.
+    public static long memoryBytes() {
+        return Runtime.getRuntime().maxMemory() / 16;
+    }
+
+    /// The source of a client. The owner of an IPv6 network has 2^64 addresses, so the whole network counts as one.
+    public static String source(@Nullable SocketAddress from) {
+        return switch (from) {
+            case InetSocketAddress internet
+            when internet.getAddress() instanceof Inet6Address six ->
+                HexFormat.of().formatHex(six.getAddress(), 0, IPV6_NETWORK_BYTES);
+            case InetSocketAddress internet -> internet.getAddress().getHostAddress();
+            case null, default -> "";
+        };
+    }
+
+    /// Makes room for a connection, and registers it.
+    ///
+    /// @param source who is charged: an address, a node or a task
+    /// @param displace ends the connection; must not block, and is not called after the share's release
+    public synchronized Share take(Object source, long amount, Runnable displace) {
+        keepFree(amount);
+        var share = new Share(source, displace);
+        sources.computeIfAbsent(source, _ -> new Source()).shares.add(share);
+        share.resize(amount);
+        return share;
+    }
+
+    /// Displaces connections until this amount is free, or none is left.
+    public synchronized void keepFree(long amount) {
+        while (sum > 0 && sum + amount > most) {
+            Source largest = Collections.max(sources.values(), Comparator.comparingLong(source -> source.sum));
+            Share lost = Collections.max(
+                    largest.shares,
+                    Comparator.<Share>comparingLong(share -> share.amount)
+                            .thenComparingLong(share -> -share.usedNanos));
+            boolean _ = lost.release();
+            lost.displace.run();
+        }
+    }
+
+    /// What one connection holds.
+    public final class Share implements AutoCloseable {
+        private final Object source;
+        private final Runnable displace;
+        private long amount;
+        private volatile long usedNanos = System.nanoTime();
+
+        private Share(Object source, Runnable displace) {
+            this.source = source;
+            this.displace = displace;
+        }
+
+        /// Notes that the connection is not idle.
+        public void touch() {
+            usedNanos = System.nanoTime();
+        }
+
+        /// Changes the amount, which may displace this connection too. Does nothing after the release.
+        public void resize(long wanted) {
+            synchronized (Budget.this) {
+                Source own = sources.get(source);
+                if (own != null && own.shares.contains(this)) {
+                    own.sum += wanted - amount;
+                    sum += wanted - amount;
+                    amount = wanted;
+                    keepFree(0);
+                }
+            }
+        }
+
+        /// @return false if the connection was displaced or released before
+        public boolean release() {
+            synchronized (Budget.this) {
+                Source own = sources.get(source);
+                if (own == null || !own.shares.remove(this)) {
+                    return false;
+                }
+                own.sum -= amount;
+                sum -= amount;
+                if (own.shares.isEmpty()) {
+                    sources.remove(source);
+                }
+                return true;
+            }
+        }
+
+        @Override
+        public void close() {
+            boolean _ = release();
+        }
+    }
+}
