@@ -91,8 +91,10 @@ class InviteIT {
                 .contains("host used an invitation")
                 .doesNotContain(secret, "SWMTKN");
 
+        String script = line.replace("| sudo sh", "");
+        assertThat(place.inside("fresh", script).out()).contains("SWMTKN");
         place.docker("first", "swarm", "join-token", "--rotate", "worker").must();
-        assertThat(place.inside("fresh", asRoot).err()).containsAnyOf("has expired", "Failed to connect");
+        assertThat(place.inside("fresh", script).out()).doesNotContain("SWMTKN");
 
         String next = place.panal("first", "swarm", "invite").must().replace("| sudo sh", "");
         assertThat(place.inside("fresh", next).out()).contains("SWMTKN");
