@@ -11,6 +11,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
@@ -18,6 +19,8 @@ import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.StreamWriteFeature;
+import tools.jackson.core.exc.StreamConstraintsException;
+import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
@@ -55,6 +58,9 @@ public final class Codec {
     /// Half of a surrogate pair, which JSON can express and UTF-8 cannot, becomes U+FFFD, as in Docker.
     public static final Codec BINARY =
             new Codec(configured(SmileMapper.builder().enable(SmileWriteFeature.LENIENT_UTF_ENCODING)));
+
+    /// Enough for the reports about 8,000 tasks in one message.
+    private static final int TOKENS_MAX = 250_000;
 
     private static final Spelling SPELLING = new Spelling();
 
@@ -124,6 +130,23 @@ public final class Codec {
     public <T> T read(byte[] bytes, Class<T> type) {
         try {
             return mapper.readValue(bytes, type);
+        } catch (JacksonException malformed) {
+            throw new Malformed(malformed);
+        }
+    }
+
+    /// Reads what a worker sent. A value of one byte may become objects of a hundred, so their number is limited.
+    ///
+    /// @throws Malformed if the bytes do not contain such a record, or contain too many values
+    public <T> T readLimited(byte[] bytes, Class<T> type) {
+        try (JsonParser parser = mapper.createParser(bytes)) {
+            for (int count = 0; bytes.length > TOKENS_MAX && parser.nextToken() != null; count++) {
+                if (count > TOKENS_MAX) {
+                    throw new StreamConstraintsException("it has more than %d values".formatted(TOKENS_MAX));
+                }
+            }
+            return Optional.ofNullable(mapper.readValue(bytes, type))
+                    .orElseThrow(() -> new StreamReadException(parser, "it is null"));
         } catch (JacksonException malformed) {
             throw new Malformed(malformed);
         }

@@ -214,7 +214,7 @@ public final class ManagerRuntime implements AutoCloseable {
         Id<Node> node = new Id<>(from.peer().nodeId());
         Upward content;
         try {
-            content = Codec.BINARY.read(message, Upward.class);
+            content = Codec.BINARY.readLimited(message, Upward.class);
         } catch (Codec.Malformed malformed) {
             LOG.log(WARNING, () -> "message refused node=%s reason=%s".formatted(node, malformed.getMessage()));
             from.close("a message cannot be read: do all nodes run the same version?");

@@ -26,6 +26,10 @@ public final class SwarmLogs implements TaskLogs {
     static final String KIND = "log";
     private static final System.Logger LOG = System.getLogger(SwarmLogs.class.getName());
     private static final int HEAD_BYTES = 1 + Long.BYTES + Integer.BYTES;
+    /// Longer lines are stored in parts of 16 KiB.
+    private static final int LINE_BYTES_MAX = 1 << 20;
+    /// The last second of the year 9999.
+    private static final long LAST_SECOND = 253_402_300_799L;
     private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
 
     private final SwarmNode swarm;
@@ -74,7 +78,12 @@ public final class SwarmLogs implements TaskLogs {
         }
     }
 
-    private static void pass(ByteBuffer line, LogReceiver receiver) throws IOException {
+    static void pass(ByteBuffer line, LogReceiver receiver) throws IOException {
+        if (line.remaining() < HEAD_BYTES
+                || line.remaining() > LINE_BYTES_MAX
+                || Long.compareUnsigned(line.getLong(1), LAST_SECOND) > 0) {
+            throw new IOException("the node sent something that is no line of a log");
+        }
         LogStream stream = line.get() == 0 ? LogStream.STDOUT : LogStream.STDERR;
         Instant time = Instant.ofEpochSecond(line.getLong(), line.getInt());
         receiver.line(stream, time, line.slice());

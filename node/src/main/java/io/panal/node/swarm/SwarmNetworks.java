@@ -36,7 +36,7 @@ public final class SwarmNetworks implements NodeNetworks {
         try (ByteStream stream = swarm.open(node.id(), KIND, Codec.BINARY.write(new Question(mending)))) {
             byte[] content =
                     stream.receive().orElseThrow(() -> new IOException("it has ended the stream without an answer"));
-            Answer answer = Codec.BINARY.read(content, Answer.class);
+            Answer answer = Codec.BINARY.readLimited(content, Answer.class);
             if (!answer.error().isEmpty()) {
                 throw new IOException(answer.error());
             }

@@ -27,6 +27,7 @@ import io.panal.node.host.NetworkHealth;
 import io.panal.node.images.LocalImages;
 import io.panal.node.registry.SwarmRegistry;
 import io.panal.node.sharing.SharedImages;
+import io.panal.node.swarm.NodeEngines;
 import io.panal.node.swarm.Swarm;
 import io.panal.node.swarm.TaskLogs;
 import java.io.IOException;
@@ -55,6 +56,10 @@ final class EngineHost implements AutoCloseable {
     private final HttpServer server;
 
     EngineHost(Swarm swarm, TaskLogs logs) throws IOException, InterruptedException {
+        this(swarm, logs, EngineHost::away);
+    }
+
+    EngineHost(Swarm swarm, TaskLogs logs, NodeEngines engines) throws IOException, InterruptedException {
         directory = Files.createTempDirectory(Path.of("/tmp"), "panal-engine-");
         process = ContainerdProcess.start(directory.resolve("data"), directory.resolve("run"));
         containerd = Containerd.connect(process.socket());
@@ -76,7 +81,7 @@ final class EngineHost implements AutoCloseable {
                 () -> new EngineFacts.Settings(Map.of("zone", "a"), List.of("127.0.0.0/8"), List.of(), Map.of()));
         registry = new SwarmRegistry(SharedImages.none(), containers, directory.resolve("registry"));
         engine = new Engine(
-                new Engine.Parts(facts, swarm, logs, EngineHost::unreached, EngineHost::away, events, registries),
+                new Engine.Parts(facts, swarm, logs, EngineHost::unreached, engines, events, registries),
                 new Engine.Host(
                         containers,
                         new LocalImages(containers.images(), registries),

@@ -135,6 +135,14 @@ class ManagerRuntimeTest {
         assertThat(session.closed).hasSize(beats).containsOnly("this manager does not know the session");
     }
 
+    /// As objects, a message of 8 MB with such values would not fit into a small leader.
+    @Test
+    void aMessageOfVeryManyTinyValuesIsNotRead() {
+        say(new Upward.Drops(Collections.nCopies(300_000, new Id<>("a"))));
+
+        assertThat(session.closed).singleElement().asString().contains("cannot be read");
+    }
+
     @Test
     void oneNodesRequestsCannotBlockThoseOfOthers() {
         for (int i = 0; i < 200; i++) {

@@ -1,82 +1,140 @@
 package io.panal.node.engine.cluster;
 
+import io.panal.core.codec.Codec;
+import io.panal.http.Exchange;
+import io.panal.http.HttpRefusal;
+import io.panal.http.ParsedResponse;
 import io.panal.node.engine.formats.LogFrames;
+import java.io.EOFException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.util.Arrays;
+import java.util.Set;
+import tools.jackson.databind.node.ObjectNode;
 
-/// Passes another node's HTTP answer to a client.
+/// Another node's answer, checked against what its request allows, because that node may be compromised.
 ///
-/// An upgraded stream of [LogFrames] passes in whole frames, so that an error can follow if the node is lost.
-final class RelayedAnswer {
+/// The client gets a response that this manager writes: no other status, media type or header can reach it.
+///
+/// @param action the last segment of the request's path
+record RelayedAnswer(ParsedResponse response, String action) {
+    private static final Set<Integer> REFUSALS = Set.of(400, 403, 404, 409, 413, 500, 501, 503);
+    private static final String STAT = "X-Docker-Container-Path-Stat";
+    private static final int JSON_BYTES = 4 << 20;
     private static final int HEADER_BYTES = 8;
     private static final int LENGTH_AT = 4;
-
-    /// A node's frames have at most 64 KiB; the limit protects the manager's memory from a compromised node.
+    /// A node's frames have at most 64 KiB; clients allocate what a frame announces.
     private static final int MOST_FRAME_BYTES = 1 << 20;
 
-    private final OutputStream client;
-    private byte[] held = new byte[0];
-    private boolean isBegun;
-    private boolean isFramed;
-
-    RelayedAnswer(OutputStream client) {
-        this.client = client;
-    }
-
-    /// @param piece the node sends the whole head in the first one
-    void pass(byte[] piece) throws IOException {
-        byte[] bytes = Arrays.copyOf(held, held.length + piece.length);
-        System.arraycopy(piece, 0, bytes, held.length, piece.length);
-        int start = isBegun ? 0 : readHead(bytes);
-        int end = isFramed ? endOfWholeFrames(bytes, start) : bytes.length;
-        client.write(bytes, 0, end);
-        client.flush();
-        held = Arrays.copyOfRange(bytes, end, bytes.length);
-    }
-
-    /// @return the position after the head, if frames follow it
-    private int readHead(byte[] bytes) {
-        String text = new String(bytes, StandardCharsets.ISO_8859_1);
-        int end = text.indexOf("\r\n\r\n");
-        isBegun = true;
-        isFramed = end >= 0
-                && RemoteTasks.acceptsUpgrade(bytes)
-                && text.substring(0, end).contains(LogFrames.MULTIPLEXED);
-        return end + "\r\n\r\n".length();
-    }
-
-    private static int endOfWholeFrames(byte[] bytes, int start) throws IOException {
-        int end = start;
-        while (bytes.length - end >= HEADER_BYTES) {
-            int length = ByteBuffer.wrap(bytes).getInt(end + LENGTH_AT);
-            if (length < 0 || length > MOST_FRAME_BYTES) {
-                throw new IOException("it sent a frame of %s bytes".formatted(Integer.toUnsignedString(length)));
-            }
-            if (bytes.length - end < HEADER_BYTES + length) {
-                break;
-            }
-            end += HEADER_BYTES + length;
+    /// @throws HttpRefusal with the node's reason, if it has refused the request
+    /// @throws IOException if the request allows no such answer
+    void check() throws IOException {
+        int status = response.status();
+        if (REFUSALS.contains(status)) {
+            byte[] body = body();
+            String why = body.length == 0 ? "" : parsed(body).path("message").asString("");
+            throw new HttpRefusal(status, "%.4096s".formatted(why).replaceAll("[\\p{Cc}&&[^\n\t]]", "?"));
         }
-        return end;
+        Set<String> types = switch (action) {
+            case "logs", "attach" -> Set.of(LogFrames.RAW, LogFrames.MULTIPLEXED);
+            case "start" -> Set.of("", LogFrames.RAW, LogFrames.MULTIPLEXED);
+            case "archive" -> Set.of("", "application/x-tar");
+            case "export" -> Set.of("application/octet-stream");
+            case "resize" -> Set.of("");
+            default -> Set.of(Exchange.JSON);
+        };
+        boolean isKnown = status == (action.equals("exec") ? 201 : 200) || (status == 101 && isDuplex());
+        if (!isKnown || !types.contains(type()) || !response.header(STAT).matches("[A-Za-z0-9+/=]*")) {
+            throw new IOException("its answer with status %d does not fit the request".formatted(status));
+        }
     }
 
-    /// Call this when the node has ended its answer.
+    String type() {
+        return response.header("Content-Type");
+    }
+
+    /// Whether the connection now carries a process's streams.
+    boolean isDuplex() {
+        return (action.equals("attach") || action.equals("start")) && !type().isEmpty();
+    }
+
+    /// Reads an answer that names an object. Clients use that id in their next requests to this manager.
     ///
-    /// @throws IOException if the last frame is incomplete
-    void end() throws IOException {
-        if (held.length > 0) {
-            throw new IOException("its answer ended within a frame");
+    /// @param id the pattern that the id must match
+    ObjectNode naming(String id) throws IOException {
+        ObjectNode object = parsed(body());
+        // Go ignores the case of names.
+        if (!object.path("Id").asString("").matches(id)
+                || object.propertyNames().stream()
+                                .filter("Id"::equalsIgnoreCase)
+                                .count()
+                        > 1) {
+            throw new IOException("its answer names something else");
+        }
+        return object;
+    }
+
+    private byte[] body() throws IOException {
+        byte[] body = response.readNBytes(JSON_BYTES + 1);
+        if (body.length > JSON_BYTES) {
+            throw new IOException("its answer is longer than %d MiB".formatted(JSON_BYTES >> 20));
+        }
+        return body;
+    }
+
+    private static ObjectNode parsed(byte[] body) throws IOException {
+        try {
+            return Codec.JSON.readLimited(body, ObjectNode.class);
+        } catch (Codec.Malformed malformed) {
+            throw new IOException("its answer is no JSON object of a usual size", malformed);
         }
     }
 
-    /// Tells the client that the answer is incomplete, if the answer has frames. A client notices this itself in an
-    /// answer with a length or with chunks; a terminal's stream cannot say it.
-    void fail(String why) throws IOException {
-        if (isFramed) {
-            new LogFrames(client, false).fail(why);
+    /// Answers a client whose connection is not upgraded.
+    void pass(Exchange client) throws IOException {
+        if (action.equals("archive") && !response.header(STAT).isEmpty()) {
+            client.answerHeader(STAT, response.header(STAT));
         }
+        if (type().isEmpty()) {
+            client.respondEmpty(200);
+        } else {
+            copy(client.stream(200, type()));
+        }
+    }
+
+    /// Copies the body; [LogFrames] pass whole, so that an error can follow if the node is lost.
+    void copy(OutputStream client) throws IOException {
+        boolean isFramed = type().equals(LogFrames.MULTIPLEXED);
+        byte[] piece = new byte[isFramed ? 0 : 32 << 10];
+        while (isFramed ? copyFrame(response, client) : copyPiece(piece, client)) {
+            if (response.available() == 0) {
+                client.flush();
+            }
+        }
+    }
+
+    private boolean copyPiece(byte[] piece, OutputStream client) throws IOException {
+        int count = response.read(piece);
+        client.write(piece, 0, Math.max(count, 0));
+        return count >= 0;
+    }
+
+    private static boolean copyFrame(InputStream node, OutputStream client) throws IOException {
+        byte[] header = node.readNBytes(HEADER_BYTES);
+        if (header.length == 0) {
+            return false;
+        }
+        int length = header.length < HEADER_BYTES ? 1 : ByteBuffer.wrap(header).getInt(LENGTH_AT);
+        if (length < 0 || length > MOST_FRAME_BYTES) {
+            throw new IOException("it sent a frame of %s bytes".formatted(Integer.toUnsignedString(length)));
+        }
+        byte[] content = new byte[length];
+        if (node.readNBytes(content, 0, length) < length) {
+            throw new EOFException("its answer ended within a frame");
+        }
+        client.write(header);
+        client.write(content);
+        return true;
     }
 }

@@ -9,6 +9,8 @@ import io.panal.http.ClientGoneException;
 import io.panal.http.Duplex;
 import io.panal.http.Exchange;
 import io.panal.http.HttpRefusal;
+import io.panal.http.ParsedResponse;
+import io.panal.node.engine.formats.LogFrames;
 import io.panal.node.host.ContainerLookup;
 import io.panal.node.host.OwnContainers;
 import io.panal.node.swarm.NodeEngines;
@@ -29,18 +31,15 @@ import java.util.regex.Pattern;
 /// Lets clients of a manager use containers of tasks on other nodes: `docker exec`, `logs`, `top`, `stats`,
 /// `inspect`, `cp` and `attach`.
 ///
-/// Forwards the request to the task's node, and the answer to the client, byte by byte.
+/// Forwards the request to the task's node, and what [RelayedAnswer] allows of its answer to the client.
 public final class RemoteTasks {
     private static final System.Logger LOG = System.getLogger(RemoteTasks.class.getName());
     private static final Pattern ABOUT_CONTAINER = Pattern.compile(
             "((?:/v[0-9.]+)?/containers/)([^/]+)(/(?:json|exec|logs|top|stats|archive|attach|resize|wait|changes|export))");
     private static final Pattern ABOUT_COMMAND =
             Pattern.compile("(?:/v[0-9.]+)?/exec/([0-9a-f]{64})/(?:start|resize|json)");
-    private static final Pattern NEW_COMMAND = Pattern.compile("\"Id\"\\s*:\\s*\"([0-9a-f]{64})\"");
     private static final int COMMANDS_KEPT = 1000;
     private static final int PIECE_BYTES = 32 << 10;
-    /// The answer to a new command is shorter.
-    private static final int ANSWER_CHARACTERS = 4 << 10;
 
     private final ContainerLookup containers;
     private final Swarm swarm;
@@ -59,7 +58,8 @@ public final class RemoteTasks {
         this.engines = engines;
     }
 
-    private record Destination(Id<Node> node, String target) {}
+    /// @param container empty for a request about a command
+    private record Destination(Id<Node> node, String container, String target) {}
 
     /// @param breakage why its streams were cut, if they were
     private record Command(Id<Node> node, Optional<String> breakage) {}
@@ -85,11 +85,13 @@ public final class RemoteTasks {
             return false;
         }
         Destination there = destination.get();
+        if (exchange.path().matches(".*/(archive|export|logs|attach|start)")
+                && !exchange.query().isSet("follow")) {
+            exchange.outlastInput();
+        }
         try (ByteStream stream = connect(there.node(), isInspection(exchange))) {
             send(exchange, there.target(), stream);
-            try (Duplex client = exchange.takeOver()) {
-                relay(exchange, client, stream, there.node());
-            }
+            relay(exchange, stream, there);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("context canceled");
@@ -124,7 +126,7 @@ public final class RemoteTasks {
             if (breakage.isPresent()) {
                 throw new HttpRefusal(503, breakage.get());
             }
-            return known.map(own -> new Destination(own.node(), exchange.target()));
+            return known.map(own -> new Destination(own.node(), "", exchange.target()));
         }
         Matcher container = ABOUT_CONTAINER.matcher(exchange.path());
         Optional<View> view = container.matches() ? swarm.copy() : Optional.empty();
@@ -148,6 +150,7 @@ public final class RemoteTasks {
         }
         return task.map(found -> new Destination(
                 found.task().nodeId().orElseThrow(),
+                found.container(),
                 container.group(1)
                         + found.container()
                         + container.group(3)
@@ -187,50 +190,67 @@ public final class RemoteTasks {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
-    private void relay(Exchange exchange, Duplex client, ByteStream stream, Id<Node> node)
-            throws IOException, InterruptedException {
-        var answer = new RelayedAnswer(client.output());
-        try {
-            // Input waits for the answer: a client may reuse the connection if the node refuses the upgrade.
-            Optional<byte[]> first = exchange.header("Upgrade").isPresent() ? receive(stream) : Optional.empty();
-            Thread input = startInput(
-                    exchange,
-                    client,
-                    stream,
-                    first.filter(RemoteTasks::acceptsUpgrade).isPresent());
-            try {
-                var beginning = new StringBuilder();
-                boolean isAwaited = exchange.path().endsWith("/exec");
-                for (Optional<byte[]> piece = first.isPresent() ? first : receive(stream);
-                        piece.isPresent();
-                        piece = receive(stream)) {
-                    if (isAwaited) {
-                        beginning.append(new String(piece.get(), StandardCharsets.ISO_8859_1));
-                        isAwaited = !remember(beginning, node) && beginning.length() < ANSWER_CHARACTERS;
-                    }
-                    answer.pass(piece.get());
-                }
-                answer.end();
-            } finally {
-                input.interrupt();
+    private void relay(Exchange exchange, ByteStream stream, Destination there) throws IOException {
+        String action = exchange.path().substring(exchange.path().lastIndexOf('/') + 1);
+        try (var response = new ParsedResponse(() -> receive(stream), exchange.method())) {
+            var answer = new RelayedAnswer(response, action);
+            answer.check();
+            if (answer.isDuplex()) {
+                relayStreams(exchange, answer, stream, there.node());
+            } else if (action.equals("exec")) {
+                String id = answer.naming("[0-9a-f]{64}").path("Id").asString();
+                remember(id, there.node());
+                exchange.respondJson(201, ascii("{\"Id\":\"%s\"}\n".formatted(id)));
+            } else if (action.equals("json") && !there.container().isEmpty()) {
+                exchange.respondJson(200, (answer.naming(there.container()) + "\n").getBytes(StandardCharsets.UTF_8));
+            } else {
+                answer.pass(exchange);
             }
-        } catch (ClientGoneException | InterruptedIOException gone) {
-            throw gone;
+            awaitEnd(stream);
+        } catch (HttpRefusal | ClientGoneException | InterruptedIOException passed) {
+            throw passed;
         } catch (IOException broken) {
-            String why = "the output is incomplete, because the connection to node %s broke: %s; see `docker node ls`"
-                    .formatted(node, broken.getMessage());
-            LOG.log(Level.INFO, () -> "relayed request broke request=\"%s\" reason=%s".formatted(exchange, why));
-            rememberBreak(exchange, new Command(node, Optional.of(why)));
-            answer.fail(why);
+            throw new HttpRefusal(503, noteBreak(exchange, there.node(), broken));
         }
     }
 
-    private static Optional<byte[]> receive(ByteStream stream) throws IOException, InterruptedException {
-        Optional<byte[]> piece = stream.receive();
-        while (piece.isPresent() && piece.get().length == 0) {
-            piece = stream.receive();
+    private void relayStreams(Exchange exchange, RelayedAnswer answer, ByteStream stream, Id<Node> node)
+            throws IOException {
+        try (Duplex client = exchange.upgrade(answer.type())) {
+            Thread input = startInput(
+                    exchange, client, stream, exchange.header("Upgrade").isPresent());
+            try {
+                answer.copy(client.output());
+            } catch (ClientGoneException | InterruptedIOException gone) {
+                throw gone;
+            } catch (IOException broken) {
+                String why = noteBreak(exchange, node, broken);
+                // A terminal's stream cannot say it.
+                if (answer.type().equals(LogFrames.MULTIPLEXED)) {
+                    new LogFrames(client.output(), false).fail(why);
+                }
+            } finally {
+                input.interrupt();
+            }
         }
-        return piece;
+    }
+
+    /// Closing the stream before the node's end would abort it.
+    private static void awaitEnd(ByteStream stream) {
+        try {
+            var _ = receive(stream);
+        } catch (IOException late) {
+            LOG.log(Level.DEBUG, () -> "a stream broke after its answer reason=" + late.getMessage());
+        }
+    }
+
+    private static Optional<byte[]> receive(ByteStream stream) throws IOException {
+        try {
+            return stream.receive();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("context canceled");
+        }
     }
 
     /// If the client leaves, the relay ends when the node has the input that the client sent before.
@@ -243,37 +263,33 @@ public final class RemoteTasks {
         });
     }
 
-    private void rememberBreak(Exchange exchange, Command broken) {
+    /// @return the message for the client
+    private String noteBreak(Exchange exchange, Id<Node> node, IOException broken) {
+        String why = "the output is incomplete, because the connection to node %s broke: %s; see `docker node ls`"
+                .formatted(node, broken.getMessage());
+        LOG.log(Level.INFO, () -> "relayed request broke request=\"%s\" reason=%s".formatted(exchange, why));
         Matcher command = ABOUT_COMMAND.matcher(exchange.path());
         if (command.matches() && exchange.path().endsWith("/start")) {
             synchronized (commands) {
-                commands.put(command.group(1), broken);
+                commands.put(command.group(1), new Command(node, Optional.of(why)));
+            }
+        }
+        return why;
+    }
+
+    /// A node that could name another node's command would get that command's input.
+    private void remember(String id, Id<Node> node) throws IOException {
+        synchronized (commands) {
+            if (commands.putIfAbsent(id, new Command(node, Optional.empty())) != null) {
+                throw new IOException("it named a command that exists already");
             }
         }
     }
 
-    /// @param beginning of the node's answer; the node sends the whole status line at once
-    static boolean acceptsUpgrade(byte[] beginning) {
-        return new String(beginning, StandardCharsets.ISO_8859_1).startsWith("HTTP/1.1 101 ");
-    }
-
-    /// @return whether the answer names a new command
-    private boolean remember(CharSequence answer, Id<Node> node) {
-        Matcher command = NEW_COMMAND.matcher(answer);
-        if (!command.find()) {
-            return false;
-        }
-        synchronized (commands) {
-            commands.put(command.group(1), new Command(node, Optional.empty()));
-        }
-        return true;
-    }
-
     /// Passes on what the client sends after its request.
     ///
-    /// Without an upgrade, that is its next request to this manager, perhaps with a secret: a compromised node can
-    /// make the client reuse the connection, because it writes the answer's headers.
-    static void sendInput(InputStream input, ByteStream stream, boolean isUpgrade) {
+    /// Without an upgrade, that may be its next request to this manager, perhaps with a secret.
+    private static void sendInput(InputStream input, ByteStream stream, boolean isUpgrade) {
         try {
             byte[] piece = new byte[PIECE_BYTES];
             for (int read = input.read(piece); read >= 0; read = input.read(piece)) {

@@ -19,6 +19,7 @@ import java.util.regex.Pattern;
 final class TaskNames {
     private static final Pattern CONTAINER_ID = Pattern.compile("[0-9a-f]{12,64}");
     private static final int SHORTEST_ID = 12;
+    private static final int WHOLE_ID = 64;
     /// Running tasks first, then the most recently updated.
     private static final Comparator<Task> BEST = Comparator.<Task, Boolean>comparing(
                     task -> task.status().state() == TaskState.RUNNING)
@@ -63,13 +64,15 @@ final class TaskNames {
             return Optional.empty();
         }
         Optional<Found> task = best(view.tasks().beginningWith(id), _ -> true);
-        return task.isPresent() || !CONTAINER_ID.matcher(id).matches()
-                ? task
-                : best(
-                        view.tasks().all(),
-                        each -> container(each)
-                                .filter(own -> own.startsWith(id))
-                                .isPresent());
+        if (task.isPresent() || !CONTAINER_ID.matcher(id).matches()) {
+            return task;
+        }
+        List<Task> claiming = view.tasks().all().stream()
+                .filter(each ->
+                        container(each).filter(own -> own.startsWith(id)).isPresent())
+                .toList();
+        // Nodes report these ids, and a compromised one may claim another's container to get its input.
+        return claiming.size() == 1 ? best(claiming, _ -> true) : Optional.empty();
     }
 
     private static Optional<Found> best(Collection<Task> tasks, Predicate<Task> wanted) {
@@ -84,6 +87,7 @@ final class TaskNames {
         return task.status()
                 .containerStatus()
                 .map(TaskStatus.ContainerStatus::containerId)
-                .filter(id -> !id.isEmpty());
+                .filter(id ->
+                        id.length() == WHOLE_ID && CONTAINER_ID.matcher(id).matches());
     }
 }

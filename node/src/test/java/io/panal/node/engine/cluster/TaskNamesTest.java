@@ -19,12 +19,13 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class TaskNamesTest {
+public class TaskNamesTest {
     private static final Instant NOW = Instant.parse("2026-01-02T03:04:05Z");
-    private static final View VIEW = view();
+    public static final View VIEW = view();
 
     @ParameterizedTest(name = "{0} is {1}")
     @CsvSource(delimiter = '|', nullValues = "nothing", textBlock = """
@@ -43,6 +44,14 @@ class TaskNamesTest {
     void aTaskIsFoundByTheNamesThatDockerShows(String name, String task) {
         assertThat(TaskNames.find(VIEW, name).map(found -> found.task().id().toString()))
                 .isEqualTo(Optional.ofNullable(task));
+    }
+
+    @Test
+    void aContainersIdThatTwoNodesClaimLeadsToNeither() {
+        Change claim = task("agent", Task.Origin.GLOBAL, "bzzzzzzzzzzzzzzzzzzzzzzz1", "hostile", TaskState.RUNNING);
+
+        assertThat(TaskNames.find(VIEW.after(new Batch(NOW, List.of(claim))), "b1b1b1b1b1b1"))
+                .isEmpty();
     }
 
     private static View view() {

@@ -1,0 +1,129 @@
+package io.panal.http;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.embedded.EmbeddedChannel;
+import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpDecoderConfig;
+import io.netty.handler.codec.http.HttpMessage;
+import io.netty.handler.codec.http.HttpObject;
+import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseDecoder;
+import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.util.ReferenceCountUtil;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// The response of a server that is not trusted, read in limited memory. The stream is its body, or what follows an
+/// upgrade; reading fails if the body is malformed or incomplete.
+public final class ParsedResponse extends InputStream {
+    private static final int HEAD_BYTES = 16 << 10;
+    private static final int PIECE_BYTES = 64 << 10;
+
+    private final Source source;
+    private final EmbeddedChannel decoder;
+    private final HttpResponse head;
+    private ByteBuffer waiting = ByteBuffer.allocate(0);
+    private boolean isOver;
+
+    /// The server's bytes, in pieces of at most 64 KiB.
+    @FunctionalInterface
+    public interface Source {
+        /// @return empty at the end
+        Optional<byte[]> next() throws IOException;
+    }
+
+    /// Reads the head.
+    ///
+    /// @param method of the request
+    public ParsedResponse(Source source, String method) throws IOException {
+        this.source = source;
+        var limits = new HttpDecoderConfig().setMaxHeaderSize(HEAD_BYTES).setMaxChunkSize(PIECE_BYTES);
+        decoder = new EmbeddedChannel(new HttpResponseDecoder(limits) {
+            @Override
+            protected boolean isContentAlwaysEmpty(HttpMessage message) {
+                return method.equals("HEAD") || super.isContentAlwaysEmpty(message);
+            }
+        });
+        try {
+            if (!(next() instanceof HttpResponse response)) {
+                throw new EOFException("it ended without an answer");
+            }
+            head = response;
+        } catch (IOException failed) {
+            close();
+            throw failed;
+        }
+    }
+
+    public int status() {
+        return head.status().code();
+    }
+
+    /// The first value of a header; empty if there is none.
+    public String header(String name) {
+        return head.headers().get(name, "");
+    }
+
+    /// @return null at the source's end
+    private @Nullable Object next() throws IOException {
+        while (decoder.inboundMessages().isEmpty() && decoder.isOpen()) {
+            Optional<byte[]> piece = source.next();
+            if (piece.isEmpty()) {
+                boolean _ = decoder.finish();
+            } else if (piece.get().length > PIECE_BYTES) {
+                throw new IOException("it sent a piece of %d bytes".formatted(piece.get().length));
+            } else {
+                boolean _ = decoder.writeInbound(Unpooled.wrappedBuffer(piece.get()));
+            }
+        }
+        Object part = decoder.readInbound();
+        if (part instanceof HttpObject parsed && parsed.decoderResult().isFailure()) {
+            ReferenceCountUtil.release(part);
+            throw new IOException("its answer is not HTTP, or its head is too long");
+        }
+        return part;
+    }
+
+    @Override
+    public int read(byte[] target, int offset, int length) throws IOException {
+        while (!waiting.hasRemaining() && !isOver) {
+            Object part = next();
+            if (part == null && status() != 101) {
+                throw new EOFException("its answer ended early");
+            }
+            isOver = part == null || (part instanceof LastHttpContent && status() != 101);
+            if ((part instanceof HttpContent content ? content.content() : part) instanceof ByteBuf bytes) {
+                waiting = ByteBuffer.wrap(ByteBufUtil.getBytes(bytes));
+                bytes.release();
+            }
+        }
+        if (!waiting.hasRemaining()) {
+            return -1;
+        }
+        int count = Math.min(length, waiting.remaining());
+        waiting.get(target, offset, count);
+        return count;
+    }
+
+    @Override
+    public int read() throws IOException {
+        byte[] one = new byte[1];
+        return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+    }
+
+    @Override
+    public int available() {
+        return waiting.remaining();
+    }
+
+    @Override
+    public void close() {
+        boolean _ = decoder.finishAndReleaseAll();
+    }
+}
