@@ -204,7 +204,8 @@ public final class Exchange {
         respondJson(status, ErrorBody.of(message));
     }
 
-    /// Begins a response whose length is unknown, or was given to [#answerHeader]. `flush` sends buffered data at once.
+    /// Begins a response whose length is unknown, or was given to [#answerHeader]. `flush` sends buffered data
+    /// at once.
     ///
     /// The response ends when the handler returns, not when the stream is closed: a handler that fails closes its
     /// streams too, and the client must not mistake a part for the whole.

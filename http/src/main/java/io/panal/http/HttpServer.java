@@ -69,7 +69,8 @@ public final class HttpServer implements Closeable {
         listenUnix(path, SocketGroup.find());
     }
 
-    /// Listens on a unix socket for root and a group (mode 0660). Replaces a socket file that no process listens on.
+    /// Listens on a unix socket for root and a group (mode 0660). Replaces a socket file that no process
+    /// listens on.
     ///
     /// @throws IOException if another server answers there
     public void listenUnix(Path path, GroupPrincipal group) throws IOException {

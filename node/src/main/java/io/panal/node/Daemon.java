@@ -32,6 +32,7 @@ import io.panal.node.engine.Engine;
 import io.panal.node.engine.system.BuildFacts;
 import io.panal.node.engine.system.EngineFacts;
 import io.panal.node.host.ContainerNetworks;
+import io.panal.node.host.ContainerServices;
 import io.panal.node.host.ContainerShutdown;
 import io.panal.node.host.ContainerWatch;
 import io.panal.node.host.EventFeed;
@@ -192,6 +193,12 @@ public final class Daemon {
             Volumes volumes = new Volumes(
                     options.directories().data().resolve("volumes"),
                     DockerPaths.of(options.directories().data(), Listeners.socket(options.sockets())));
+            var containers = ContainerServices.of(
+                    opened.containers(),
+                    watch,
+                    new ContainerNetworks(opened.dataplane(), networks, attachments),
+                    volumes,
+                    options.directories().data());
             SharedImages shared = new SharedImages(opened.containers().images(), SharedImages.PORT);
             LocalImages images = new LocalImages(
                     opened.containers().images(),
@@ -205,8 +212,7 @@ public final class Daemon {
                     options.directories().run(),
                     VERSION,
                     () -> settings.options().swarm(),
-                    (here, agent) -> new TaskWork(
-                            opened.containers(), volumes, opened.dataplane(), networks, images, here, agent),
+                    (here, agent) -> new TaskWork(containers, opened.dataplane(), images, here, agent),
                     new NodeStreams(opened.containers(), opened.dataplane(), tasksSocket()),
                     attachments,
                     shared,
@@ -227,13 +233,7 @@ public final class Daemon {
                                     new SwarmEngines(node, tasksSocket()),
                                     events,
                                     registries),
-                            new Engine.Host(
-                                    opened.containers(),
-                                    images,
-                                    watch,
-                                    new ContainerNetworks(opened.dataplane(), networks, attachments),
-                                    volumes,
-                                    registry));
+                            new Engine.Host(containers, images, volumes, registry));
                     HttpServer metrics = new HttpServer(engine.metricsHandler(), ClientLimits.standard(), Map.of());
                     HttpServer tasks =
                             new HttpServer(engine.tasksHandler(), ClientLimits.ofRoot(), Engine.headers(VERSION));

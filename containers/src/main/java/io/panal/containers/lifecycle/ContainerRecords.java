@@ -10,6 +10,7 @@ import io.panal.containerd.containers.GetContainerRequest;
 import io.panal.containerd.containers.ListContainersRequest;
 import io.panal.containerd.containers.UpdateContainerRequest;
 import io.panal.containerd.runc.Options;
+import io.panal.containers.plan.ContainerOrigin;
 import io.panal.containers.plan.ContainerPlan;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.ContainersSettings;
@@ -17,18 +18,27 @@ import io.panal.containers.plan.IsolationPlan;
 import io.panal.containers.plan.Runtimes;
 import io.panal.containers.specification.ImageMounts;
 import io.panal.containers.store.Containerd;
+import io.panal.core.codec.Codec;
 import io.panal.kernel.disk.DamagedData;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import tools.jackson.core.JsonGenerator;
+import tools.jackson.core.JsonParser;
+import tools.jackson.databind.DeserializationContext;
 import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.ObjectReader;
+import tools.jackson.databind.SerializationContext;
+import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.module.SimpleModule;
 
 /// Stores containers as containerd's records. Each record contains the container's plan as an extension, so no
 /// other file is needed.
@@ -44,9 +54,26 @@ final class ContainerRecords {
 
     private static final String OPTIONS_TYPE = "containerd.runc.v1.Options";
 
+    /// An [ContainerOrigin] holds records of the Engine API, which only core's codec can read and write.
+    static final JsonMapper JSON = JsonMapper.builder()
+            .addModule(new SimpleModule()
+                    .addSerializer(ContainerOrigin.class, new ValueSerializer<>() {
+                        @Override
+                        public void serialize(ContainerOrigin origin, JsonGenerator out, SerializationContext context) {
+                            out.writeRawValue(new String(Codec.JSON.write(origin), StandardCharsets.UTF_8));
+                        }
+                    })
+                    .addDeserializer(ContainerOrigin.class, new ValueDeserializer<>() {
+                        @Override
+                        public ContainerOrigin deserialize(JsonParser in, DeserializationContext context) {
+                            return Codec.JSON.bind(context.readTree(in), ContainerOrigin.class);
+                        }
+                    }))
+            .build();
+
     /// Refuses a record that lacks a part.
     private static final ObjectReader WHOLE =
-            JsonMapper.shared().readerFor(Kept.class).with(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
+            JSON.readerFor(Kept.class).with(DeserializationFeature.FAIL_ON_NULL_CREATOR_PROPERTIES);
 
     /// The content of the extension.
     record Kept(ContainerPlan plan, String image) {}
@@ -68,7 +95,7 @@ final class ContainerRecords {
 
     private Runtimes.Program runtime(ContainerPlan plan) throws ContainersException {
         var name = plan.host()
-                .walls()
+                .isolation()
                 .further()
                 .flatMap(IsolationPlan.Further::runtime)
                 .orElse(Runtimes.RUNC);
@@ -115,7 +142,7 @@ final class ContainerRecords {
                 .setSpec(any(SPECIFICATION_TYPE, specification))
                 .setSnapshotter(Containerd.SNAPSHOTTER)
                 .setSnapshotKey(kept.plan().id())
-                .putExtensions(EXTENSION, any(EXTENSION, JsonMapper.shared().writeValueAsBytes(kept)))
+                .putExtensions(EXTENSION, any(EXTENSION, JSON.writeValueAsBytes(kept)))
                 .putAllLabels(kept(kept.plan()))
                 .build();
         var request = CreateContainerRequest.newBuilder().setContainer(record).build();
@@ -155,7 +182,7 @@ final class ContainerRecords {
     void update(Kept kept) throws ContainersException {
         var record = io.panal.containerd.containers.Container.newBuilder()
                 .setId(kept.plan().id())
-                .putExtensions(EXTENSION, any(EXTENSION, JsonMapper.shared().writeValueAsBytes(kept)))
+                .putExtensions(EXTENSION, any(EXTENSION, JSON.writeValueAsBytes(kept)))
                 .build();
         var request = UpdateContainerRequest.newBuilder().setContainer(record);
         request.getUpdateMaskBuilder().addPaths("extensions." + EXTENSION);

@@ -7,6 +7,7 @@ import io.panal.containers.logs.LogReceiver;
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerDefaults;
 import io.panal.containers.plan.ContainerLimits;
+import io.panal.containers.plan.ContainerOrigin;
 import io.panal.containers.plan.ContainerPlan;
 import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.ContainersException;
@@ -334,11 +335,7 @@ public final class Containers implements AutoCloseable {
 
     /// Name of a container's AppArmor profile; empty if it has none.
     public String appArmorOf(ContainerPlan plan) {
-        // Containers without these settings were created before Panal had a profile.
-        return plan.host()
-                .confinement()
-                .flatMap(_ -> RuntimeSpecification.appArmor(plan.host(), host))
-                .orElse("");
+        return RuntimeSpecification.appArmor(plan.host(), host).orElse("");
     }
 
     /// All containers, oldest first.
@@ -354,7 +351,8 @@ public final class Containers implements AutoCloseable {
         return tracked.find(id).map(TrackedContainer::view);
     }
 
-    /// Runs work while the container neither starts, nor ends, nor changes its plan; waits for a running step first.
+    /// Runs work while the container neither starts, nor ends, nor changes its plan; waits for a running step
+    /// first.
     ///
     /// @param work may change the plan, but must not wait for another request about the container
     public <T> T betweenSteps(String id, NetworkNamespace.Work<T> work) throws IOException {
@@ -376,10 +374,10 @@ public final class Containers implements AutoCloseable {
         changes.limit(id, limits);
     }
 
-    /// Replaces the details that the caller stores with a container.
-    public void describe(String id, String details) throws IOException {
+    /// Replaces the request that is stored with a container.
+    public void describe(String id, ContainerOrigin origin) throws IOException {
         var container = tracked.known(id);
-        changes.describe(id, details);
+        changes.describe(id, origin);
         container.life.post(() -> new LifeEvent.PolicySet(lifecycle.policy(container)));
     }
 

@@ -3,6 +3,7 @@ package io.panal.containers.lifecycle;
 import io.panal.containerd.tasks.UpdateTaskRequest;
 import io.panal.containers.plan.ContainerDefaults;
 import io.panal.containers.plan.ContainerLimits;
+import io.panal.containers.plan.ContainerOrigin;
 import io.panal.containers.plan.ContainerPlan;
 import io.panal.containers.plan.HostFiles;
 import io.panal.containers.plan.HostPlan;
@@ -89,8 +90,8 @@ final class PlanChanges {
         });
     }
 
-    void describe(String id, String details) throws IOException {
-        change(id, container -> replan(container, container.plan().described(details)));
+    void describe(String id, ContainerOrigin origin) throws IOException {
+        change(id, container -> replan(container, container.plan().withOrigin(origin)));
     }
 
     private interface Change {

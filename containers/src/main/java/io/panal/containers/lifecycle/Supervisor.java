@@ -25,7 +25,7 @@ public interface Supervisor {
         public void removeVolumes(Container removed) {}
     };
 
-    /// Read after the container's creation, and after each change of its details.
+    /// Read after the container's creation, and after each change of its stored request.
     LifePolicy policy(Container container);
 
     /// Attaches the container to its networks before each start. The start fails with the exception.

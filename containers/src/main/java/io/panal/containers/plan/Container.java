@@ -18,4 +18,9 @@ public record Container(
     public String id() {
         return plan.id();
     }
+
+    /// Whether it runs a task of the swarm.
+    public boolean isOfTask() {
+        return plan.origin().task().isPresent();
+    }
 }

@@ -9,8 +9,7 @@ import java.util.Map;
 /// @param id 64 hexadecimal digits
 /// @param name unique on this host, without a leading slash
 /// @param image name of the image in containerd
-/// @param labels the user's labels, and those by which other parts of Panal find their containers
-/// @param details data of the caller, stored unchanged
+/// @param labels those of the request and of the image
 public record ContainerPlan(
         String id,
         String name,
@@ -19,7 +18,7 @@ public record ContainerPlan(
         HostPlan host,
         List<MountPlan> mounts,
         Map<String, String> labels,
-        String details) {
+        ContainerOrigin origin) {
     public ContainerPlan {
         if (!id.matches("[0-9a-f]{64}")) {
             throw new IllegalArgumentException("a container's id is 64 hexadecimal digits: " + id);
@@ -31,30 +30,37 @@ public record ContainerPlan(
     /// A container that runs its image's command with default settings.
     public static ContainerPlan of(String id, String name, String image) {
         return new ContainerPlan(
-                id, name, image, ProcessPlan.ofImage(), HostPlan.standard(id), List.of(), Map.of(), "");
+                id,
+                name,
+                image,
+                ProcessPlan.ofImage(),
+                HostPlan.standard(id),
+                List.of(),
+                Map.of(),
+                ContainerOrigin.PLAIN);
     }
 
     public ContainerPlan renamed(String other) {
-        return new ContainerPlan(id, other, image, process, host, mounts, labels, details);
+        return new ContainerPlan(id, other, image, process, host, mounts, labels, origin);
     }
 
     public ContainerPlan running(ProcessPlan other) {
-        return new ContainerPlan(id, name, image, other, host, mounts, labels, details);
+        return new ContainerPlan(id, name, image, other, host, mounts, labels, origin);
     }
 
     public ContainerPlan on(HostPlan other) {
-        return new ContainerPlan(id, name, image, process, other, mounts, labels, details);
+        return new ContainerPlan(id, name, image, process, other, mounts, labels, origin);
     }
 
-    public ContainerPlan mounting(List<MountPlan> others) {
-        return new ContainerPlan(id, name, image, process, host, others, labels, details);
+    public ContainerPlan withMounts(List<MountPlan> others) {
+        return new ContainerPlan(id, name, image, process, host, others, labels, origin);
     }
 
     public ContainerPlan labelled(Map<String, String> others) {
-        return new ContainerPlan(id, name, image, process, host, mounts, others, details);
+        return new ContainerPlan(id, name, image, process, host, mounts, others, origin);
     }
 
-    public ContainerPlan described(String other) {
+    public ContainerPlan withOrigin(ContainerOrigin other) {
         return new ContainerPlan(id, name, image, process, host, mounts, labels, other);
     }
 }

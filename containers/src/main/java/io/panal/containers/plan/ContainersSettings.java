@@ -32,6 +32,6 @@ public record ContainersSettings(Path data, Path run, String cgroup, ContainerDe
 
     /// The control group of a container.
     public String cgroup(ContainerPlan plan) {
-        return plan.host().walls().parentGroup().orElse(cgroup) + "/" + plan.id();
+        return plan.host().isolation().parentGroup().orElse(cgroup) + "/" + plan.id();
     }
 }

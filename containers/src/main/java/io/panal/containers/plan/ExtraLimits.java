@@ -42,20 +42,6 @@ public record ExtraLimits(
                 diskWeight);
     }
 
-    /// The same limits with another limit for memory and swap together.
-    public ExtraLimits swapping(long memoryAndSwapBytes, Optional<Long> otherSwappiness) {
-        return new ExtraLimits(
-                cpuShares,
-                periodMicros,
-                cpus,
-                memoryNodes,
-                memoryAndSwapBytes,
-                reservedBytes,
-                otherSwappiness,
-                endures,
-                diskWeight);
-    }
-
     /// These limits where they are set, otherwise those of `before`.
     public ExtraLimits over(ExtraLimits before) {
         return new ExtraLimits(

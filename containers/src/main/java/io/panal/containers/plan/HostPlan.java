@@ -6,7 +6,7 @@ import java.util.Optional;
 ///
 /// @param names its own name, and how it resolves others
 /// @param init whether an init process runs the command, reaps orphans and forwards signals (`docker run --init`)
-/// @param confinement changes to Docker's default isolation; empty for none
+/// @param isolation changes to Docker's default isolation
 /// @param health the user's changes to the image's health check; after the container was created, the complete
 ///     health check
 public record HostPlan(
@@ -17,7 +17,7 @@ public record HostPlan(
         LogPlan log,
         boolean init,
         Optional<HealthPlan> health,
-        Optional<IsolationPlan> confinement) {
+        IsolationPlan isolation) {
     /// Default privileges, no limits, and no network except loopback.
     ///
     /// @param id of the container; its first 12 digits are the host name, as in Docker
@@ -30,38 +30,34 @@ public record HostPlan(
                 LogPlan.standard(),
                 false,
                 Optional.empty(),
-                Optional.empty());
+                IsolationPlan.standard());
     }
 
     public HostPlan named(NamesPlan other) {
-        return new HostPlan(other, network, security, limits, log, init, health, confinement);
+        return new HostPlan(other, network, security, limits, log, init, health, isolation);
     }
 
     public HostPlan connected(NetworkPlan other) {
-        return new HostPlan(names, other, security, limits, log, init, health, confinement);
+        return new HostPlan(names, other, security, limits, log, init, health, isolation);
     }
 
     public HostPlan secured(SecurityPlan other) {
-        return new HostPlan(names, network, other, limits, log, init, health, confinement);
+        return new HostPlan(names, network, other, limits, log, init, health, isolation);
     }
 
     public HostPlan limited(ContainerLimits other) {
-        return new HostPlan(names, network, security, other, log, init, health, confinement);
+        return new HostPlan(names, network, security, other, log, init, health, isolation);
     }
 
     public HostPlan logging(LogPlan other) {
-        return new HostPlan(names, network, security, limits, other, init, health, confinement);
+        return new HostPlan(names, network, security, limits, other, init, health, isolation);
     }
 
     public HostPlan watched(Optional<HealthPlan> other) {
-        return new HostPlan(names, network, security, limits, log, init, other, confinement);
+        return new HostPlan(names, network, security, limits, log, init, other, isolation);
     }
 
     public HostPlan confined(IsolationPlan other) {
-        return new HostPlan(names, network, security, limits, log, init, health, Optional.of(other));
-    }
-
-    public IsolationPlan walls() {
-        return confinement.orElse(IsolationPlan.standard());
+        return new HostPlan(names, network, security, limits, log, init, health, other);
     }
 }

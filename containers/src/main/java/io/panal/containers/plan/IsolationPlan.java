@@ -125,22 +125,6 @@ public record IsolationPlan(
         return namespaces.filter(own -> own.ofHost().contains(namespace)).isPresent();
     }
 
-    /// The same isolation with the host's default runtime, for containers that name none.
-    public IsolationPlan by(String runtime) {
-        return runtime.equals(Runtimes.RUNC)
-                ? this
-                : new IsolationPlan(
-                        seccomp,
-                        appArmor,
-                        paths,
-                        namespaces,
-                        parentGroup,
-                        devices,
-                        rules,
-                        killScore,
-                        Optional.of(new Further(Map.of(), List.of(), Optional.empty(), Optional.of(runtime))));
-    }
-
     /// Docker's default isolation.
     public static IsolationPlan standard() {
         return new IsolationPlan(

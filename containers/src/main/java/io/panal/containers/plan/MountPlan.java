@@ -19,7 +19,8 @@ public sealed interface MountPlan {
     /// The absolute path in the container.
     String target();
 
-    /// Mounts in the order in which they must be made: those inside others follow. Docker's client sends them in any
+    /// Mounts in the order in which they must be made: those inside others follow. Docker's client sends them
+    /// in any
     /// order.
     static List<MountPlan> outerFirst(List<MountPlan> mounts) {
         return mounts.stream()
@@ -63,12 +64,10 @@ public sealed interface MountPlan {
     /// @param source the volume's directory on the host
     /// @param copy whether an empty volume receives the image's files at the target
     /// @param subpath the part of the volume to mount; empty for all of it
-    record Volume(String source, String target, boolean readOnly, boolean copy, Optional<String> subpath)
+    /// @param anonymous whether the daemon chose its name; such a volume can be removed with its container
+    record Volume(
+            String source, String target, boolean readOnly, boolean copy, Optional<String> subpath, boolean anonymous)
             implements MountPlan {
-        public Volume(String source, String target, boolean readOnly, boolean copy) {
-            this(source, target, readOnly, copy, Optional.empty());
-        }
-
         /// A relative path; empty for the whole volume.
         public String part() {
             return subpath.orElse("");

@@ -42,7 +42,7 @@ public record RuntimeSpecification(
         root.put("ociVersion", "1.0.2");
         root.set("process", firstProcess());
         root.putObject("root").put("path", "rootfs").put("readonly", security().readOnly());
-        if (!walls().isOfHost("uts")) {
+        if (!isolation().isOfHost("uts")) {
             root.put("hostname", plan.host().names().hostname());
         }
         mounts(root.putArray("mounts"));
@@ -56,12 +56,12 @@ public record RuntimeSpecification(
         return plan.host().security();
     }
 
-    private IsolationPlan walls() {
-        return plan.host().walls();
+    private IsolationPlan isolation() {
+        return plan.host().isolation();
     }
 
     private IsolationPlan.Further further() {
-        return walls().further().orElse(IsolationPlan.Further.NONE);
+        return isolation().further().orElse(IsolationPlan.Further.NONE);
     }
 
     private void diskRates(ObjectNode resources) throws IOException {
@@ -79,8 +79,8 @@ public record RuntimeSpecification(
 
     private ObjectNode firstProcess() {
         var json = process.json();
-        if (walls().killScore() != 0) {
-            json.put("oomScoreAdj", walls().killScore());
+        if (isolation().killScore() != 0) {
+            json.put("oomScoreAdj", isolation().killScore());
         }
         appArmor(plan.host(), host).ifPresent(profile -> json.put("apparmorProfile", profile));
         return json;
@@ -91,7 +91,7 @@ public record RuntimeSpecification(
         var usual = plan.security().privileged() || !host.confines()
                 ? Optional.<String>empty()
                 : Optional.of(AppArmor.PROFILE);
-        return plan.walls().appArmor().or(() -> usual).filter(profile -> !profile.equals(IsolationPlan.UNCONFINED));
+        return plan.isolation().appArmor().or(() -> usual).filter(profile -> !profile.equals(IsolationPlan.UNCONFINED));
     }
 
     static void strings(ArrayNode array, List<String> texts) {
@@ -128,7 +128,7 @@ public record RuntimeSpecification(
     /// Mounts `/dev/shm` and `/dev/mqueue`. Containers that share an `ipc` namespace also need the same files
     /// there.
     private void sharedMemory(ArrayNode mounts) {
-        if (walls().isOfHost("ipc")) {
+        if (isolation().isOfHost("ipc")) {
             for (var place : List.of("/dev/mqueue", "/dev/shm")) {
                 if (Files.isDirectory(Path.of(place))) {
                     mount(mounts, place, "bind", place, List.of("rbind", "rprivate"));
@@ -139,10 +139,10 @@ public record RuntimeSpecification(
             return;
         }
         mount(mounts, "/dev/mqueue", "mqueue", "mqueue", List.of("nosuid", "noexec", "nodev"));
-        if (!walls().hasSharedMemory()) {
+        if (!isolation().hasSharedMemory()) {
             return;
         }
-        var shared = SharedNamespaces.memory(walls(), directory);
+        var shared = SharedNamespaces.memory(isolation(), directory);
         if (shared.isPresent()) {
             mount(mounts, "/dev/shm", "bind", shared.get().toString(), List.of("rbind", "rprivate"));
             return;
@@ -202,15 +202,15 @@ public record RuntimeSpecification(
         linux.put("cgroupsPath", cgroup);
         var namespaces = linux.putArray("namespaces");
         for (var kind : List.of("pid", "ipc", "uts", "mount")) {
-            if (!walls().isOfHost(kind)) {
+            if (!isolation().isOfHost(kind)) {
                 var namespace = namespaces.addObject().put("type", kind);
-                if (walls().ofOthers().containsKey(kind)) {
+                if (isolation().ofOthers().containsKey(kind)) {
                     namespace.put(
                             "path", SharedNamespaces.place(directory, kind).toString());
                 }
             }
         }
-        if (walls().ownGroups().orElse(host.unified())) {
+        if (isolation().ownGroups().orElse(host.unified())) {
             namespaces.addObject().put("type", "cgroup");
         }
         var sysctls = linux.putObject("sysctl");
@@ -225,20 +225,21 @@ public record RuntimeSpecification(
             sysctls.put("net.ipv4.ip_unprivileged_port_start", "0");
             sysctls.put("net.ipv4.ping_group_range", "0 2147483647");
         }
-        if (!plan.host().names().domain().isEmpty() && !walls().isOfHost("uts")) {
+        if (!plan.host().names().domain().isEmpty() && !isolation().isOfHost("uts")) {
             sysctls.put("kernel.domainname", plan.host().names().domain());
         }
         security().sysctls().forEach(sysctls::put);
         resources(linux.putObject("resources"));
         devices(linux.putArray("devices"));
         if (!security().privileged()) {
-            var paths = walls().paths().orElse(new IsolationPlan.Paths(SecurityPlan.MASKED, SecurityPlan.READ_ONLY));
+            var paths =
+                    isolation().paths().orElse(new IsolationPlan.Paths(SecurityPlan.MASKED, SecurityPlan.READ_ONLY));
             strings(linux.putArray("maskedPaths"), paths.masked());
             strings(linux.putArray("readonlyPaths"), paths.readOnly());
         }
-        if (walls().seccomp().isPresent()) {
+        if (isolation().seccomp().isPresent()) {
             var own = new UserSeccompProfile(process.capabilities());
-            linux.set("seccomp", own.read(walls().seccomp().get()));
+            linux.set("seccomp", own.read(isolation().seccomp().get()));
         } else if (security().seccomp() && !security().privileged()) {
             linux.set("seccomp", SeccompProfile.forCapabilities(process.capabilities()));
         }
@@ -246,7 +247,7 @@ public record RuntimeSpecification(
 
     private List<DeviceNode> given() throws IOException {
         var devices = new ArrayList<DeviceNode>();
-        for (var wanted : walls().devices()) {
+        for (var wanted : isolation().devices()) {
             devices.addAll(HostFeatures.devices(wanted));
         }
         return devices;
@@ -282,7 +283,7 @@ public record RuntimeSpecification(
                         .put("major", Long.parseLong(device.substring(0, colon)))
                         .put("minor", Long.parseLong(device.substring(colon + 1)));
             }
-            for (var wanted : walls().devices()) {
+            for (var wanted : isolation().devices()) {
                 for (var device : HostFeatures.devices(wanted)) {
                     allow(devices, device.type(), wanted.access())
                             .put("major", device.major())
@@ -290,7 +291,7 @@ public record RuntimeSpecification(
                 }
             }
         }
-        for (var rule : walls().rules()) {
+        for (var rule : isolation().rules()) {
             var allowed = allow(devices, rule.type(), rule.access());
             rule.major().ifPresent(major -> allowed.put("major", major));
             rule.minor().ifPresent(minor -> allowed.put("minor", minor));

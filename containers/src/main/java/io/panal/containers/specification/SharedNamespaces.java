@@ -32,8 +32,8 @@ public final class SharedNamespaces {
     }
 
     /// The mount point of the container's `/dev/shm`, if it shares it.
-    static Optional<Path> memory(IsolationPlan walls, Path directory) {
-        return walls.isLent() || walls.ofOthers().containsKey("ipc")
+    static Optional<Path> memory(IsolationPlan isolation, Path directory) {
+        return isolation.isLent() || isolation.ofOthers().containsKey("ipc")
                 ? Optional.of(place(directory, MEMORY))
                 : Optional.empty();
     }
@@ -44,8 +44,8 @@ public final class SharedNamespaces {
     public static void enter(ContainerPlan plan, ContainersSettings settings, Processes processes) throws IOException {
         Path directory = settings.directory(plan.id());
         leave(plan, directory);
-        IsolationPlan walls = plan.host().walls();
-        if (walls.isLent()) {
+        IsolationPlan isolation = plan.host().isolation();
+        if (isolation.isLent()) {
             var size = "size=" + plan.host().limits().sharedMemoryBytes();
             HostMounts.mount(
                     "tmpfs",
@@ -53,7 +53,7 @@ public final class SharedNamespaces {
                     Files.createDirectories(place(directory, MEMORY)),
                     List.of("nosuid", "nodev", "noexec", "mode=1777", size));
         }
-        for (Map.Entry<String, String> shared : walls.ofOthers().entrySet()) {
+        for (Map.Entry<String, String> shared : isolation.ofOthers().entrySet()) {
             String kind = shared.getKey();
             int pid = processes
                     .of(shared.getValue())
@@ -79,11 +79,11 @@ public final class SharedNamespaces {
 
     /// Unmounts them after the container has ended, and before its directory is deleted.
     static void leave(ContainerPlan plan, Path directory) throws IOException {
-        IsolationPlan walls = plan.host().walls();
-        for (String kind : walls.ofOthers().keySet()) {
+        IsolationPlan isolation = plan.host().isolation();
+        for (String kind : isolation.ofOthers().keySet()) {
             HostMounts.unmount(place(directory, kind));
         }
-        var memory = memory(walls, directory);
+        var memory = memory(isolation, directory);
         if (memory.isPresent()) {
             HostMounts.unmount(memory.get());
         }

@@ -137,7 +137,8 @@ public final class Volumes {
                     mount.target(),
                     mount.readOnly(),
                     mount.volumeOptions().map(options -> !options.noCopy()).orElse(true),
-                    Optional.of(subpath).filter(part -> !part.isEmpty()));
+                    Optional.of(subpath).filter(part -> !part.isEmpty()),
+                    mount.source().isEmpty());
         }
 
         public boolean isLocal() {

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.panal.containerd.containers.DeleteContainerRequest;
 import io.panal.containerd.process.Process;
 import io.panal.containerd.tasks.ListTasksRequest;
+import io.panal.containers.plan.ContainerOrigin;
 import io.panal.containers.plan.ContainerPlan;
 import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.Health;
 import io.panal.containers.plan.HealthPlan;
+import io.panal.containers.plan.Owner;
 import io.panal.containers.store.ContainerdProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -44,7 +46,11 @@ class CrashTest {
     @Test
     void aDaemonFindsItsRunningContainersAgainAndNoLineIsLostOrDoubled() throws Exception {
         var plan = Host.shell("for i in $(seq 1 300); do echo line $i; sleep 0.01; done; exit 7")
-                .described("{\"kept\":true}");
+                .withOrigin(new ContainerOrigin(
+                        new Owner.Build(),
+                        ContainerOrigin.PLAIN.config(),
+                        ContainerOrigin.PLAIN.hostConfig(),
+                        Map.of()));
         var id = host.run(plan);
         var before = (ContainerState.Running) host.state(id);
         Host.until("it prints", () -> logOf(id).contains("line 20\n"));

@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.panal.containers.plan.ContainerLimits;
+import io.panal.containers.plan.ContainerOrigin;
 import io.panal.containers.plan.ContainerPlan;
 import io.panal.containers.plan.ExtraLimits;
 import io.panal.containers.plan.MountPlan;
 import io.panal.containers.plan.NetworkPlan;
+import io.panal.containers.plan.Owner;
 import io.panal.containers.plan.ProcessPlan;
 import io.panal.containers.plan.SecurityPlan;
 import io.panal.containers.specification.Capabilities;
@@ -17,6 +19,10 @@ import io.panal.containers.specification.RuntimeSpecification;
 import io.panal.containers.store.Accounts;
 import io.panal.containers.store.ImageConfiguration;
 import io.panal.containers.store.ImageDocuments;
+import io.panal.core.api.HostRequests;
+import io.panal.core.model.Id;
+import io.panal.core.model.PortConfig;
+import io.panal.core.model.ServiceExtensions;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,7 +30,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import tools.jackson.databind.json.JsonMapper;
 
 class PlansTest {
     private static final Accounts ACCOUNTS = new Accounts(
@@ -133,19 +138,34 @@ class PlansTest {
     @Test
     void aPlanIsReadBackAsItWasKept() {
         var id = "ab".repeat(32);
+        var request = HostRequests.creation("""
+                {"Image": "image:1", "ExposedPorts": {"80/tcp": {}}, "Healthcheck": {"Interval": 1000000},
+                 "HostConfig": {"MaskedPaths": [], "Init": false, "MemorySwappiness": 0, "Tmpfs": {"/t": ""}}}
+                """, 51).body();
         var plan = ContainerPlan.of(id, "web", "image:1")
-                .mounting(List.of(
+                .withMounts(List.of(
                         new MountPlan.Bind("/a", "/b", true, ""),
-                        new MountPlan.Volume("/c", "/d", false, true),
+                        new MountPlan.Volume("/c", "/d", false, true, Optional.empty(), true),
                         new MountPlan.Memory("/e", 5, 0)))
-                .labelled(Map.of("io.panal.task", "x"));
+                .labelled(Map.of("io.panal.task", "x"))
+                .withOrigin(new ContainerOrigin(
+                        new Owner.OfTask(
+                                new Id<>("t1"),
+                                new Id<>("s1"),
+                                List.of(new PortConfig(
+                                        "web", PortConfig.Protocol.TCP, 80, 8080, PortConfig.PublishMode.HOST)),
+                                ServiceExtensions.Hooks.NONE,
+                                List.of(new Owner.OfTask.Network("n1", "back", "10.0.1.7"))),
+                        request.config(),
+                        request.hostConfig(),
+                        Map.of()));
         plan = plan.on(plan.host()
                 .connected(new NetworkPlan.Joined("/run/netns/x"))
                 .limited(new ContainerLimits(1, 2, 3, 4, List.of(new ContainerLimits.Ulimit("nofile", 1, -1)))));
 
-        var json = JsonMapper.shared().writeValueAsBytes(new ContainerRecords.Kept(plan, "sha256:1"));
+        var json = ContainerRecords.JSON.writeValueAsBytes(new ContainerRecords.Kept(plan, "sha256:1"));
 
-        assertThat(JsonMapper.shared().readValue(json, ContainerRecords.Kept.class))
+        assertThat(ContainerRecords.JSON.readValue(json, ContainerRecords.Kept.class))
                 .isEqualTo(new ContainerRecords.Kept(plan, "sha256:1"));
     }
 
@@ -164,20 +184,6 @@ class PlansTest {
         assertThat(second.path("memory").toString()).isEqualTo(memory.formatted(""));
         assertThat(second.path("cpu").toString())
                 .isEqualTo("{\"period\":50000,\"quota\":25000,\"shares\":512,\"cpus\":\"0-1\",\"mems\":\"0\"}");
-    }
-
-    @Test
-    void aPlanThatADaemonOfBeforeKeptIsRead() {
-        var plan = ContainerPlan.of("ab".repeat(32), "web", "image:1")
-                .mounting(List.of(new MountPlan.Bind("/a", "/b", true, "")));
-        var json = JsonMapper.shared().writeValueAsString(new ContainerRecords.Kept(plan, "sha256:1"));
-        var before = json.replace(",\"confinement\":null", "")
-                .replace(",\"further\":null", "")
-                .replace(",\"below\":null", "");
-
-        assertThat(before).doesNotContain("confinement", "further", "below");
-        assertThat(JsonMapper.shared().readValue(before, ContainerRecords.Kept.class))
-                .isEqualTo(new ContainerRecords.Kept(plan, "sha256:1"));
     }
 
     @Test

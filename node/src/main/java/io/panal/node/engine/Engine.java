@@ -51,14 +51,9 @@ import io.panal.node.engine.system.MetricCalls;
 import io.panal.node.engine.system.NodeHealth;
 import io.panal.node.engine.system.SwarmMetrics;
 import io.panal.node.engine.system.VersionCalls;
-import io.panal.node.host.BuildCaches;
 import io.panal.node.host.BuildRuns;
-import io.panal.node.host.ContainerLookup;
-import io.panal.node.host.ContainerNetworks;
 import io.panal.node.host.ContainerServices;
 import io.panal.node.host.ContainerStarts;
-import io.panal.node.host.ContainerVolumes;
-import io.panal.node.host.ContainerWatch;
 import io.panal.node.host.EventFeed;
 import io.panal.node.host.FormerSwarmNetworks;
 import io.panal.node.images.LocalImages;
@@ -86,16 +81,7 @@ public final class Engine implements Handler, AutoCloseable {
             RegistryClient registries) {}
 
     /// What the engine needs for this host's half.
-    ///
-    /// @param watch listener of `containers`
-    /// @param networks networks of users' own containers
-    public record Host(
-            Containers containers,
-            LocalImages images,
-            ContainerWatch watch,
-            ContainerNetworks networks,
-            Volumes volumes,
-            SwarmRegistry registry) {}
+    public record Host(ContainerServices services, LocalImages images, Volumes volumes, SwarmRegistry registry) {}
 
     private final Router router;
     private final Containers containers;
@@ -105,28 +91,22 @@ public final class Engine implements Handler, AutoCloseable {
     private final InvitationCalls invitations;
 
     public Engine(Parts parts, Host host) throws IOException {
+        ContainerServices shared = host.services();
         var services = new ServiceImages(parts.swarm(), host.images());
         var registries = new RegistryCalls(parts.registries(), services);
-        var cluster = new ClusterCalls(parts.swarm(), host.networks().local(), new MovedTags(registries::resolve));
+        var cluster = new ClusterCalls(parts.swarm(), shared.networks().local(), new MovedTags(registries::resolve));
         router = new Router(cluster::otherwise);
         new VersionCalls(parts.facts(), parts.swarm()).routes(router);
-        new MembershipCalls(parts.swarm(), new FormerSwarmNetworks(host.containers(), host.networks())).routes(router);
+        new MembershipCalls(parts.swarm(), new FormerSwarmNetworks(shared.containers(), shared.networks()))
+                .routes(router);
         new ServiceLogCalls(parts.swarm(), parts.logs()).routes(router);
         new EventCalls(parts.events(), Clock.systemUTC()).routes(router);
         registries.routes(router);
         new SwarmRegistryCalls(host.registry(), parts.swarm()).routes(router);
         invitations = new InvitationCalls(parts.swarm());
         invitations.routes(router);
-        var attached = new AttachedNetworks(host.networks(), parts.swarm());
-        var shared = new ContainerServices(
-                host.containers(),
-                new ContainerLookup(host.containers()),
-                host.watch(),
-                host.networks(),
-                new ContainerVolumes(host.volumes(), parts.events()),
-                new BuildCaches(parts.facts().dataRoot().resolve("build-caches")),
-                parts.events());
-        var containerJson = new ContainerJson(host.containers(), attached, Clock.systemUTC());
+        var attached = new AttachedNetworks(shared.networks(), parts.swarm());
+        var containerJson = new ContainerJson(shared.containers(), attached, Clock.systemUTC());
         var uploads = new UploadedArchives(parts.facts().dataRoot().resolve("archives"));
         uploads.clear();
         BuildRuns.clearLeftovers(shared);
@@ -138,7 +118,7 @@ public final class Engine implements Handler, AutoCloseable {
         metrics = new MetricCalls(
                 new HostMetrics(parts.facts(), shared, parts.events()),
                 new SwarmMetrics(parts.swarm()),
-                new NodeHealth(host.containers(), parts.swarm(), parts.facts().dataRoot()));
+                new NodeHealth(shared.containers(), parts.swarm(), parts.facts().dataRoot()));
         metrics.routes(router);
         new ContainerCalls(shared, containerJson, starts, executions).routes(router);
         new UpdateCalls(shared).routes(router);
@@ -147,16 +127,16 @@ public final class Engine implements Handler, AutoCloseable {
         new SocketAttachCalls(shared).routes(router);
         new StatisticsCalls(shared).routes(router);
         executions.routes(router);
-        new NetworkHealthCalls(host.networks(), parts.swarm(), parts.networks()).routes(router);
-        new VolumeCalls(host.volumes(), shared.volumes(), host.containers(), parts.events()).routes(router);
+        new NetworkHealthCalls(shared.networks(), parts.swarm(), parts.networks()).routes(router);
+        new VolumeCalls(host.volumes(), shared.volumes(), shared.containers(), parts.events()).routes(router);
         new NetworkCalls(shared, parts.swarm(), cluster, attached).routes(router);
         new NetworkConnections(shared, starts, attached).routes(router);
         var commits = new CommitCalls(shared, uploads);
         commits.routes(router);
-        new SaveCalls(host.containers().images(), uploads, parts.events()).routes(router);
-        new ImageCalls(host.images(), services, host.containers(), parts.events(), commits).routes(router);
+        new SaveCalls(shared.containers().images(), uploads, parts.events()).routes(router);
+        new ImageCalls(host.images(), services, shared.containers(), parts.events(), commits).routes(router);
         buildkit = new Buildkit(
-                host.containers(),
+                shared.containers(),
                 host.images(),
                 new BuildkitBuilds(shared, host.images(), uploads),
                 new Buildkit.Name(
@@ -168,8 +148,8 @@ public final class Engine implements Handler, AutoCloseable {
                 .on("PRI", "*", buildkit::answerAtOnce);
         new BuildCalls(shared, host.images(), uploads, buildkit).routes(router);
         new ArchiveCalls(shared).routes(router);
-        containers = host.containers();
-        host.watch().follow(containers, host.networks().local());
+        containers = shared.containers();
+        shared.watch().follow(containers, shared.networks().local());
         containers.supervise(starts);
     }
 

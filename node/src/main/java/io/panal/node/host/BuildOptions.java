@@ -1,10 +1,11 @@
 package io.panal.node.host;
 
+import io.panal.containers.build.Build;
 import io.panal.containers.plan.ContainersException;
-import io.panal.containers.plan.HostPlan;
 import io.panal.core.api.HostRequests;
 import io.panal.core.codec.Codec;
 import io.panal.core.host.BuildParameters;
+import io.panal.core.host.CreateContainer;
 import io.panal.core.host.HostConfig;
 import java.util.List;
 import tools.jackson.databind.node.ArrayNode;
@@ -46,11 +47,26 @@ public final class BuildOptions {
         return options;
     }
 
-    /// Applies the options to the plan of a build's container.
-    static HostPlan applied(HostConfig host, HostPlan plan) throws ContainersException {
-        return plan.named(plan.names()
-                        .knowing(ContainerCreation.hosts(host.names().extraHosts())))
-                .limited(ContainerCreation.limits(host))
-                .confined(IsolationOptions.of(host, SecurityOptions.of(List.of())));
+    /// The request for the container of one command.
+    ///
+    /// @param networkMode `none`, `host` or `default`
+    static CreateContainer request(HostConfig options, Build.Command command, String networkMode) {
+        ObjectNode request = JsonNodeFactory.instance
+                .objectNode()
+                .put("Image", ImageNames.brief(command.image()))
+                .put("WorkingDir", command.directory().isEmpty() ? "/" : command.directory())
+                .put("User", command.user().isEmpty() ? "0" : command.user());
+        request.putArray("Entrypoint").add("");
+        request.set("Cmd", Codec.JSON.tree(command.arguments()));
+        request.set("Env", Codec.JSON.tree(command.environment()));
+        request.putObject("Healthcheck").putArray("Test").add("NONE");
+        request.putObject("NetworkingConfig");
+        request.putObject("HostConfig")
+                .setAll((ObjectNode) Codec.JSON.tree(options))
+                .put("NetworkMode", networkMode)
+                .put("Init", false)
+                .putObject("LogConfig")
+                .put("Type", "none");
+        return Codec.JSON.bind(request, CreateContainer.class);
     }
 }

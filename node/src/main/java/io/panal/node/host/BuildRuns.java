@@ -6,12 +6,9 @@ import io.panal.containers.lifecycle.Attachment;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.lifecycle.OutputReceiver;
 import io.panal.containers.plan.Container;
-import io.panal.containers.plan.ContainerPlan;
-import io.panal.containers.plan.HealthPlan;
-import io.panal.containers.plan.HostPlan;
-import io.panal.containers.plan.LogPlan;
+import io.panal.containers.plan.MountPlan;
 import io.panal.containers.plan.NetworkPlan;
-import io.panal.containers.plan.ProcessPlan;
+import io.panal.containers.plan.Owner;
 import io.panal.core.host.HostConfig;
 import io.panal.kernel.system.SingleUseThread;
 import java.io.IOException;
@@ -20,22 +17,16 @@ import java.lang.System.Logger.Level;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.SecureRandom;
-import java.time.Duration;
-import java.util.HexFormat;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /// Runs the commands of builds, each in its own container, which is removed after its files have been read.
 public final class BuildRuns implements Build.Runs {
     private static final Logger LOG = System.getLogger(BuildRuns.class.getName());
-    private static final HealthPlan NO_HEALTH_CHECK =
-            new HealthPlan(List.of("NONE"), Duration.ZERO, Duration.ZERO, Duration.ZERO, Duration.ZERO, 0);
-    private static final SecureRandom RANDOM = new SecureRandom();
 
     private final ContainerServices host;
     private final Containers containers;
+    private final ContainerCreation creation;
     private final String mode;
     private final boolean hasHostNetwork;
     private final HostConfig options;
@@ -52,6 +43,7 @@ public final class BuildRuns implements Build.Runs {
         this.hasHostNetwork = hasHostNetwork || mode.equals("host");
         this.host = host;
         this.containers = host.containers();
+        this.creation = new ContainerCreation(host);
         this.mode = mode;
         this.options = options;
     }
@@ -59,16 +51,13 @@ public final class BuildRuns implements Build.Runs {
     @Override
     public <T> T run(Build.Command command, Build.Step step, Build.After<T> after)
             throws IOException, InterruptedException {
-        byte[] bytes = new byte[32];
-        RANDOM.nextBytes(bytes);
-        String id = HexFormat.of().formatHex(bytes);
+        String id = ContainerCreation.newId();
         String brief = id.substring(0, 12);
         Path secrets = BuildMounts.inMemory().resolve(secrets(host) + brief);
         try (BuildMounts mounts = BuildMounts.of(command.mounts(), host.caches(), secrets);
-                var name = containers.reserveName(id, ContainerNames.candidates(RANDOM))) {
+                var name = creation.reserveName(id)) {
             try {
-                Container _ =
-                        containers.create(plan(id, name.name(), brief, command).mounting(mounts.plans()));
+                create(id, name.name(), command, mounts.plans());
                 step.note(" ---> Running in " + brief);
                 int code = runs(id, step.output());
                 if (code != 0) {
@@ -95,7 +84,7 @@ public final class BuildRuns implements Build.Runs {
     /// Removes containers and secrets that a killed daemon left. Call it before the first build.
     public static void clearLeftovers(ContainerServices host) {
         for (Container container : host.containers().list()) {
-            if (OwnContainers.isOfBuild(container)) {
+            if (container.plan().origin().owner() instanceof Owner.Build) {
                 remove(host, container.id());
             }
         }
@@ -111,39 +100,28 @@ public final class BuildRuns implements Build.Runs {
         }
     }
 
-    private ContainerPlan plan(String id, String name, String brief, Build.Command command) throws IOException {
-        ProcessPlan process = new ProcessPlan(
-                Optional.of(List.of()),
-                Optional.of(command.arguments()),
-                command.environment(),
-                Optional.of(command.directory().isEmpty() ? "/" : command.directory()),
-                Optional.of(command.user()),
-                Optional.empty(),
-                false,
-                false,
-                Optional.empty());
-        NetworkPlan network = switch (command.network().isEmpty() ? mode : command.network()) {
-            case "none" -> new NetworkPlan.Isolated();
+    private void create(String id, String name, Build.Command command, List<MountPlan> mounts) throws IOException {
+        String asked = command.network().isEmpty() ? mode : command.network();
+        Optional<NetworkPlan> attached = switch (asked) {
+            case "none" -> Optional.empty();
             case "host" -> {
                 // The author of the Dockerfile may be a stranger to the user who builds it.
                 if (!hasHostNetwork) {
                     throw new BuildException(
                             "network.host is not allowed: build with --allow network.host if the Dockerfile may use this host's network");
                 }
-                yield new NetworkPlan.Host();
+                yield Optional.empty();
             }
-            case "", "default", "bridge", "sandbox" -> host.networks().attachByDefault(id, brief);
+            case "", "default", "bridge", "sandbox" ->
+                Optional.of(host.networks().attachByDefault(id, id.substring(0, 12)));
             default ->
                 throw new BuildException(
                         "a build on network %s is not supported: leave it out, or use none or host".formatted(mode));
         };
-        return ContainerPlan.of(id, name, command.image())
-                .running(process)
-                .labelled(Map.of(OwnContainers.BUILD_LABEL, ""))
-                .on(BuildOptions.applied(options, HostPlan.standard(id))
-                        .connected(network)
-                        .logging(new LogPlan(false, 0, 1))
-                        .watched(Optional.of(NO_HEALTH_CHECK)));
+        var _ = creation.create(
+                BuildOptions.request(options, command, attached.isPresent() ? "default" : asked),
+                new ContainerCreation.Prepared(
+                        id, name, new Owner.Build(), command.image(), attached, Optional.empty(), mounts));
     }
 
     private int runs(String id, OutputReceiver output) throws IOException, InterruptedException {

@@ -54,7 +54,7 @@ public final class ConnectEvents {
     }
 
     private static List<Joined> ofTask(ContainerDetails details) {
-        if (details.task().isEmpty() || details.networkMode().equals("host")) {
+        if (!details.isOfTask() || details.networkMode().equals("host")) {
             return List.of();
         }
         List<Joined> overlays = details.taskNetworks().stream()

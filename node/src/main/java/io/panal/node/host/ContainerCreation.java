@@ -4,6 +4,7 @@ import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.lifecycle.ControlGroups;
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerLimits;
+import io.panal.containers.plan.ContainerOrigin;
 import io.panal.containers.plan.ContainerPlan;
 import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.ContainersException;
@@ -11,12 +12,14 @@ import io.panal.containers.plan.HealthPlan;
 import io.panal.containers.plan.HostPlan;
 import io.panal.containers.plan.IsolationPlan;
 import io.panal.containers.plan.LogDriverOptions;
+import io.panal.containers.plan.MountPlan;
 import io.panal.containers.plan.NamesPlan;
 import io.panal.containers.plan.NetworkPlan;
+import io.panal.containers.plan.Owner;
 import io.panal.containers.plan.ProcessPlan;
 import io.panal.containers.plan.SecurityPlan;
 import io.panal.containers.plan.TerminalSize;
-import io.panal.containers.store.ImageConfiguration;
+import io.panal.containers.specification.Volumes;
 import io.panal.containers.store.StoredImage;
 import io.panal.core.host.ContainerConfig;
 import io.panal.core.host.CreateContainer;
@@ -30,14 +33,14 @@ import java.io.IOException;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/// Checks a create request, converts it to a plan, and creates the container.
+/// Checks a create request, converts it to a plan, and creates the container. The containers of users, tasks, hooks
+/// and builds all come from here, so a rule holds for all of them.
 public final class ContainerCreation {
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]+");
     private static final long DEFAULT_SHARED_MEMORY = 64L << 20;
@@ -68,30 +71,64 @@ public final class ContainerCreation {
     /// @param warnings options that the container does without, for the user
     public record Created(Container container, List<String> warnings) {}
 
+    /// What is decided about a container beside its request.
+    ///
+    /// @param image its name in the store, or any name that a user may give it
+    /// @param network a namespace that is attached already; empty for the one that the request names
+    /// @param names the name files that go with that namespace; empty for those that the request describes
+    /// @param mounts more than the request names: secrets, configs, a build's caches
+    public record Prepared(
+            String id,
+            String name,
+            Owner owner,
+            String image,
+            Optional<NetworkPlan> network,
+            Optional<NamesPlan> names,
+            List<MountPlan> mounts) {}
+
+    /// A new container's id: 64 random hexadecimal digits.
+    public static String newId() {
+        return Volumes.freshName();
+    }
+
+    /// Reserves a random name for the container with this id.
+    Containers.ReservedName reserveName(String id) {
+        return containers.reserveName(id, ContainerNames.candidates(random));
+    }
+
+    /// Creates a user's container.
+    ///
     /// @param name empty for a random one
     /// @throws ContainersException if the request is invalid, or names something that is missing
     public Created create(CreateContainer body, String name) throws IOException {
-        byte[] bytes = new byte[32];
-        random.nextBytes(bytes);
-        String id = HexFormat.of().formatHex(bytes);
+        String id = newId();
         if (!name.isEmpty()) {
-            return create(body, id, name);
+            return create(body, ofUser(body, id, name));
         }
-        try (var generated = containers.reserveName(id, ContainerNames.candidates(random))) {
-            return create(body, id, generated.name());
+        try (var generated = reserveName(id)) {
+            return create(body, ofUser(body, id, generated.name()));
         }
     }
 
-    private Created create(CreateContainer body, String id, String name) throws IOException {
-        refuseNoName(name);
+    private static Prepared ofUser(CreateContainer body, String id, String name) {
+        return new Prepared(
+                id, name, new Owner.User(), body.config().image(), Optional.empty(), Optional.empty(), List.of());
+    }
+
+    /// Creates the container of any owner. After a failure, no anonymous volume of it remains.
+    ///
+    /// @throws ContainersException if the request is invalid, or names something that is missing
+    public Created create(CreateContainer body, Prepared prepared) throws IOException {
+        refuseNoName(prepared.name());
         if (body.config().image().isEmpty()) {
             throw ContainersException.invalid("config cannot be empty in order to create a container");
         }
         UnsupportedCombinations.refuse(body);
         refuseRuntime(body.hostConfig().namespaces().runtime());
-        ControlGroups.DiskWeights weights = containers.diskWeights();
-        StoredImage image = names.require(body.config().image());
-        ContainerDetails asked = details(body, weights);
+        ControlGroups.DiskWeights weights = weights(body.hostConfig());
+        Optional<StoredImage> stored = containers.images().find(prepared.image());
+        StoredImage image = stored.isPresent() ? stored.get() : names.require(prepared.image());
+        ContainerDetails asked = details(body, prepared.owner(), weights);
         RestartPolicies.check(asked.restartPolicy(), asked.isAutoRemoved());
         ContainerDetails details = asked.publishing(
                 HostPortChoice.chosen(asked, image.configuration().ports(), containers::list));
@@ -100,14 +137,16 @@ public final class ContainerCreation {
         var mounts = new ContainerMounts(volumes, lookup, names);
         try {
             ContainerPlan plan = new ContainerPlan(
-                    id,
-                    name,
-                    image.names().isEmpty() ? image.digest() : image.names().getFirst(),
+                    prepared.id(),
+                    prepared.name(),
+                    stored.isPresent()
+                            ? prepared.image()
+                            : image.names().stream().findFirst().orElse(image.digest()),
                     process(body.config(), details.hostConfig()),
-                    host(subject(id, name, details, image), details),
-                    mounts.of(details, image.configuration()),
-                    labels(body.config(), image.configuration()),
-                    details.text());
+                    host(prepared, details, image),
+                    mounts.of(details, prepared.mounts(), image.configuration()),
+                    body.config().labels(),
+                    details.origin());
             List<String> warnings = new ArrayList<>(UnsupportedCombinations.warnings(details.hostConfig()));
             warnings.addAll(UnsupportedCombinations.unweighted(body.hostConfig(), weights));
             return new Created(containers.create(plan), warnings);
@@ -117,27 +156,32 @@ public final class ContainerCreation {
         }
     }
 
+    /// Asks the kernel only if the request has weights.
+    private ControlGroups.DiskWeights weights(HostConfig host) throws IOException {
+        return host.resources().blkioWeight() == 0
+                        && host.diskRates().blkioWeightDevice().isEmpty()
+                ? new ControlGroups.DiskWeights(false, false)
+                : containers.diskWeights();
+    }
+
     /// Networks are stored by name; a missing network is reported only at the start, as dockerd does.
-    private ContainerDetails details(CreateContainer body, ControlGroups.DiskWeights weights)
+    private ContainerDetails details(CreateContainer body, Owner owner, ControlGroups.DiskWeights weights)
             throws ContainersException {
         HostConfig.Namespaces spaces = body.hostConfig().namespaces();
-        ContainerDetails details = ContainerDetails.of(
-                body.config(),
-                body.hostConfig()
-                        .weighted(weights.whole(), weights.byDevice())
-                        .sharing(
-                                byId(spaces.pidMode()),
-                                byId(spaces.ipcMode()),
-                                containers.defaults().runtimes().usual()));
-        if (!details.isOnBridges()) {
-            return details;
+        HostConfig host = body.hostConfig()
+                .weighted(weights.whole(), weights.byDevice())
+                .sharing(
+                        byId(spaces.pidMode()),
+                        byId(spaces.ipcMode()),
+                        containers.defaults().runtimes().usual());
+        var named = new ContainerDetails(new ContainerOrigin(owner, body.config(), host, Map.of()));
+        if (!named.isOnBridges()) {
+            return named;
         }
         Map<String, EndpointConfig> asked = body.networkingConfig().endpointsConfig();
-        var named = new ContainerDetails(details.config(), details.hostConfig(), Map.of());
         // If the request names networks, the container does not also join the default one.
-        boolean isModeLeftOut = !asked.isEmpty() && details.networks().containsKey(LocalNetwork.DEFAULT);
-        for (EndpointSettings own : isModeLeftOut ? List.<EndpointSettings>of() : details.endpoints()) {
-            named = named.connected(name(own.network()), own.asked());
+        if (asked.isEmpty() || !named.network().equals(LocalNetwork.DEFAULT)) {
+            named = named.connected(name(named.network()), EndpointConfig.USUAL);
         }
         for (Map.Entry<String, EndpointConfig> entry : asked.entrySet()) {
             named = named.connected(name(entry.getKey()), entry.getValue());
@@ -174,24 +218,19 @@ public final class ContainerCreation {
         return networks.local().find(known).map(LocalNetwork::name).orElse(known);
     }
 
-    private static Map<String, String> labels(ContainerConfig config, ImageConfiguration image) {
-        Map<String, String> labels = new TreeMap<>(image.labels());
-        labels.putAll(config.labels());
-        return labels;
-    }
-
     /// Facts about the container that its log may contain.
-    private static LogDriverOptions.Subject subject(
-            String id, String name, ContainerDetails details, StoredImage image) {
+    private static LogDriverOptions.Subject subject(Prepared prepared, ContainerDetails details, StoredImage image) {
+        Map<String, String> labels = new TreeMap<>(image.configuration().labels());
+        labels.putAll(details.config().labels());
         List<String> environment =
                 new ArrayList<>(image.configuration().process().environment());
         environment.addAll(details.config().command().env());
         return new LogDriverOptions.Subject(
-                id,
-                name,
+                prepared.id(),
+                prepared.name(),
                 details.config().image(),
                 image.configuration().id(),
-                labels(details.config(), image.configuration()),
+                labels,
                 environment);
     }
 
@@ -220,8 +259,8 @@ public final class ContainerCreation {
         return containers.defaults().log(asked);
     }
 
-    private HostPlan host(LogDriverOptions.Subject subject, ContainerDetails details) throws IOException {
-        String id = subject.id();
+    private HostPlan host(Prepared prepared, ContainerDetails details, StoredImage image) throws IOException {
+        String id = prepared.id();
         HostConfig host = details.hostConfig();
         ContainerConfig config = details.config();
         boolean isOnHost = details.networkMode().equals("host");
@@ -240,16 +279,16 @@ public final class ContainerCreation {
         SecurityOptions options = SecurityOptions.of(securityOptions(host));
         refuseAppArmor(options);
         return new HostPlan(
-                resolver,
-                network(id, details),
+                prepared.names().orElse(resolver),
+                prepared.network().isPresent() ? prepared.network().get() : network(id, details),
                 security(host, options),
                 containers.defaults().limits(limits(host), host.files().shmSize() > 0),
-                log(host).plan(subject),
+                log(host).plan(subject(prepared, details, image)),
                 host.init().orElse(containers.defaults().flags().init()),
                 config.healthcheck().isPresent()
                         ? Optional.of(health(config.healthcheck().get()))
                         : Optional.empty(),
-                Optional.of(IsolationOptions.of(host, options)));
+                IsolationOptions.of(host, options));
     }
 
     private static HealthPlan health(ContainerSpec.HealthConfig asked) throws ContainersException {

@@ -3,6 +3,7 @@ package io.panal.node.host;
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.MountPlan;
+import io.panal.containers.plan.Owner;
 import io.panal.containers.specification.KernelVersion;
 import io.panal.containers.specification.Volumes;
 import io.panal.containers.store.ImageConfiguration;
@@ -31,8 +32,6 @@ final class ContainerMounts {
     private static final ContainerSpec.Mount.BindOptions USUAL =
             new ContainerSpec.Mount.BindOptions("", false, false, false, false);
 
-    private static final Path ROOT = Path.of("/");
-
     private final ContainerVolumes volumes;
     private final ContainerLookup lookup;
     private final ImageNames images;
@@ -44,7 +43,9 @@ final class ContainerMounts {
         this.lookup = lookup;
     }
 
-    List<MountPlan> of(ContainerDetails details, ImageConfiguration image) throws IOException {
+    /// @param prepared by the daemon; they replace mounts of the request at the same place
+    List<MountPlan> of(ContainerDetails details, List<MountPlan> prepared, ImageConfiguration image)
+            throws IOException {
         Map<String, MountPlan> mounts = new LinkedHashMap<>();
         HostConfig.Files files = details.hostConfig().files();
         for (String bind : files.binds()) {
@@ -65,12 +66,14 @@ final class ContainerMounts {
             add(mounts, memory(entry.getKey(), entry.getValue()));
         }
         for (String from : files.volumesFrom()) {
-            others(from).forEach(mount -> mounts.putIfAbsent(mount.target(), mount));
+            others(from).forEach(mount -> mounts.putIfAbsent(place(mount.target()), mount));
         }
+        prepared.forEach(mount -> mounts.put(place(mount.target()), mount));
         for (String target : details.config().volumes().keySet()) {
             anonymous(mounts, target);
         }
-        for (String target : image.volumes()) {
+        // What a command of a build writes there belongs to the image, as with BuildKit.
+        for (String target : details.origin().owner() instanceof Owner.Build ? List.<String>of() : image.volumes()) {
             anonymous(mounts, target);
         }
         return List.copyOf(mounts.values());
@@ -99,7 +102,12 @@ final class ContainerMounts {
                 .<MountPlan>flatMap(mount -> switch (mount) {
                     case MountPlan.Volume own ->
                         Stream.of(new MountPlan.Volume(
-                                own.source(), own.target(), readOnly || own.readOnly(), own.copy(), own.subpath()));
+                                own.source(),
+                                own.target(),
+                                readOnly || own.readOnly(),
+                                own.copy(),
+                                own.subpath(),
+                                own.anonymous()));
                     case MountPlan.Bind own ->
                         Stream.of(new MountPlan.Bind(
                                 own.source(),
@@ -123,7 +131,10 @@ final class ContainerMounts {
         if (!target.startsWith("/")) {
             return Optional.of("invalid mount path: '%s' mount path must be absolute".formatted(target));
         }
-        return Path.of(target).normalize().equals(ROOT)
+        if (target.indexOf(0) >= 0) {
+            return Optional.of("invalid mount path: it contains a zero byte");
+        }
+        return place(target).equals("/")
                 ? Optional.of("invalid specification: destination can't be '/'")
                 : Optional.empty();
     }
@@ -133,28 +144,37 @@ final class ContainerMounts {
         if (mistake.isPresent()) {
             throw ContainersException.invalid(mistake.get());
         }
-        if (mounts.putIfAbsent(mount.target(), mount) != null) {
+        if (mounts.putIfAbsent(place(mount.target()), mount) != null) {
             throw ContainersException.invalid("Duplicate mount point: " + mount.target());
         }
     }
 
+    /// A target in one spelling: `/data/` must hide an image's `VOLUME /data`, or the data would land in an
+    /// anonymous
+    /// volume. An image may also name a relative path.
+    private static String place(String target) {
+        return target.indexOf(0) >= 0
+                ? target
+                : Path.of("/").resolve(target).normalize().toString();
+    }
+
     private void anonymous(Map<String, MountPlan> mounts, String target) throws IOException {
-        if (!mounts.containsKey(target)) {
-            mounts.put(target, new MountPlan.Volume(fresh(), target, false, true));
+        if (!mounts.containsKey(place(target))) {
+            add(mounts, fresh(place(target)));
         }
     }
 
-    private String fresh() throws IOException {
+    private MountPlan fresh(String target) throws IOException {
         Volumes.Volume volume = volumes.ensure(Volumes.Wish.of(Volumes.freshName()), Map.of());
         anonymous.add(volume);
-        return volume.data().toString();
+        return new MountPlan.Volume(volume.data().toString(), target, false, true, Optional.empty(), true);
     }
 
     /// Reads `source:target[:options]`; a source that is not a path is a volume's name.
     private MountPlan bind(String text) throws IOException {
         String[] parts = text.split(":", 3);
         if (parts.length == 1) {
-            return new MountPlan.Volume(fresh(), parts[0], false, true);
+            return fresh(parts[0]);
         }
         List<String> options = parts.length == 3 ? List.of(parts[2].split(",")) : List.of();
         if (!options.stream().allMatch(option -> OPTION.matcher(option).matches())) {
@@ -169,7 +189,7 @@ final class ContainerMounts {
         }
         var wish = Volumes.Wish.of(parts[0]);
         String data = volumes.ensure(wish, Map.of()).data().toString();
-        return new MountPlan.Volume(data, parts[1], readOnly, !options.contains("nocopy"));
+        return new MountPlan.Volume(data, parts[1], readOnly, !options.contains("nocopy"), Optional.empty(), false);
     }
 
     /// Returns the path if it is missing, otherwise the root: creating that has no effect, even if the path is a
@@ -232,6 +252,9 @@ final class ContainerMounts {
             case "volume" -> volume(mount);
             case "image" -> image(mount);
             case "tmpfs" -> {
+                if (!mount.source().isEmpty()) {
+                    throw wrong(mount, "field Source must not be specified");
+                }
                 var options = mount.tmpfsOptions().orElse(new ContainerSpec.Mount.TmpfsOptions(0, 0, List.of()));
                 yield new MountPlan.Memory(
                         mount.target(),
@@ -246,6 +269,13 @@ final class ContainerMounts {
     }
 
     private MountPlan bind(ContainerSpec.Mount mount, ContainerSpec.Mount.BindOptions options) throws IOException {
+        if (!mount.source().startsWith("/")) {
+            throw wrong(
+                    mount,
+                    mount.source().isEmpty()
+                            ? "field Source must not be empty"
+                            : "invalid mount path: '%s' mount path must be absolute".formatted(mount.source()));
+        }
         Path source = volumes.found(mount.source());
         if (options.createMountpoint()) {
             Files.createDirectories(existing(source));

@@ -6,7 +6,6 @@ import io.panal.containers.plan.NamesPlan;
 import io.panal.containers.plan.NetworkPlan;
 import io.panal.core.api.Filters;
 import io.panal.core.host.EndpointConfig;
-import io.panal.core.model.Id;
 import io.panal.network.dataplane.Dataplane;
 import io.panal.network.dataplane.Sandbox;
 import io.panal.network.local.LocalNetwork;
@@ -291,7 +290,8 @@ public final class ContainerNetworks {
 
     /// A container's present addresses; none if it has stopped.
     public List<Sandbox.Endpoint> endpoints(Container container) {
-        String owner = OwnContainers.task(container).map(Id::value).orElseGet(() -> name(container.id()));
+        String owner =
+                container.plan().origin().task().map(own -> own.task().value()).orElseGet(() -> name(container.id()));
         return dataplane
                 .flatMap(network -> network.attached(owner))
                 .map(Sandbox::endpoints)

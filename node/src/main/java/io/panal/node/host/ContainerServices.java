@@ -2,7 +2,9 @@ package io.panal.node.host;
 
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.plan.Container;
+import io.panal.containers.specification.Volumes;
 import java.io.IOException;
+import java.nio.file.Path;
 
 /// The parts that manage this host's containers.
 public record ContainerServices(
@@ -13,6 +15,20 @@ public record ContainerServices(
         ContainerVolumes volumes,
         BuildCaches caches,
         EventFeed events) {
+    /// @param watch the listener of `containers`
+    /// @param dataRoot the daemon's
+    public static ContainerServices of(
+            Containers containers, ContainerWatch watch, ContainerNetworks networks, Volumes volumes, Path dataRoot) {
+        return new ContainerServices(
+                containers,
+                new ContainerLookup(containers),
+                watch,
+                networks,
+                new ContainerVolumes(volumes, watch.feed()),
+                new BuildCaches(dataRoot.resolve("build-caches")),
+                watch.feed());
+    }
+
     /// Finds a container; if it is just being started, waits for its process, as dockerd does.
     public Container settled(String name) throws IOException {
         Container seen = lookup.require(name);

@@ -59,7 +59,7 @@ public final class ContainerStarts implements Supervisor {
     }
 
     private static void refuseOfTask(Container container) throws ContainersException {
-        if (OwnContainers.isOfTask(container)) {
+        if (container.isOfTask()) {
             throw ContainersException.conflict(
                     "container %s belongs to a swarm task and cannot be started again: scale or update its service instead"
                             .formatted(container.plan().name()));
@@ -107,7 +107,7 @@ public final class ContainerStarts implements Supervisor {
 
     @Override
     public void removeVolumes(Container removed) throws IOException {
-        volumes.removeUnnamed(removed, containers.list());
+        volumes.removeAnonymous(removed, containers::list);
     }
 
     /// A container with private shared memory cannot share it.

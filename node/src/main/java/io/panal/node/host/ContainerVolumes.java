@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -64,13 +65,12 @@ public final class ContainerVolumes {
     }
 
     /// Removes the anonymous volumes of a removed container, unless other containers use them.
-    void removeUnnamed(Container gone, List<Container> others) throws IOException {
+    void removeAnonymous(Container gone, Supplier<List<Container>> others) throws IOException {
         for (MountPlan mount : gone.plan().mounts()) {
-            if (mount instanceof MountPlan.Volume volume) {
-                String name = Volumes.nameOf(Path.of(volume.source()));
-                if (isUnnamed(name) && others.stream().noneMatch(other -> uses(other, volume.source()))) {
-                    remove(name);
-                }
+            if (mount instanceof MountPlan.Volume volume
+                    && volume.anonymous()
+                    && others.get().stream().noneMatch(other -> uses(other, volume.source()))) {
+                remove(Volumes.nameOf(Path.of(volume.source())));
             }
         }
     }

@@ -28,6 +28,10 @@ public final class ContainerWatch implements ContainerListener {
         this.connections = new ConnectEvents(feed);
     }
 
+    EventFeed feed() {
+        return feed;
+    }
+
     /// From now on, events published for a container come after those that it has caused so far.
     public void follow(Containers containers, LocalNetworks networks) {
         afterEvents = containers::inTurn;

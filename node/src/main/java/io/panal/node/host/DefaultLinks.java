@@ -105,10 +105,7 @@ final class DefaultLinks {
     /// Returns running containers that link to this one.
     List<Container> leadingTo(Container container) {
         return lookup.all().stream()
-                // Checks the cheap facts first: reading the details of every container at each start would take
-                // long.
-                .filter(each ->
-                        each.state().isRunning() && each.plan().details().contains("\"Links\":["))
+                .filter(each -> each.state().isRunning())
                 .filter(each -> of(ContainerDetails.of(each)).stream().anyMatch(link -> link.means(container)))
                 .toList();
     }

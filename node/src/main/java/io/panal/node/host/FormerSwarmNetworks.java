@@ -17,7 +17,7 @@ public record FormerSwarmNetworks(Containers containers, ContainerNetworks netwo
                 }
             }
             if (!left.equals(now)) {
-                containers.describe(container.id(), left.text());
+                containers.describe(container.id(), left.origin());
             }
         }
     }

@@ -7,7 +7,6 @@ import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
 import io.panal.core.model.PortConfig;
-import io.panal.network.dataplane.HostGateway;
 import io.panal.network.dataplane.Sandbox;
 import io.panal.network.encryption.OverlayKeys;
 import io.panal.network.plan.Cidr;
@@ -190,15 +189,6 @@ final class NetworkPlans {
 
     private static TaskNetwork.HostPort hostPort(PortConfig port) {
         return new TaskNetwork.HostPort(port.protocol().word(), port.publishedPort(), port.targetPort());
-    }
-
-    /// A task in the host's network resolves names as the host does, unless its spec overrides that.
-    static NamesPlan namesOnHost(Assignment order, String hostname) {
-        ContainerSpec spec = order.spec().containerSpec().orElseThrow();
-        List<String> hosts = HostGateway.at(Optional.of(HostGateway.ON_HOST), spec.hosts());
-        return spec.dnsConfig()
-                .map(dns -> new NamesPlan(hostname, "", hosts, dns.nameservers(), dns.search(), dns.options()))
-                .orElse(new NamesPlan(hostname, "", hosts, List.of(), List.of(), List.of()));
     }
 
     /// Extracts the name settings from the sandbox's resolv.conf and hosts file, for the container's own files.

@@ -3,11 +3,13 @@ package io.panal.node.work;
 import static java.lang.System.Logger.Level.WARNING;
 
 import io.panal.containers.plan.Container;
+import io.panal.containers.plan.Owner;
 import io.panal.containers.store.ImageStore;
 import io.panal.core.agent.Assignment;
 import io.panal.core.agent.NetworkOrders;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
+import io.panal.core.model.Service;
 import io.panal.core.model.Task;
 import io.panal.kernel.system.NetworkNamespace;
 import io.panal.network.dataplane.Dataplane;
@@ -17,6 +19,7 @@ import io.panal.network.plan.TaskNetwork;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -91,7 +94,7 @@ final class NetworkWork implements AutoCloseable {
     /// Returns what to wait for before a task that has just started counts as running; empty if there is nothing
     /// to wait for.
     Optional<TaskReadiness> readiness(Id<Task> task, Container container, ImageStore images) throws IOException {
-        Optional<String> service = Optional.ofNullable(container.plan().labels().get(ContainerPlans.SERVICE_LABEL));
+        Optional<Id<Service>> service = container.plan().origin().task().map(Owner.OfTask::service);
         if (service.isEmpty() || dataplane.attached(task.value()).isEmpty()) {
             return Optional.empty();
         }
@@ -103,17 +106,26 @@ final class NetworkWork implements AutoCloseable {
                 .filter(port -> port <= 65_535)
                 .collect(Collectors.toSet());
         NetworkNamespace namespace = new NetworkNamespace(dataplane.namespace(task.value()));
-        TaskReadiness readiness = TaskReadiness.of(task, new Id<>(service.get()), namespace, last, exposed);
+        TaskReadiness readiness = TaskReadiness.of(task, service.get(), namespace, last, exposed);
         return readiness.isAwaited() ? Optional.of(readiness) : Optional.empty();
     }
 
-    private Map<String, String> names() {
+    /// A network whose name this node does not know is called by its id.
+    private List<Owner.OfTask.Network> named(Assignment order) {
         Map<String, String> names = new TreeMap<>();
         last.known()
                 .forEach(network ->
                         names.put(network.id().value(), network.spec().name()));
         last.overlays().forEach(overlay -> names.put(overlay.id().value(), overlay.name()));
-        return names;
+        return order.attachments().stream()
+                .filter(attachment -> !attachment.addresses().isEmpty())
+                .map(attachment -> {
+                    String id = attachment.network().value();
+                    String address = attachment.addresses().getFirst().split("/", 2)[0];
+                    return new Owner.OfTask.Network(id, names.getOrDefault(id, id), address);
+                })
+                .sorted(Comparator.comparing(Owner.OfTask.Network::name))
+                .toList();
     }
 
     /// Attaches the task to networks that this node creates without the swarm.
@@ -140,14 +152,13 @@ final class NetworkWork implements AutoCloseable {
         return joined;
     }
 
-    /// @param networks names of this node's networks by id
-    record Attached(Sandbox sandbox, Map<String, String> networks) {}
+    record Attached(Sandbox sandbox, List<Owner.OfTask.Network> networks) {}
 
     /// @throws IOException with the reason for the user
     Attached attach(Assignment order, String hostname) throws IOException, InterruptedException {
         return thread.await(() -> new Attached(
                 dataplane.attach(NetworkPlans.task(order, hostname, last).attachedTo(attachLocal(order, hostname))),
-                names()));
+                named(order)));
     }
 
     /// Safe to repeat.

@@ -9,27 +9,26 @@ import io.panal.containers.logs.LogQuery;
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerPlan;
 import io.panal.containers.plan.ContainersException;
-import io.panal.containers.plan.HostPlan;
-import io.panal.containers.plan.ProcessPlan;
+import io.panal.containers.plan.Owner;
+import io.panal.core.agent.TaskRequests;
+import io.panal.core.host.CreateContainer;
 import io.panal.core.model.ServiceExtensions.Hook;
 import io.panal.core.model.ServiceExtensions.Hooks;
 import io.panal.kernel.time.Deadline;
-import io.panal.node.host.OwnContainers;
+import io.panal.node.host.ContainerCreation;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 
 /// Runs a service's hooks: commands before its tasks start, after that, and before they are stopped.
 ///
-/// The container's details contain them, so that they survive a restart of the daemon.
+/// The container's record contains them, so that they survive a restart of the daemon.
 final class TaskHooks {
     private static final System.Logger LOG = System.getLogger(TaskHooks.class.getName());
 
@@ -37,24 +36,21 @@ final class TaskHooks {
     private static final Duration GRACE_MIN = Duration.ofSeconds(1);
 
     private final Containers containers;
-    private final Supplier<String> ids;
+    private final ContainerCreation creation;
     /// Containers of tasks that are no longer wanted, while their hooks run.
     private final Set<String> abandoned = ConcurrentHashMap.newKeySet();
 
-    /// @param ids creates ids for new containers
-    TaskHooks(Containers containers, Supplier<String> ids) {
+    TaskHooks(Containers containers, ContainerCreation creation) {
         this.containers = containers;
-        this.ids = ids;
+        this.creation = creation;
     }
 
     private Optional<Container> withHooks(String id) {
-        return containers
-                .find(id)
-                .filter(known -> TaskDetails.hasHooks(known.plan().details()));
+        return containers.find(id).filter(known -> !of(known).equals(Hooks.NONE));
     }
 
     private static Hooks of(Container task) {
-        return TaskDetails.hooks(task.plan().details());
+        return task.plan().origin().task().map(Owner.OfTask::hooks).orElse(Hooks.NONE);
     }
 
     /// Runs each `pre_start` hook to its end, in its own container with the task's networks and mounts.
@@ -71,8 +67,7 @@ final class TaskHooks {
     }
 
     private void runInOwnContainer(ContainerPlan task, Hook hook) throws IOException, InterruptedException {
-        ContainerPlan plan = ownContainer(task, hook, ids.get());
-        Container _ = containers.create(plan);
+        ContainerPlan plan = ownContainer(task, hook);
         try {
             boolean _ = containers.start(plan.id());
             // It may have been created after the others were killed.
@@ -82,7 +77,7 @@ final class TaskHooks {
                 throw failed("pre_start", hook, code, plan.host().log().kept() ? lastLine(plan.id()) : "");
             }
         } finally {
-            containers.remove(plan.id(), true);
+            containers.removeWithVolumes(plan.id(), true);
         }
     }
 
@@ -102,7 +97,7 @@ final class TaskHooks {
         abandoned.add(id);
         List<String> running = new ArrayList<>();
         for (Container container : containers.list()) {
-            boolean isHook = OwnContainers.hooked(container).equals(Optional.of(id));
+            boolean isHook = container.plan().origin().owner().equals(new Owner.PreStart(id));
             if (container.state().isRunning() && (isHook || container.id().equals(id))) {
                 running.add(container.id());
             }
@@ -115,29 +110,19 @@ final class TaskHooks {
         abandoned.remove(id);
     }
 
-    private static ContainerPlan ownContainer(ContainerPlan task, Hook hook, String id) {
-        ProcessPlan own = task.process();
-        List<String> environment = new ArrayList<>(own.environment());
-        environment.addAll(hook.environment());
-        HostPlan host = task.host().watched(Optional.empty());
-        return ContainerPlan.of(
-                        id,
-                        "%s.pre_start.%s".formatted(task.name(), id.substring(0, 12)),
-                        hook.image().isEmpty() ? task.image() : hook.image())
-                .running(new ProcessPlan(
-                        // Another image does not contain the service's own program.
-                        hook.image().isEmpty() ? own.entrypoint() : Optional.empty(),
-                        hook.command().isEmpty() ? Optional.empty() : Optional.of(hook.command()),
-                        environment,
-                        hook.workingDirectory().isEmpty() ? own.directory() : Optional.of(hook.workingDirectory()),
-                        hook.user().isEmpty() ? own.user() : Optional.of(hook.user()),
-                        Optional.empty(),
-                        false,
-                        false,
-                        Optional.empty()))
-                .on(hook.privileged() ? host.secured(TaskHostOptions.privileged(host.security())) : host)
-                .mounting(task.mounts())
-                .labelled(Map.of(OwnContainers.HOOK_LABEL, task.id()));
+    private ContainerPlan ownContainer(ContainerPlan task, Hook hook) throws IOException {
+        String id = ContainerCreation.newId();
+        var prepared = new ContainerCreation.Prepared(
+                id,
+                "%s.pre_start.%s".formatted(task.name(), id.substring(0, 12)),
+                new Owner.PreStart(task.id()),
+                hook.image().isEmpty() ? task.image() : hook.image(),
+                Optional.of(task.host().network()),
+                Optional.of(task.host().names()),
+                task.mounts());
+        CreateContainer request =
+                TaskRequests.ofHook(task.origin().config(), task.origin().hostConfig(), hook);
+        return creation.create(request, prepared).container().plan();
     }
 
     private String lastLine(String id) throws IOException {
@@ -242,8 +227,8 @@ final class TaskHooks {
     /// Removes containers of `pre_start` hooks that a former daemon left.
     void removeLeftovers() throws IOException {
         for (Container container : containers.list()) {
-            if (OwnContainers.hooked(container).isPresent()) {
-                containers.remove(container.id(), true);
+            if (container.plan().origin().owner() instanceof Owner.PreStart) {
+                containers.removeWithVolumes(container.id(), true);
             }
         }
     }

@@ -7,19 +7,19 @@ import static java.lang.System.Logger.Level.WARNING;
 import io.panal.containers.lifecycle.ContainerEvent;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.plan.Container;
-import io.panal.containers.plan.ContainerPlan;
 import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.Health;
 import io.panal.containers.plan.MountPlan;
-import io.panal.containers.plan.NamesPlan;
 import io.panal.containers.plan.NetworkPlan;
-import io.panal.containers.specification.Volumes;
+import io.panal.containers.plan.Owner;
 import io.panal.core.agent.AgentEffect;
 import io.panal.core.agent.AgentEvent;
 import io.panal.core.agent.Assignment;
 import io.panal.core.agent.NetworkOrders;
-import io.panal.core.model.ContainerSpec;
+import io.panal.core.agent.TaskRequests;
+import io.panal.core.agent.TaskTemplate;
+import io.panal.core.host.CreateContainer;
 import io.panal.core.model.Id;
 import io.panal.core.model.PortConfig;
 import io.panal.core.model.ServiceExtensions.Hook;
@@ -28,15 +28,13 @@ import io.panal.core.model.Task;
 import io.panal.core.model.TaskExtensions;
 import io.panal.network.dataplane.Dataplane;
 import io.panal.network.dataplane.FreePort;
-import io.panal.network.dataplane.Sandbox;
 import io.panal.network.local.LocalNetworks;
 import io.panal.network.plan.TaskNetwork;
-import io.panal.node.host.OwnContainers;
+import io.panal.node.host.ContainerCreation;
+import io.panal.node.host.ContainerServices;
 import java.io.IOException;
-import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -55,7 +53,6 @@ public final class TaskWork implements AutoCloseable {
     private static final int CONTAINERS_AT_ONCE = 2 * Runtime.getRuntime().availableProcessors() + 4;
 
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(2);
-    private static final int ID_BYTES = 32;
     private static final int KILL = 9;
 
     private final Containers containers;
@@ -63,13 +60,13 @@ public final class TaskWork implements AutoCloseable {
     private final LocalNetworks networks;
     private final ImageSource images;
     private final TaskFiles files;
-    private final ContainerPlans plans;
+    private final ContainerCreation creation;
+    private final TaskDirectories here;
     private final Consumer<AgentEvent> agent;
     private final WorkLimit runtime = new WorkLimit(CONTAINERS_AT_ONCE);
     private final NetworkWork network;
     private final TaskHooks hooks;
     private final Map<String, Id<Task>> taskByContainer = new ConcurrentHashMap<>();
-    private final SecureRandom random = new SecureRandom();
     private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("work-", 0).factory());
 
@@ -84,22 +81,21 @@ public final class TaskWork implements AutoCloseable {
 
     /// @param agent receives the results
     public TaskWork(
-            Containers containers,
-            Volumes volumes,
+            ContainerServices host,
             Dataplane dataplane,
-            LocalNetworks networks,
             ImageSource images,
             TaskDirectories here,
             Consumer<AgentEvent> agent) {
-        this.containers = containers;
+        this.containers = host.containers();
+        this.networks = host.networks().local();
         this.dataplane = dataplane;
         this.network = new NetworkWork(dataplane, networks);
-        this.networks = networks;
         this.images = images;
         this.files = new TaskFiles(here.run().resolve("files"));
-        this.plans = new ContainerPlans(here.node(), here.description(), volumes, containers.defaults());
+        this.creation = new ContainerCreation(host);
+        this.here = here;
         this.agent = agent;
-        this.hooks = new TaskHooks(containers, this::newId);
+        this.hooks = new TaskHooks(containers, creation);
     }
 
     /// Reports to the agent which tasks of the swarm exist on this host.
@@ -108,7 +104,7 @@ public final class TaskWork implements AutoCloseable {
         List<AgentEvent.FoundTask> found = new ArrayList<>();
         Set<String> connected = new TreeSet<>();
         for (Container container : containers.list()) {
-            Optional<Id<Task>> task = OwnContainers.task(container);
+            Optional<Owner.OfTask> task = container.plan().origin().task();
             if (task.isEmpty()) {
                 // A container that has ended may be about to start again, and its networks must be attached
                 // before.
@@ -116,9 +112,9 @@ public final class TaskWork implements AutoCloseable {
                 continue;
             }
             if (!(container.state() instanceof ContainerState.Exited)) {
-                connected.add(task.get().value());
+                connected.add(task.get().task().value());
             }
-            taskByContainer.put(container.id(), task.get());
+            taskByContainer.put(container.id(), task.get().task());
             found.add(describe(task.get(), container));
         }
         dataplane.sweep(connected);
@@ -126,15 +122,15 @@ public final class TaskWork implements AutoCloseable {
         agent.accept(new AgentEvent.Found(found));
     }
 
-    /// Removes the containers of all tasks, running or not.
+    /// Removes the containers of all tasks, running or not, with their anonymous volumes.
     ///
     /// @throws IOException the last failure, after trying to remove all the others
     public static void removeAll(Containers containers) throws IOException {
         Optional<IOException> refused = Optional.empty();
         for (Container container : containers.list()) {
-            if (OwnContainers.isOfTask(container)) {
+            if (container.isOfTask()) {
                 try {
-                    containers.remove(container.id(), true);
+                    containers.removeWithVolumes(container.id(), true);
                 } catch (IOException failed) {
                     refused = Optional.of(failed);
                 }
@@ -145,8 +141,9 @@ public final class TaskWork implements AutoCloseable {
         }
     }
 
-    private static AgentEvent.FoundTask describe(Id<Task> task, Container container) {
-        List<PortConfig> ports = TaskDetails.ports(container.plan().details());
+    private static AgentEvent.FoundTask describe(Owner.OfTask owner, Container container) {
+        Id<Task> task = owner.task();
+        List<PortConfig> ports = owner.ports();
         return switch (container.state()) {
             case ContainerState.Created _ ->
                 new AgentEvent.FoundTask(task, container.id(), AgentEvent.FoundTask.Condition.CREATED, 0, 0, ports);
@@ -216,8 +213,7 @@ public final class TaskWork implements AutoCloseable {
     private void prepare(Assignment order) {
         Id<Task> task = order.task();
         try {
-            ContainerSpec spec = ContainerPlans.container(order);
-            String image = images.ensure(spec.image(), order.registryAuth());
+            String image = images.ensure(TaskRequests.container(order).image(), order.registryAuth());
             Assignment hooked = withHookImages(order);
             runtime.enter();
             try {
@@ -226,7 +222,7 @@ public final class TaskWork implements AutoCloseable {
             } finally {
                 runtime.leave();
             }
-        } catch (IOException refused) {
+        } catch (IOException | IllegalArgumentException refused) {
             releaseResources(task);
             agent.accept(new AgentEvent.Failed(task, String.valueOf(refused.getMessage())));
         } catch (InterruptedException _) {
@@ -249,34 +245,34 @@ public final class TaskWork implements AutoCloseable {
         return order.hooked(wanted.orElse(Hooks.NONE).startingWith(before));
     }
 
-    private String newId() {
-        byte[] random32 = new byte[ID_BYTES];
-        random.nextBytes(random32);
-        return HexFormat.of().formatHex(random32);
-    }
-
+    /// Prepares what a request cannot say, the task's files and its network, and creates its container.
     private String create(Assignment order, String image) throws IOException, InterruptedException {
-        String id = newId();
-        String hostname = plans.hostname(order, id);
-        List<MountPlan> mounted = files.write(order, ContainerPlans.container(order));
-        if (order.onHost()) {
-            NamesPlan names = NetworkPlans.namesOnHost(order, hostname);
-            String details = TaskDetails.text(order, id, hostname, Map.of());
-            create(plans.plan(order, id, image, new NetworkPlan.Host(), names, mounted, details), order);
-            return id;
-        }
-        NetworkWork.Attached attached = network.attach(order, hostname);
-        Sandbox sandbox = attached.sandbox();
-        String details = TaskDetails.text(order, id, hostname, attached.networks());
-        NamesPlan names = NetworkPlans.names(hostname, sandbox);
-        NetworkPlan joined = new NetworkPlan.Joined(sandbox.namespace().toString());
-        create(plans.plan(order, id, image, joined, names, mounted, details), order);
+        CreateContainer request = TaskRequests.of(order, here.node(), here.description());
+        String id = ContainerCreation.newId();
+        List<MountPlan> mounts = files.write(order, TaskRequests.container(order));
+        String asked = request.config().hostname();
+        String hostname = asked.isEmpty() ? id.substring(0, 12) : asked;
+        Optional<NetworkWork.Attached> attached =
+                order.onHost() ? Optional.empty() : Optional.of(network.attach(order, hostname));
+        var owner = new Owner.OfTask(
+                order.task(),
+                order.service().id(),
+                order.hostPorts(),
+                order.extensions().map(TaskExtensions::hooks).orElse(Hooks.NONE),
+                attached.map(NetworkWork.Attached::networks).orElse(List.of()));
+        var _ = creation.create(
+                request,
+                new ContainerCreation.Prepared(
+                        id,
+                        TaskTemplate.taskName(order, here.node()),
+                        owner,
+                        image,
+                        attached.map(own ->
+                                new NetworkPlan.Joined(own.sandbox().namespace().toString())),
+                        attached.map(own -> NetworkPlans.names(hostname, own.sandbox())),
+                        mounts));
+        taskByContainer.put(id, order.task());
         return id;
-    }
-
-    private void create(ContainerPlan plan, Assignment order) throws IOException, InterruptedException {
-        taskByContainer.put(plan.id(), order.task());
-        Container _ = containers.create(plan);
     }
 
     private void start(Id<Task> task, String container) {
@@ -399,9 +395,9 @@ public final class TaskWork implements AutoCloseable {
     private void remove(Id<Task> task, String container) {
         try {
             if (!container.isEmpty()) {
-                containers.remove(container, true);
                 taskByContainer.remove(container);
                 hooks.forget(container);
+                containers.removeWithVolumes(container, true);
             }
             network.detach(task.value());
             files.remove(task);

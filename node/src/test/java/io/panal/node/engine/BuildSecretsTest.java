@@ -6,22 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.panal.containers.build.Build;
 import io.panal.containers.build.BuildHistory;
 import io.panal.containers.build.Builder;
-import io.panal.containers.specification.Volumes;
 import io.panal.containers.store.StoredImage;
 import io.panal.core.api.HostRequests;
 import io.panal.core.host.HostConfig;
 import io.panal.images.archive.TarWriter;
-import io.panal.network.local.LocalNetworks;
 import io.panal.node.engine.build.ClassicSteps;
 import io.panal.node.engine.formats.JsonBodies;
-import io.panal.node.host.BuildCaches;
 import io.panal.node.host.BuildMounts;
 import io.panal.node.host.BuildRuns;
-import io.panal.node.host.ContainerLookup;
-import io.panal.node.host.ContainerNetworks;
 import io.panal.node.host.ContainerServices;
-import io.panal.node.host.ContainerVolumes;
-import io.panal.node.host.ContainerWatch;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.StandardProtocolFamily;
@@ -41,19 +34,6 @@ import org.junit.jupiter.api.io.TempDir;
 class BuildSecretsTest {
     @TempDir
     private Path directory;
-
-    private ContainerServices parts(EngineHost host) throws IOException {
-        ContainerNetworks networks =
-                ContainerNetworks.none(LocalNetworks.withoutDataplane(directory.resolve("networks")));
-        return new ContainerServices(
-                host.containers,
-                new ContainerLookup(host.containers),
-                new ContainerWatch(host.events),
-                networks,
-                new ContainerVolumes(new Volumes(directory.resolve("volumes")), host.events),
-                new BuildCaches(directory.resolve("caches")),
-                host.events);
-    }
 
     private Build build(Path agent) throws IOException {
         Path context = directory.resolve("context.tar");
@@ -91,7 +71,7 @@ class BuildSecretsTest {
         try (EngineHost host = new EngineHost(new NoSwarm(), (_, _, _) -> {});
                 ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             socket.bind(UnixDomainSocketAddress.of(agent));
-            ContainerServices parts = parts(host);
+            ContainerServices parts = host.services;
             secrets = BuildRuns.secrets(parts);
             var runs = new BuildRuns(parts, "none", HostRequests.part(JsonBodies.object(), HostConfig.class));
             image = Builder.run(

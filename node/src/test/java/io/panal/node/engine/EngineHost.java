@@ -21,6 +21,7 @@ import io.panal.network.local.LocalNetworks;
 import io.panal.node.engine.system.BuildFacts;
 import io.panal.node.engine.system.EngineFacts;
 import io.panal.node.host.ContainerNetworks;
+import io.panal.node.host.ContainerServices;
 import io.panal.node.host.ContainerWatch;
 import io.panal.node.host.EventFeed;
 import io.panal.node.host.NetworkHealth;
@@ -50,6 +51,7 @@ final class EngineHost implements AutoCloseable {
     private final ContainerdProcess process;
     private final Containerd containerd;
     final Containers containers;
+    final ContainerServices services;
     private final RegistryClient registries = new RegistryClient("panal-test");
     private final SwarmRegistry registry;
     private final Engine engine;
@@ -80,18 +82,14 @@ final class EngineHost implements AutoCloseable {
                 directory.resolve("data"),
                 () -> new EngineFacts.Settings(Map.of("zone", "a"), List.of("127.0.0.0/8"), List.of(), Map.of()));
         registry = new SwarmRegistry(SharedImages.none(), containers, directory.resolve("registry"));
+        var volumes = new Volumes(
+                directory.resolve("volumes"),
+                new DockerPaths(directory.resolve("docker"), directory.resolve("data"), Optional.empty()));
+        var networks = ContainerNetworks.none(LocalNetworks.withoutDataplane(directory.resolve("networks")));
+        services = ContainerServices.of(containers, watch, networks, volumes, directory.resolve("data"));
         engine = new Engine(
                 new Engine.Parts(facts, swarm, logs, EngineHost::unreached, engines, events, registries),
-                new Engine.Host(
-                        containers,
-                        new LocalImages(containers.images(), registries),
-                        watch,
-                        ContainerNetworks.none(LocalNetworks.withoutDataplane(directory.resolve("networks"))),
-                        new Volumes(
-                                directory.resolve("volumes"),
-                                new DockerPaths(
-                                        directory.resolve("docker"), directory.resolve("data"), Optional.empty())),
-                        registry));
+                new Engine.Host(services, new LocalImages(containers.images(), registries), volumes, registry));
         server = new HttpServer(engine, ClientLimits.ofRoot(), Engine.headers("0.1.0"));
         server.listenUnix(socket());
         docker = new StockDocker("unix://" + socket());

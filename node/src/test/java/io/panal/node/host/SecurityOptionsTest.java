@@ -91,15 +91,15 @@ class SecurityOptionsTest {
     @Test
     void devicesAndTheirRulesAreReadOrRefused() throws Exception {
         var none = SecurityOptions.of(List.of());
-        var walls = IsolationOptions.of(
+        var isolation = IsolationOptions.of(
                 host(
                         "{'Devices':[{'PathOnHost':'/dev/fuse'}],'DeviceCgroupRules':['c 10:* rw'],'CgroupParent':'jobs'}"),
                 none);
 
-        assertThat(walls.devices()).containsExactly(new IsolationPlan.Device("/dev/fuse", "/dev/fuse", "rwm"));
-        assertThat(walls.rules())
+        assertThat(isolation.devices()).containsExactly(new IsolationPlan.Device("/dev/fuse", "/dev/fuse", "rwm"));
+        assertThat(isolation.rules())
                 .containsExactly(new IsolationPlan.DeviceRule('c', Optional.of(10L), Optional.empty(), "rw"));
-        assertThat(walls.parentGroup()).contains("/jobs");
+        assertThat(isolation.parentGroup()).contains("/jobs");
         assertThatThrownBy(() -> IsolationOptions.of(host("{'DeviceCgroupRules':['x 10:200 rwm']}"), none))
                 .hasMessageContaining("invalid device cgroup rule format: 'x 10:200 rwm'");
         assertThatThrownBy(() -> IsolationOptions.of(host("{'CgroupParent':'/../other'}"), none))

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.panal.containers.plan.MountPlan;
 import io.panal.core.agent.Assignment;
+import io.panal.core.agent.TaskRequests;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Id;
 import io.panal.core.model.TaskSpec;
@@ -41,7 +42,7 @@ class TaskFilesTest {
                 false,
                 Map.of("x1", Base64.getEncoder().encodeToString("word".getBytes(StandardCharsets.UTF_8))),
                 "");
-        return files.write(order, ContainerPlans.container(order));
+        return files.write(order, TaskRequests.container(order));
     }
 
     private static String described(MountPlan mount) throws IOException {

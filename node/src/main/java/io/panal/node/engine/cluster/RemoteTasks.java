@@ -12,7 +12,6 @@ import io.panal.http.HttpRefusal;
 import io.panal.http.ParsedResponse;
 import io.panal.node.engine.formats.LogFrames;
 import io.panal.node.host.ContainerLookup;
-import io.panal.node.host.OwnContainers;
 import io.panal.node.swarm.NodeEngines;
 import io.panal.node.swarm.Swarm;
 import java.io.ByteArrayOutputStream;
@@ -70,7 +69,7 @@ public final class RemoteTasks {
         return container.matches()
                 ? containers
                         .find(container.group(2))
-                        .filter(own -> !OwnContainers.isOfTask(own))
+                        .filter(own -> !own.isOfTask())
                         .isEmpty()
                 : ABOUT_COMMAND.matcher(exchange.path()).matches();
     }

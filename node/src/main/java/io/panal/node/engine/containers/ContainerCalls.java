@@ -18,7 +18,6 @@ import io.panal.node.host.ContainerNetworks;
 import io.panal.node.host.ContainerServices;
 import io.panal.node.host.ContainerStarts;
 import io.panal.node.host.ContainerWatch;
-import io.panal.node.host.OwnContainers;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -153,7 +152,7 @@ public final class ContainerCalls {
         call.exchange().outlastInput();
         Container container = lookup.require(call.name("name"));
         Duration grace = grace(call, container);
-        boolean isOfTask = OwnContainers.isOfTask(container);
+        boolean isOfTask = container.isOfTask();
         if (isOfTask) {
             // A task's container runs once: its service replaces it.
             boolean _ = containers.stop(container.id(), signal(call), grace);
@@ -274,7 +273,7 @@ public final class ContainerCalls {
         ArrayNode deleted = node.putArray("ContainersDeleted");
         long reclaimed = 0;
         for (Container container : containers.list()) {
-            boolean ofTask = OwnContainers.isOfTask(container);
+            boolean ofTask = container.isOfTask();
             // A task's container that has not started yet is about to.
             boolean ended = ofTask
                     ? container.state() instanceof ContainerState.Exited

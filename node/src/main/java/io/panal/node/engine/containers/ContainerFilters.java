@@ -8,7 +8,6 @@ import io.panal.core.api.Filters;
 import io.panal.core.api.Query;
 import io.panal.http.HttpRefusal;
 import io.panal.node.host.ContainerDetails;
-import io.panal.node.host.OwnContainers;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -87,7 +86,7 @@ final class ContainerFilters {
                         container.health().map(own -> own.status().word()).orElse("none"))
                 && exited(container.state(), filters)
                 && ancestor(container, filters)
-                && isTask(OwnContainers.isOfTask(container), filters)
+                && isTask(container.isOfTask(), filters)
                 && mounted(container, filters)
                 && networked(container, filters)
                 && published(container, filters)
@@ -171,6 +170,10 @@ final class ContainerFilters {
     private static boolean networked(Container container, Filters filters) {
         ContainerDetails details = ContainerDetails.of(container);
         String mode = details.networkMode();
+        if (!details.taskNetworks().isEmpty()) {
+            return details.taskNetworks().stream()
+                    .anyMatch(own -> filters.exact("network", own.name()) || filters.exact("network", own.id()));
+        }
         return details.endpoints().isEmpty()
                 ? filters.exact("network", mode.equals("default") ? "bridge" : mode)
                 : details.endpoints().stream().anyMatch(own -> filters.exact("network", own.network()));

@@ -199,10 +199,11 @@ public final class ContainerJson {
         Set<String> named = details.hostConfig().files().mounts().stream()
                 .map(ContainerSpec.Mount::target)
                 .collect(Collectors.toSet());
-        boolean isNew = details.task().has("HostConfig");
         for (MountPlan mount : plan.mounts()) {
             // Mounts of `--tmpfs` are shown only in `HostConfig.Tmpfs`.
-            if ((isNew || mount instanceof MountPlan.Memory) && !named.contains(mount.target())) {
+            boolean isHidden =
+                    mount instanceof MountPlan.Memory || (details.isOfTask() && mount instanceof MountPlan.Bind);
+            if (isHidden && !named.contains(mount.target())) {
                 continue;
             }
             ObjectNode node = mounts.addObject();
@@ -405,7 +406,6 @@ public final class ContainerJson {
         ObjectNode exposed = JsonBodies.object();
         image.ifPresent(own -> own.ports().forEach(exposed::putObject));
         details.config().exposedPorts().keySet().forEach(exposed::putObject);
-        details.task().path("ExposedPorts").properties().forEach(port -> exposed.putObject(port.getKey()));
         return exposed;
     }
 

@@ -15,7 +15,6 @@ import io.panal.node.host.ContainerDetails;
 import io.panal.node.host.HostFacts;
 import java.util.Collection;
 import java.util.List;
-import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -72,7 +71,7 @@ final class HostConfigs {
     private HostConfigs() {}
 
     static ObjectNode shown(ContainerPlan plan, ContainerDetails details) {
-        ObjectNode node = defaults(details.task().isEmpty() ? "no" : "");
+        ObjectNode node = defaults(details.isOfTask() ? "" : "no");
         for (var asked : Codec.JSON.tree(details.hostConfig()).properties()) {
             if (!Blanks.isBlank(asked.getValue())) {
                 node.set(asked.getKey(), asked.getValue());
@@ -105,8 +104,8 @@ final class HostConfigs {
         node.put("ShmSize", host.limits().sharedMemoryBytes());
         node.put(
                 "Runtime",
-                host.confinement()
-                        .flatMap(IsolationPlan::further)
+                host.isolation()
+                        .further()
                         .flatMap(IsolationPlan.Further::runtime)
                         .orElse(Runtimes.RUNC));
         node.put("Memory", host.limits().memoryBytes());
@@ -144,21 +143,17 @@ final class HostConfigs {
     }
 
     private static void isolation(ObjectNode node, HostPlan host) {
-        Optional<IsolationPlan> isolation = host.confinement();
-        boolean isOwn = isolation
-                .flatMap(IsolationPlan::namespaces)
-                .flatMap(IsolationPlan.Namespaces::ownGroups)
-                .orElse(HostFacts.isCgroupUnified());
+        IsolationPlan isolation = host.isolation();
+        boolean isOwn = isolation.ownGroups().orElse(HostFacts.isCgroupUnified());
         node.put("CgroupnsMode", isOwn ? "private" : "host");
-        node.put("OomScoreAdj", isolation.map(IsolationPlan::killScore).orElse(0));
+        node.put("OomScoreAdj", isolation.killScore());
         if (host.security().privileged()) {
             node.putNull("MaskedPaths");
             node.putNull("ReadonlyPaths");
             return;
         }
-        IsolationPlan.Paths paths = isolation
-                .flatMap(IsolationPlan::paths)
-                .orElse(new IsolationPlan.Paths(SecurityPlan.MASKED, SecurityPlan.READ_ONLY));
+        IsolationPlan.Paths paths =
+                isolation.paths().orElse(new IsolationPlan.Paths(SecurityPlan.MASKED, SecurityPlan.READ_ONLY));
         node.set("MaskedPaths", Codec.JSON.tree(paths.masked()));
         node.set("ReadonlyPaths", Codec.JSON.tree(paths.readOnly()));
     }
@@ -187,7 +182,7 @@ final class HostConfigs {
         }
     }
 
-    /// @param asked the user's log options; missing for a task's container
+    /// @param asked the user's log options
     private static ObjectNode log(LogPlan plan, JsonNode asked) {
         ObjectNode log = JsonBodies.object();
         String driver = asked.path("Type").asString("");

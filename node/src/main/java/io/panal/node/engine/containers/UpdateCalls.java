@@ -128,7 +128,7 @@ public final class UpdateCalls {
             boolean _ = containers.betweenSteps(container.id(), () -> {
                 // Another request may have changed the container's networks meanwhile.
                 ContainerDetails now = ContainerDetails.of(lookup.require(container.id()));
-                containers.describe(container.id(), now.updated(policy, quota).text());
+                containers.describe(container.id(), now.updated(policy, quota).origin());
                 return true;
             });
         }

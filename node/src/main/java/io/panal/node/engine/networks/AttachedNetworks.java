@@ -2,6 +2,7 @@ package io.panal.node.engine.networks;
 
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.NetworkPlan;
+import io.panal.containers.plan.Owner;
 import io.panal.core.agent.NetworkOrders;
 import io.panal.core.api.Lookup;
 import io.panal.core.api.Standing;
@@ -20,7 +21,6 @@ import io.panal.node.swarm.Swarm;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -49,7 +49,7 @@ public final class AttachedNetworks {
     /// networks, as dockerd does; alone it counts as `bridge`.
     Map<String, Sandbox.Endpoint> of(Container container) {
         Map<String, String> names = ContainerDetails.of(container).taskNetworks().stream()
-                .collect(Collectors.toMap(ContainerDetails.TaskNetwork::id, ContainerDetails.TaskNetwork::name));
+                .collect(Collectors.toMap(Owner.OfTask.Network::id, Owner.OfTask.Network::name));
         List<Sandbox.Endpoint> endpoints = container.state().isRunning() ? networks.endpoints(container) : List.of();
         Map<String, Sandbox.Endpoint> named = new LinkedHashMap<>();
         for (Sandbox.Endpoint endpoint : endpoints) {
@@ -129,7 +129,7 @@ public final class AttachedNetworks {
         for (EndpointSettings asked : details.endpoints()) {
             describe(shown.putObject(asked.network()), container, asked, attached.get(asked.network()));
         }
-        for (ContainerDetails.TaskNetwork network : details.taskNetworks()) {
+        for (Owner.OfTask.Network network : details.taskNetworks()) {
             describe(shown.putObject(network.name()), container, network, attached.get(network.name()));
         }
         attached.forEach((name, endpoint) -> {
@@ -138,7 +138,7 @@ public final class AttachedNetworks {
             }
         });
         // A task without networks uses the tasks' bridge to reach outside, which counts as the default network.
-        if (!details.task().isEmpty() && shown.path(LocalNetwork.DEFAULT) instanceof ObjectNode bridge) {
+        if (details.isOfTask() && shown.path(LocalNetwork.DEFAULT) instanceof ObjectNode bridge) {
             bridge.put("NetworkID", NetworkIds.derived(LocalNetwork.DEFAULT));
         }
         String mode = details.networkMode();
@@ -176,16 +176,14 @@ public final class AttachedNetworks {
 
     /// A task's default route does not lead through these networks, whatever gateway they have.
     private static void describe(
-            ObjectNode node,
-            Container container,
-            ContainerDetails.TaskNetwork network,
-            Sandbox.@Nullable Endpoint endpoint) {
+            ObjectNode node, Container container, Owner.OfTask.Network network, Sandbox.@Nullable Endpoint endpoint) {
         describe(node, container, Optional.ofNullable(endpoint), network.name());
-        node.setAll(network.asked());
-        node.put("Gateway", "");
-        List<String> names = new ArrayList<>(List.of(container.plan().name()));
-        names.addAll(JsonBodies.texts(network.asked().path("Aliases")));
-        node.set("DNSNames", Codec.JSON.tree(names));
+        node.put("NetworkID", network.id()).put("Gateway", "");
+        node.putObject("IPAMConfig").put("IPv4Address", network.address());
+        String shortId = container.id().substring(0, 12);
+        String hostname = container.plan().host().names().hostname();
+        node.putArray("Aliases").add(shortId).add(hostname);
+        node.putArray("DNSNames").add(container.plan().name()).add(shortId).add(hostname);
     }
 
     private static void describe(

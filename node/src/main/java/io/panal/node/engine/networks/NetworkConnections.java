@@ -91,7 +91,7 @@ public final class NetworkConnections {
 
     /// A task's networks belong to its service: the agent would undo a change within seconds.
     private static void refuseTask(Container container, ContainerDetails details) throws HttpRefusal {
-        if (!details.task().isEmpty()) {
+        if (details.isOfTask()) {
             throw new HttpRefusal(
                     400,
                     ("container %s belongs to a service: change its networks with docker service"
@@ -155,12 +155,12 @@ public final class NetworkConnections {
                     endpoint.addresses().check(here.get());
                 }
             }
-            containers.describe(id, next.text());
+            containers.describe(id, next.origin());
             if (container.state().isRunning()) {
                 try {
                     var _ = starts.attach(lookup.require(id));
                 } catch (IOException failed) {
-                    containers.describe(id, before.text());
+                    containers.describe(id, before.origin());
                     throw failed;
                 }
             }

@@ -1,0 +1,35 @@
+package io.panal.containers.plan;
+
+import io.panal.core.api.HostRequests;
+import io.panal.core.host.ContainerConfig;
+import io.panal.core.host.EndpointConfig;
+import io.panal.core.host.HostConfig;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import tools.jackson.databind.node.JsonNodeFactory;
+
+/// Who asked for a container, and the create request with its later changes.
+///
+/// @param networks a user's settings for each network, by its name; the daemon attaches other owners' containers itself
+public record ContainerOrigin(
+        Owner owner, ContainerConfig config, HostConfig hostConfig, Map<String, EndpointConfig> networks) {
+    /// A user's request without any option.
+    public static final ContainerOrigin PLAIN = new ContainerOrigin(
+            new Owner.User(),
+            HostRequests.part(JsonNodeFactory.instance.objectNode(), ContainerConfig.class),
+            HostRequests.part(JsonNodeFactory.instance.objectNode(), HostConfig.class),
+            Map.of());
+
+    public ContainerOrigin {
+        Objects.requireNonNull(owner);
+        networks = Collections.unmodifiableMap(new LinkedHashMap<>(networks));
+    }
+
+    /// Empty unless the container runs a task.
+    public Optional<Owner.OfTask> task() {
+        return owner instanceof Owner.OfTask task ? Optional.of(task) : Optional.empty();
+    }
+}

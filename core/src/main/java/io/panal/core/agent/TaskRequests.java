@@ -1,0 +1,196 @@
+package io.panal.core.agent;
+
+import io.panal.core.codec.Codec;
+import io.panal.core.host.ContainerConfig;
+import io.panal.core.host.CreateContainer;
+import io.panal.core.host.HostConfig;
+import io.panal.core.model.ContainerSpec;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.PortConfig;
+import io.panal.core.model.ServiceExtensions.Hook;
+import io.panal.core.model.TaskSpec;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/// Translates a task to the request that `docker run` would send for the same container.
+///
+/// Names and labels are Docker's (28.5): container `SERVICE.SLOT.TASKID`, labels `com.docker.swarm.*`. A request
+/// says nothing of the task's overlay networks, secrets and configs: its node prepares them.
+public final class TaskRequests {
+    private TaskRequests() {}
+
+    /// @param order with numbers for all its published ports
+    /// @throws IllegalArgumentException for the user, if the task has no container or an unknown placeholder
+    public static CreateContainer of(Assignment order, Id<Node> node, Node.Description description) {
+        ContainerSpec spec = container(order);
+        var template = new TaskTemplate(order, node, description);
+        ObjectNode request = JsonNodeFactory.instance
+                .objectNode()
+                .put("Image", spec.image())
+                .put("Hostname", expand(template, spec.hostname()))
+                .put("WorkingDir", spec.dir())
+                .put("User", spec.user())
+                .put("StopSignal", spec.stopSignal())
+                .put("Tty", spec.tty())
+                .put("OpenStdin", spec.openStdin());
+        set(request, "Entrypoint", spec.command());
+        set(request, "Cmd", spec.args());
+        set(
+                request,
+                "Env",
+                spec.env().stream().map(pair -> expand(template, pair)).toList());
+        set(request, "Labels", labels(order, node));
+        set(request, "Healthcheck", spec.healthcheck());
+        // A host that shuts down gives the task the same time as its service would.
+        spec.stopGracePeriod()
+                .ifPresent(grace -> request.put(
+                        "StopTimeout", Math.clamp(grace.plusMillis(999).toSeconds(), 0, Integer.MAX_VALUE)));
+        ObjectNode host = request.putObject("HostConfig");
+        order.extensions().ifPresent(own -> host.setAll((ObjectNode) Codec.JSON.tree(own.host())));
+        ArrayNode mounts = host.putArray("Mounts");
+        for (ContainerSpec.Mount mount : spec.mounts()) {
+            mounts.add(((ObjectNode) Codec.JSON.tree(mount))
+                    .put("Type", mount.type().isEmpty() ? "bind" : mount.type())
+                    .put("Source", expand(template, mount.source())));
+        }
+        addRights(host, spec);
+        addNetwork(request, host, order);
+        order.spec().resources().ifPresent(resources -> addLimits(host, resources));
+        set(
+                host,
+                "LogConfig",
+                order.spec().logDriver().map(log -> new HostConfig.LogConfig(log.name(), log.options())));
+        return bound(request);
+    }
+
+    /// The request for the container of a `pre_start` hook: the task's with another command, and without mounts and
+    /// ports. Its node gives it the mounts of the task's container, so that both see the same anonymous volumes.
+    public static CreateContainer ofHook(ContainerConfig task, HostConfig taskHost, Hook hook) {
+        ContainerConfig.Command command = task.command();
+        ObjectNode request = JsonNodeFactory.instance
+                .objectNode()
+                .put("Image", hook.image().isEmpty() ? task.image() : hook.image())
+                .put("Hostname", task.hostname())
+                .put("WorkingDir", hook.workingDirectory().isEmpty() ? command.workingDir() : hook.workingDirectory())
+                .put("User", hook.user().isEmpty() ? command.user() : hook.user());
+        // Another image does not contain the service's own program.
+        set(request, "Entrypoint", hook.image().isEmpty() ? command.entrypoint() : List.of());
+        set(request, "Cmd", hook.command());
+        set(
+                request,
+                "Env",
+                Stream.concat(command.env().stream(), hook.environment().stream())
+                        .toList());
+        request.putObject("Healthcheck").putArray("Test").add("NONE");
+        request.putObject("HostConfig")
+                .setAll((ObjectNode) Codec.JSON.tree(taskHost))
+                .put("Privileged", hook.privileged() || taskHost.rights().privileged())
+                .remove(List.of("Mounts", "PortBindings"));
+        return bound(request);
+    }
+
+    /// @throws IllegalArgumentException if the task has none
+    public static ContainerSpec container(Assignment order) {
+        return order.spec()
+                .containerSpec()
+                .orElseThrow(() -> new IllegalArgumentException("the task has no container spec"));
+    }
+
+    private static void addRights(ObjectNode host, ContainerSpec spec) {
+        host.put("ReadonlyRootfs", spec.readOnly()).put("OomScoreAdj", spec.oomScoreAdj());
+        set(host, "Init", spec.init());
+        set(host, "GroupAdd", spec.groups());
+        set(host, "CapAdd", spec.capabilityAdd());
+        set(host, "CapDrop", spec.capabilityDrop());
+        set(host, "Sysctls", spec.sysctls());
+        set(host, "Ulimits", spec.ulimits());
+        ArrayNode options = host.putArray("SecurityOpt");
+        spec.privileges().ifPresent(privileges -> {
+            privileges.seccomp().ifPresent(seccomp -> {
+                if (seccomp.mode().equals("unconfined")) {
+                    options.add("seccomp=unconfined");
+                } else if (!seccomp.profile().isEmpty()) {
+                    byte[] profile = Base64.getDecoder().decode(seccomp.profile());
+                    options.add("seccomp=" + new String(profile, StandardCharsets.UTF_8));
+                }
+            });
+            if (privileges
+                    .appArmor()
+                    .filter(own -> own.mode().equals("disabled"))
+                    .isPresent()) {
+                options.add("apparmor=unconfined");
+            }
+            if (privileges.noNewPrivileges()) {
+                options.add("no-new-privileges=true");
+            }
+        });
+    }
+
+    private static void addNetwork(ObjectNode request, ObjectNode host, Assignment order) {
+        ContainerSpec spec = container(order);
+        host.put("NetworkMode", order.onHost() ? "host" : "");
+        spec.dnsConfig().ifPresent(dns -> {
+            set(host, "Dns", dns.nameservers());
+            set(host, "DnsSearch", dns.search());
+            set(host, "DnsOptions", dns.options());
+        });
+        // A spec has the lines of a hosts file, `address name`; a request has `name:address`.
+        set(
+                host,
+                "ExtraHosts",
+                spec.hosts().stream()
+                        .map(line -> line.strip().replaceFirst("(\\S+)\\s+(.*)", "$2:$1"))
+                        .toList());
+        for (PortConfig port : order.hostPorts()) {
+            String key = port.targetPort() + "/" + port.protocol().word();
+            request.withObjectProperty("ExposedPorts").putObject(key);
+            host.withObjectProperty("PortBindings")
+                    .withArrayProperty(key)
+                    .addObject()
+                    .put("HostPort", String.valueOf(port.publishedPort()));
+        }
+    }
+
+    private static void addLimits(ObjectNode host, TaskSpec.ResourceRequirements resources) {
+        TaskSpec.Limit limit = resources.limits().orElse(new TaskSpec.Limit(0, 0, 0));
+        host.put("NanoCpus", limit.nanoCpus()).put("Memory", limit.memoryBytes());
+        set(host, "PidsLimit", Optional.of(limit.pids()).filter(pids -> pids > 0));
+        // A spec sets swap in addition to memory; a request sets the sum of both.
+        set(host, "MemorySwap", resources.swapBytes().map(swap -> swap < 0 ? swap : limit.memoryBytes() + swap));
+        set(host, "MemorySwappiness", resources.memorySwappiness());
+    }
+
+    private static Map<String, String> labels(Assignment order, Id<Node> node) {
+        Map<String, String> labels = new TreeMap<>(container(order).labels());
+        labels.put("com.docker.swarm.node.id", node.value());
+        labels.put("com.docker.swarm.service.id", order.service().id().value());
+        labels.put("com.docker.swarm.service.name", order.service().name());
+        labels.put("com.docker.swarm.task", "");
+        labels.put("com.docker.swarm.task.id", order.task().value());
+        labels.put("com.docker.swarm.task.name", TaskTemplate.taskName(order, node));
+        return labels;
+    }
+
+    private static String expand(TaskTemplate template, String text) {
+        return template.expand(text)
+                .orElseThrow(() -> new IllegalArgumentException("expanding template failed: \"%s\"".formatted(text)));
+    }
+
+    private static void set(ObjectNode object, String field, Object value) {
+        object.set(field, Codec.JSON.tree(value));
+    }
+
+    private static CreateContainer bound(ObjectNode request) {
+        request.putObject("NetworkingConfig");
+        return Codec.JSON.bind(request, CreateContainer.class);
+    }
+}
