@@ -132,7 +132,7 @@ public final class ContainerCreation {
         RestartPolicies.check(asked.restartPolicy(), asked.isAutoRemoved());
         ContainerDetails details = asked.publishing(
                 HostPortChoice.chosen(asked, image.configuration().ports(), containers::list));
-        ContainerStarts.refuseUnreadablePorts(details);
+        HostPortChoice.refuseUnreadablePorts(details);
         new DefaultLinks(lookup, networks).check(details);
         var mounts = new ContainerMounts(volumes, lookup, names);
         try {
@@ -272,7 +272,7 @@ public final class ContainerCreation {
         NamesPlan resolver = new NamesPlan(
                 hostname,
                 config.domainname(),
-                HostGateway.at(here, hosts(host.names().extraHosts())),
+                HostGateway.at(here, details.hosts()),
                 host.names().dns(),
                 host.names().dnsSearch(),
                 host.names().dnsOptions());
@@ -329,18 +329,6 @@ public final class ContainerCreation {
                     "--security-opt apparmor=%s: this host has no AppArmor; run the container without it"
                             .formatted(wanted.get()));
         }
-    }
-
-    /// Converts `name:address` to a line of the hosts file.
-    static List<String> hosts(List<String> extra) {
-        List<String> lines = new ArrayList<>();
-        for (String pair : extra) {
-            int colon = pair.indexOf(':');
-            if (colon > 0) {
-                lines.add(pair.substring(colon + 1) + " " + pair.substring(0, colon));
-            }
-        }
-        return lines;
     }
 
     private Container sharing(String name) throws ContainersException {

@@ -10,6 +10,7 @@ import io.panal.core.host.HostConfig;
 import io.panal.core.host.RestartPolicy;
 import io.panal.network.local.LocalNetwork;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -103,13 +104,7 @@ public record ContainerDetails(ContainerOrigin origin) {
     /// Adds the user's own name settings.
     NamesPlan names(NamesPlan now) {
         HostConfig.Names names = hostConfig().names();
-        return new NamesPlan(
-                now.hostname(),
-                now.domain(),
-                ContainerCreation.hosts(names.extraHosts()),
-                names.dns(),
-                names.dnsSearch(),
-                names.dnsOptions());
+        return new NamesPlan(now.hostname(), now.domain(), hosts(), names.dns(), names.dnsSearch(), names.dnsOptions());
     }
 
     /// The image as a user would write it.
@@ -146,5 +141,17 @@ public record ContainerDetails(ContainerOrigin origin) {
     public String networkMode() {
         String mode = hostConfig().namespaces().networkMode();
         return mode.isEmpty() ? "default" : mode;
+    }
+
+    /// The lines that `--add-host name:address` adds to the hosts file.
+    List<String> hosts() {
+        List<String> lines = new ArrayList<>();
+        for (String pair : hostConfig().names().extraHosts()) {
+            int colon = pair.indexOf(':');
+            if (colon > 0) {
+                lines.add(pair.substring(colon + 1) + " " + pair.substring(0, colon));
+            }
+        }
+        return lines;
     }
 }

@@ -269,7 +269,7 @@ public final class ContainerNetworks {
         if (usual.isEmpty()) {
             return List.of();
         }
-        return ContainerStarts.ports(details).stream()
+        return HostPortChoice.ports(details).stream()
                 .map(port -> port.address().isEmpty()
                         ? new TaskNetwork.HostPort(
                                 port.protocol(), port.publishedPort(), port.targetPort(), usual.get())

@@ -6,14 +6,11 @@ import io.panal.containers.lifecycle.Supervisor;
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.NamesPlan;
-import io.panal.core.host.HostConfig;
 import io.panal.network.dataplane.PortTakenException;
 import io.panal.network.local.InvalidNetworkException;
-import io.panal.network.plan.TaskNetwork;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -182,36 +179,5 @@ public final class ContainerStarts implements Supervisor {
                                     ContainerDetails.of(container).shownMode()),
                             taken.dockerMessage()));
         }
-    }
-
-    /// Parses the ports only to find mistakes.
-    static void refuseUnreadablePorts(ContainerDetails details) throws ContainersException {
-        for (TaskNetwork.HostPort port : ports(details)) {
-            if (port.publishedPort() > 65535 || port.targetPort() > 65535 || port.targetPort() < 1) {
-                throw ContainersException.invalid(
-                        "invalid port specification: %d:%d".formatted(port.publishedPort(), port.targetPort()));
-            }
-        }
-    }
-
-    /// The ports whose binding names a host port.
-    static List<TaskNetwork.HostPort> ports(ContainerDetails details) throws ContainersException {
-        List<TaskNetwork.HostPort> ports = new ArrayList<>();
-        for (var entry : details.hostConfig().portBindings().entrySet()) {
-            String[] parts = entry.getKey().split("/", 2);
-            for (HostConfig.PortBinding binding : entry.getValue()) {
-                String published = binding.hostPort();
-                if (!published.matches("[0-9]{1,5}") || !parts[0].matches("[0-9]{1,5}")) {
-                    throw ContainersException.invalid(
-                            "publish a port of the host with -p HOST:CONTAINER; %s has none".formatted(entry.getKey()));
-                }
-                ports.add(new TaskNetwork.HostPort(
-                        parts.length > 1 ? parts[1] : "tcp",
-                        Integer.parseInt(published),
-                        Integer.parseInt(parts[0]),
-                        HostPortChoice.address(binding)));
-            }
-        }
-        return ports;
     }
 }

@@ -4,6 +4,7 @@ import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainersException;
 import io.panal.core.host.HostConfig.PortBinding;
 import io.panal.network.dataplane.FreePort;
+import io.panal.network.plan.TaskNetwork;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
@@ -16,7 +17,7 @@ import java.util.Set;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/// Chooses host ports where the user left them open: `-p 80`, `-P`.
+/// Reads the published ports of a request, and chooses host ports where the user left them open: `-p 80`, `-P`.
 final class HostPortChoice {
     private static final PortBinding ANY = new PortBinding("", "");
 
@@ -74,7 +75,7 @@ final class HostPortChoice {
     /// The binding's IPv4 address of this host; empty for all.
     ///
     /// @throws ContainersException if ports cannot be published on this address
-    static String address(PortBinding binding) throws ContainersException {
+    private static String address(PortBinding binding) throws ContainersException {
         String text = binding.hostIp();
         try {
             InetAddress address = InetAddress.ofLiteral(text.isEmpty() ? "0.0.0.0" : text);
@@ -113,5 +114,36 @@ final class HostPortChoice {
         } catch (IOException none) {
             throw ContainersException.failed("no port of the host is free: " + none.getMessage());
         }
+    }
+
+    /// Parses the ports only to find mistakes.
+    static void refuseUnreadablePorts(ContainerDetails details) throws ContainersException {
+        for (TaskNetwork.HostPort port : ports(details)) {
+            if (port.publishedPort() > 65535 || port.targetPort() > 65535 || port.targetPort() < 1) {
+                throw ContainersException.invalid(
+                        "invalid port specification: %d:%d".formatted(port.publishedPort(), port.targetPort()));
+            }
+        }
+    }
+
+    /// The ports whose binding names a host port.
+    static List<TaskNetwork.HostPort> ports(ContainerDetails details) throws ContainersException {
+        List<TaskNetwork.HostPort> ports = new ArrayList<>();
+        for (var entry : details.hostConfig().portBindings().entrySet()) {
+            String[] parts = entry.getKey().split("/", 2);
+            for (PortBinding binding : entry.getValue()) {
+                String published = binding.hostPort();
+                if (!published.matches("[0-9]{1,5}") || !parts[0].matches("[0-9]{1,5}")) {
+                    throw ContainersException.invalid(
+                            "publish a port of the host with -p HOST:CONTAINER; %s has none".formatted(entry.getKey()));
+                }
+                ports.add(new TaskNetwork.HostPort(
+                        parts.length > 1 ? parts[1] : "tcp",
+                        Integer.parseInt(published),
+                        Integer.parseInt(parts[0]),
+                        address(binding)));
+            }
+        }
+        return ports;
     }
 }

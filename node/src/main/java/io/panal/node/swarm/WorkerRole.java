@@ -239,7 +239,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
     /// Announces that this node leaves, and waits until that is committed.
     ///
     /// @return whether it was, in time
-    public boolean announceLeave(Duration patience) throws InterruptedException {
+    boolean announceLeave(Duration patience) throws InterruptedException {
         return announce(new Upward.Farewell(), patience);
     }
 

@@ -260,7 +260,7 @@ public final class TaskWork implements AutoCloseable {
                 order.hostPorts(),
                 order.extensions().map(TaskExtensions::hooks).orElse(Hooks.NONE),
                 attached.map(NetworkWork.Attached::networks).orElse(List.of()));
-        var _ = creation.create(
+        var created = creation.create(
                 request,
                 new ContainerCreation.Prepared(
                         id,
@@ -271,6 +271,8 @@ public final class TaskWork implements AutoCloseable {
                                 new NetworkPlan.Joined(own.sandbox().namespace().toString())),
                         attached.map(own -> NetworkPlans.names(hostname, own.sandbox())),
                         mounts));
+        created.warnings()
+                .forEach(why -> LOG.log(INFO, () -> "option ignored task=%s reason=%s".formatted(order.task(), why)));
         taskByContainer.put(id, order.task());
         return id;
     }

@@ -215,21 +215,12 @@ public final class ContainerCalls {
 
     private void resize(Call call) throws IOException {
         Container container = lookup.require(call.name("name"));
-        int width = size(call, "w");
-        int height = size(call, "h");
+        int width = ExecCalls.size(call, "w");
+        int height = ExecCalls.size(call, "h");
         containers.resize(container.id(), width, height);
         var size = Map.of("width", String.valueOf(width), "height", String.valueOf(height));
         watch.publishLater(container, "resize", size, Instant.now());
         JsonBodies.empty(call, 200);
-    }
-
-    /// The width or height of a terminal.
-    static int size(Call call, String key) throws HttpRefusal {
-        String text = call.query().text(key);
-        if (!text.matches("[0-9]{1,5}")) {
-            throw new HttpRefusal(400, "strconv.Atoi: parsing \"%s\": invalid syntax".formatted(text));
-        }
-        return Integer.parseInt(text);
     }
 
     private void remove(Call call) throws IOException {

@@ -277,8 +277,17 @@ public final class ExecCalls {
         Execution execution = exec.started()
                 .filter(own -> own.code().isEmpty())
                 .orElseThrow(() -> new HttpRefusal(500, "cannot resize a stopped container: unknown"));
-        execution.resize(ContainerCalls.size(call, "w"), ContainerCalls.size(call, "h"));
+        execution.resize(size(call, "w"), size(call, "h"));
         JsonBodies.empty(call, 200);
+    }
+
+    /// The width or height of a terminal.
+    static int size(Call call, String key) throws HttpRefusal {
+        String text = call.query().text(key);
+        if (!text.matches("[0-9]{1,5}")) {
+            throw new HttpRefusal(400, "strconv.Atoi: parsing \"%s\": invalid syntax".formatted(text));
+        }
+        return Integer.parseInt(text);
     }
 
     private void inspect(Call call) throws IOException {
