@@ -15,6 +15,9 @@ import java.util.Optional;
 
 /// Commands for containers that belong to no service but use networks of the swarm.
 public final class GuestControl {
+    /// Limits what a compromised node can add to the state; a container counts once for each of its networks.
+    public static final int GUESTS_PER_NODE = 1000;
+
     private GuestControl() {}
 
     /// Allocates addresses immediately, or refuses. A container that already has addresses keeps them.
@@ -42,6 +45,18 @@ public final class GuestControl {
                 .filter(guest -> guest.container().equals(command.container())
                         && guest.network().equals(network.id()))
                 .findFirst();
+        if (turn.view()
+                .guests()
+                .find(command.id())
+                .filter(known -> !known.node().equals(command.node()))
+                .isPresent()) {
+            return new Answer.Conflict("attachment %s belongs to another node".formatted(command.id()));
+        }
+        if (before.isEmpty() && turn.view().guestsOn(command.node()).size() >= GUESTS_PER_NODE) {
+            return new Answer.Denied(
+                    "this node has %d containers on networks of the swarm: remove some, or run them as a service"
+                            .formatted(GUESTS_PER_NODE));
+        }
         Allocator allocator = new Allocator(turn);
         Optional<List<String>> given = before.filter(guest -> isAsAsked(guest, command.address()))
                 .map(guest -> guest.attachment().addresses())

@@ -6,6 +6,8 @@ import io.panal.core.manager.ManagerEvent.SessionOpened;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import io.panal.core.model.PortConfig;
+import io.panal.core.model.Revision;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskStatus;
 import io.panal.core.store.View;
@@ -138,12 +140,30 @@ final class Inbox {
         Optional<Task> task = tasks.find(report.task())
                 .filter(own -> own.nodeId().filter(node::equals).isPresent() && own.isAssigned());
         task.ifPresent(known -> {
-            Task seen = known.seen(inOurTime(report.status(), known, turn.now()));
+            Task seen =
+                    known.seen(inOurTime(ofOrderedPorts(report.status(), known, tasks.before()), known, turn.now()));
             if (!isSame(seen.status(), known.status())) {
                 tasks.changed().put(seen.id(), seen);
                 turn.put(seen);
             }
         });
+    }
+
+    /// Keeps no more ports than the task was ordered to publish: a compromised node could fill the state with them.
+    private static TaskStatus ofOrderedPorts(TaskStatus news, Task task, View view) {
+        if (news.portStatus().ports().isEmpty()) {
+            return news;
+        }
+        List<PortConfig> ordered = view.revisions()
+                .find(task.origin().revision())
+                .map(Revision::hostPorts)
+                .orElse(List.of());
+        int longest =
+                ordered.stream().mapToInt(port -> port.name().length()).max().orElse(0);
+        return news.publishing(news.portStatus().ports().stream()
+                .filter(port -> port.name().length() <= longest)
+                .limit(ordered.size())
+                .toList());
     }
 
     /// A node's clock may be wrong. Limits the report's time to between the last known report and now.

@@ -1,0 +1,126 @@
+package io.panal.core.manager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.agent.Report;
+import io.panal.core.codec.Codec;
+import io.panal.core.manager.control.Answer;
+import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.GuestControl;
+import io.panal.core.model.Id;
+import io.panal.core.model.Network;
+import io.panal.core.model.Node;
+import io.panal.core.model.PortConfig;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskState;
+import io.panal.core.model.TaskStatus;
+import java.nio.charset.StandardCharsets;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+/// Tries to break what `docs/security.md` promises about a worker that an attacker controls.
+class CompromisedWorkerTest {
+    private static final Id<Node> HONEST = new Id<>("node1");
+    private static final Id<Node> HOSTILE = new Id<>("node2");
+
+    private final FakeCluster cluster = FakeCluster.of(2);
+    private Task honest;
+
+    @BeforeEach
+    void deploy() {
+        network("closed", false);
+        network("open", true);
+        var service = cluster.create(Codec.JSON.read("""
+                {"Name": "db", "TaskTemplate": {"ContainerSpec": {"Image": "db:1"}, "Networks": [{"Target": "closed"}],
+                 "Placement": {"Constraints": ["node.id==node1"]}}}
+                """.getBytes(StandardCharsets.UTF_8), ServiceSpec.class));
+        honest = cluster.settle().running(service).getFirst();
+    }
+
+    private void network(String name, boolean attachable) {
+        var ipam = new Network.Ipam(
+                "", Map.of(), List.of(Network.Subnet.of(attachable ? "10.7.0.0/16" : "10.8.0.0/24", "", "")));
+        cluster.ask(new Command.CreateNetwork(
+                new Id<>(name),
+                new Network.NetworkSpec(
+                        name,
+                        Map.of(),
+                        "overlay",
+                        Map.of("encrypted", ""),
+                        false,
+                        attachable,
+                        false,
+                        false,
+                        Optional.of(ipam))));
+    }
+
+    private static Command attach(String id, Id<Node> node, String network) {
+        return new Command.HostGuest(new Id<>(id), node, id, network, List.of(id), "");
+    }
+
+    private void report(Id<Node> node, Task task, TaskStatus status) {
+        cluster.hear(new ManagerEvent.Reported(
+                node, cluster.nodes.get(node).session, List.of(new Report(task.id(), status))));
+        cluster.settle();
+    }
+
+    @Test
+    void itGetsNoKeyOfANetworkThatItDoesNotRun() {
+        assertThat(cluster.ask(attach("spy", HOSTILE, "closed"))).isInstanceOf(Answer.Denied.class);
+        cluster.settle();
+
+        assertThat(cluster.nodes.get(HONEST).told.orElseThrow().network().overlays())
+                .anyMatch(overlay -> overlay.sealing().isPresent());
+        assertThat(cluster.nodes.get(HOSTILE).told.orElseThrow().network().overlays())
+                .noneMatch(overlay -> overlay.sealing().isPresent());
+    }
+
+    @Test
+    void itsReportsAboutAnotherNodesTaskAreIgnored() {
+        TaskStatus failed = TaskStatus.of(cluster.now, TaskState.FAILED, "forged");
+
+        report(HOSTILE, honest, failed);
+        assertThat(cluster.view.tasks().require(honest.id()).status().state()).isEqualTo(TaskState.RUNNING);
+
+        report(HONEST, honest, failed);
+        assertThat(cluster.view.tasks().require(honest.id()).status().state()).isEqualTo(TaskState.FAILED);
+    }
+
+    @Test
+    void itCannotReplaceAnotherNodesContainer() {
+        cluster.ask(attach("guest", HONEST, "open"));
+
+        assertThat(cluster.ask(attach("guest", HOSTILE, "open"))).isInstanceOf(Answer.Conflict.class);
+        assertThat(cluster.view.guests().require(new Id<>("guest")).node()).isEqualTo(HONEST);
+    }
+
+    @Test
+    void itCannotFillTheStateWithContainers() {
+        cluster.askAtOnce(IntStream.rangeClosed(0, GuestControl.GUESTS_PER_NODE)
+                .mapToObj(number -> attach("guest" + number, HOSTILE, "open"))
+                .toList());
+
+        assertThat(cluster.view.guests().size()).isEqualTo(GuestControl.GUESTS_PER_NODE);
+        assertThat(cluster.ask(attach("other", HONEST, "open"))).isInstanceOf(Answer.Done.class);
+    }
+
+    @Test
+    void itCannotFillTheStateWithPortsThatNobodyAskedFor() {
+        PortConfig port = Codec.JSON.read("{\"TargetPort\": 80}".getBytes(StandardCharsets.UTF_8), PortConfig.class);
+
+        report(
+                HONEST,
+                honest,
+                TaskStatus.of(cluster.now, TaskState.RUNNING, "many").publishing(Collections.nCopies(10_000, port)));
+
+        TaskStatus stored = cluster.view.tasks().require(honest.id()).status();
+        assertThat(stored.message()).isEqualTo("many");
+        assertThat(stored.portStatus().ports()).isEmpty();
+    }
+}
