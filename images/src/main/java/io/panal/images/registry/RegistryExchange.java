@@ -12,7 +12,7 @@ import java.util.Map;
 
 /// One request and its answer, in the forms that the registry's routes need.
 record RegistryExchange(Exchange http) {
-    private static final int CHUNK = 256 << 10;
+    private static final int CHUNK = 64 << 10;
 
     String method() {
         return http.method();
