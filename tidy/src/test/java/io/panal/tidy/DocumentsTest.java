@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 class DocumentsTest {
     private static final Pattern LINK = Pattern.compile("!?\\[[^\\]]*\\]\\(([^)\\s]+)(?: \"[^\"]*\")?\\)");
     private static final Pattern ELSEWHERE = Pattern.compile("[a-z]+:.*");
+    private static final Pattern TEST = Pattern.compile("`(\\w+(?:Test|IT))(?:\\.(\\w+))?`");
     private static final Pattern HEADING = Pattern.compile("#{1,6} +(.*)");
 
     @Test
@@ -31,6 +32,22 @@ class DocumentsTest {
             }
         }
         assertThat(broken).isEmpty();
+    }
+
+    @Test
+    void theTestsThatTheSecurityPageNamesExist() {
+        List<Path> sources = Sources.ending(".java");
+        String page = String.join("\n", Sources.lines(Sources.ROOT.resolve("docs/security.md")));
+
+        assertThat(TEST.matcher(page).results()).isNotEmpty().allSatisfy(named -> {
+            String declared = named.group(2) == null ? "class " + named.group(1) : "void " + named.group(2) + "(";
+            assertThat(sources.stream()
+                            .filter(source -> source.endsWith(named.group(1) + ".java"))
+                            .anyMatch(
+                                    source -> Sources.lines(source).stream().anyMatch(line -> line.contains(declared))))
+                    .as(named.group())
+                    .isTrue();
+        });
     }
 
     /// A page and its translation tell the same commands; what is said beside them is each language's own.

@@ -67,6 +67,32 @@ class IsolationTest extends OnOneEngine {
                 .contains("Operation not permitted");
     }
 
+    /// The same attempts succeed in a privileged container, so they are not failing for another reason.
+    @Test
+    void aContainerReachesNeitherTheHostNorOtherContainersNorTheApi() throws Exception {
+        Path marker = Files.writeString(host.directory.resolve("marker"), "of the host");
+        host.docker.run("run", "--name", "neighbour", "--network", "none", "busybox", "touch", "/of-neighbour");
+        String attempts = """
+                exec 2>/dev/null
+                for root in / /.. /proc/[0-9]*/root; do [ -e "$root$0" ] && echo file; [ -S "$root$1" ] && echo api; done | sort -u
+                mkdir /m && mount -t tmpfs none /m && echo mount
+                mknod /kmsg c 1 11 && true >/kmsg && echo device
+                true >>/proc/sys/kernel/core_pattern && echo setting
+                grep -q '^sysfs /sys sysfs rw' /proc/mounts && echo sysfs
+                [ -e /of-neighbour ] && echo neighbour
+                echo end
+                """;
+        String[] command = {
+            "sh", "-c", attempts, marker.toString(), host.socket().toString()
+        };
+
+        assertThat(run("--init=false", command)).isEqualTo("end\n");
+        assertThat(run("--privileged --pid host", command).lines())
+                .containsExactly("api", "file", "mount", "device", "setting", "sysfs", "end");
+        assertThat(host.docker.run("diff", "neighbour").out()).contains("/of-neighbour");
+        host.docker.run("rm", "neighbour");
+    }
+
     @Test
     void systemPathsAreMaskedUnlessTheUserDisablesThat() throws Exception {
         String[] interrupts = {"busybox", "wc", "-c", "/proc/interrupts"};
