@@ -178,9 +178,7 @@ final class LinkCalls {
             throw new IOException("a node can only join as itself");
         }
         Consensus member = member();
-        // Nodes of former versions do not send it.
-        int newestKey = in.available() == 0 ? member.newestKey() : in.readInt();
-        return added(member, member.addMember(joiner, newestKey)).encoded();
+        return added(member, member.addMember(joiner, in.readInt())).encoded();
     }
 
     private static IssuedCertificate added(Consensus member, ChangeResult outcome) {
@@ -204,7 +202,7 @@ final class LinkCalls {
         String address = LinkProtocol.readText(in);
         long generation = in.readLong();
         boolean isManager = isManager(member, peer.nodeId());
-        if (!generations.isOvertaken(member.generation(), generation, LinkProtocol.readProof(in))
+        if (!generations.isOvertaken(member.generation(), generation, LinkProtocol.readBytes(in))
                 && isManager
                 && generation == member.generation()) {
             member.greet(peer.nodeId(), address);

@@ -99,11 +99,6 @@ final class LinkProtocol {
         return in.readNBytes(length);
     }
 
-    /// @return empty if the sender's version has no proofs
-    static byte[] readProof(DataInputStream in) throws IOException {
-        return in.available() == 0 ? new byte[0] : readBytes(in);
-    }
-
     static void writeMembership(DataOutputStream out, Optional<MemberSet> known) throws IOException {
         out.writeInt(known.map(MemberSet::members).map(List::size).orElse(0));
         if (known.isPresent()) {
@@ -114,9 +109,9 @@ final class LinkProtocol {
         }
     }
 
-    /// @return empty if the sender does not know the members, or its version does not send them
+    /// @return empty if the sender does not know the members
     static Optional<MemberSet> readMembership(DataInputStream in) throws IOException {
-        int count = in.available() == 0 ? 0 : in.readInt();
+        int count = in.readInt();
         if (count == 0) {
             return Optional.empty();
         }

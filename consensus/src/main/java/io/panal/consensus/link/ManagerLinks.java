@@ -259,7 +259,7 @@ public final class ManagerLinks implements AutoCloseable {
         long said = in.readLong();
         Map<String, String> addresses = addresses(in);
         Optional<MemberSet> membership = LinkProtocol.readMembership(in);
-        if (generations.isOvertaken(own, said, LinkProtocol.readProof(in))) {
+        if (generations.isOvertaken(own, said, LinkProtocol.readBytes(in))) {
             return true;
         }
         if (said > own || (said < own && proof.length == 0)) {

@@ -89,14 +89,12 @@ public final class DataKeys {
     public static DataKeys decode(byte[] encoded) throws IOException {
         var keys = new TreeMap<Integer, Held>();
         try (var in = new DataInputStream(new ByteArrayInputStream(encoded))) {
-            // Former versions wrote only the count and the keys; the first byte of a key's number is zero.
-            boolean isFormer = encoded.length > 0 && encoded[0] != 0;
-            int used = isFormer ? 1 : in.readInt();
-            int settled = isFormer ? 1 : in.readInt();
+            int used = in.readInt();
+            int settled = in.readInt();
             int count = in.readUnsignedByte();
             for (int i = 0; i < count; i++) {
                 int id = in.readInt();
-                long purpose = isFormer ? 0 : in.readLong();
+                long purpose = in.readLong();
                 keys.put(id, new Held(EncryptionKey.decode(in.readNBytes(EncryptionKey.BYTES)), purpose));
             }
             if (!keys.containsKey(used)) {

@@ -11,7 +11,6 @@ import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -195,13 +194,8 @@ final class HostedState extends BaseStateMachine {
         }
     }
 
-    // A member that receives a snapshot misses the entries with keys. Snapshots of former versions contain none.
+    // A member that receives a snapshot misses the entries with keys.
     private void learnKeys(InputStream in, long index) throws IOException {
-        in.mark(SnapshotDraft.KEYS.length);
-        if (!Arrays.equals(in.readNBytes(SnapshotDraft.KEYS.length), SnapshotDraft.KEYS)) {
-            in.reset();
-            return;
-        }
         var data = new DataInputStream(in);
         DataKeys told = DataKeys.decode(data.readNBytes(data.readInt()));
         keys.change(known -> known.and(told));

@@ -58,8 +58,7 @@ public record JoiningInformation(long generation, DataKeys keys, Map<String, Str
             for (int i = 0; i < count; i++) {
                 addresses.put(in.readUTF(), in.readUTF());
             }
-            // Managers of former versions do not send them.
-            count = in.available() == 0 ? 0 : count(in);
+            count = count(in);
             var members = new TreeSet<String>();
             for (int i = 0; i < count; i++) {
                 members.add(in.readUTF());

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,8 +20,6 @@ import org.apache.ratis.util.MD5FileUtil;
 /// A snapshot that Ratis does not know yet. Ratis applies no entry while it takes a snapshot, so another thread writes
 /// the file first, and Ratis's thread only renames it.
 final class SnapshotDraft implements AutoCloseable {
-    /// Marks the data keys at the beginning of a snapshot.
-    static final byte[] KEYS = "\0datakeys".getBytes(StandardCharsets.US_ASCII);
 
     private static final String SUFFIX = ".draft";
 
@@ -58,7 +55,6 @@ final class SnapshotDraft implements AutoCloseable {
     void write() throws IOException {
         var sealed = new SealedOutput(keys, new BufferedOutputStream(Channels.newOutputStream(file)));
         byte[] encoded = keys.encoded();
-        sealed.write(KEYS);
         sealed.write(ByteBuffer.allocate(Integer.BYTES).putInt(encoded.length).array());
         sealed.write(encoded);
         state.write(sealed);

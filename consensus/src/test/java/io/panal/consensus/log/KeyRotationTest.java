@@ -286,13 +286,4 @@ class KeyRotationTest {
                 }))
                 .hasMessage("crash");
     }
-
-    @Test
-    void keysOfFormerVersionsAreRead() throws Exception {
-        byte[] former = new byte[1 + Integer.BYTES + EncryptionKey.BYTES];
-        former[0] = 1;
-        former[4] = 1;
-
-        assertThat(DataKeys.decode(former).used()).isOne();
-    }
 }

@@ -39,7 +39,6 @@ final class TurnSteps {
     static Instant run(Turn turn, Agenda agenda, Dispatcher dispatcher, Secrets secrets) {
         dispatcher.reconcile(turn);
         ClusterControl.endRotation(turn);
-        ClusterControl.predefine(turn);
         turn.draft().changes().forEach(change -> wake(change, turn.draft().base(), turn.view(), agenda));
         Allocator allocator = new Allocator(turn);
         allocator.networks();

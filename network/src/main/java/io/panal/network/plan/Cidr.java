@@ -1,12 +1,15 @@
 package io.panal.network.plan;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import java.net.InetAddress;
 import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /// An address with a prefix length. It can stand for an interface's address or for a subnet.
-public record Cidr(InetAddress address, int prefix) {
+// The shape NUMBER stores the literal address, never a name that was looked up for it.
+public record Cidr(
+        @JsonFormat(shape = JsonFormat.Shape.NUMBER) InetAddress address, int prefix) {
     /// Two or more groups of zeros in a row.
     private static final Pattern ZEROS = Pattern.compile("(?<![0-9a-f])0(?::0)+(?![0-9a-f])");
 

@@ -1,5 +1,6 @@
 package io.panal.network.plan;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import io.panal.kernel.netlink.Links;
 import java.net.Inet6Address;
 import java.net.InetAddress;
@@ -44,7 +45,12 @@ public record TaskEndpoint(
     /// @param mac chosen by the user, or empty
     /// @param priority see [TaskNetwork.Attachment]
     /// @param childKind `macvlan` or `ipvlan`; empty on a bridge
-    record Local(String networkName, List<InetAddress> gateways, String mac, long priority, String childKind) {
+    record Local(
+            String networkName,
+            @JsonFormat(shape = JsonFormat.Shape.NUMBER) List<InetAddress> gateways,
+            String mac,
+            long priority,
+            String childKind) {
         /// The network with the default route comes first.
         static final Comparator<Local> DEFAULT_ROUTE_FIRST =
                 Comparator.comparingLong((Local own) -> -own.priority()).thenComparing(Local::networkName);

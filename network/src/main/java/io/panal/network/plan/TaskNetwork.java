@@ -2,7 +2,6 @@ package io.panal.network.plan;
 
 import java.util.List;
 import java.util.Set;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// The network that one task needs.
@@ -142,25 +141,8 @@ public record TaskNetwork(
             links = List.copyOf(links);
         }
 
-        public Names linkedTo(List<Link> others) {
-            return new Names(servers, search, options, extraHosts, others);
-        }
     }
 
     /// An additional name, only for this task, of whatever has the name `target` in a network.
-    public record Link(String networkId, String name, String target) {
-        private static final int WORDS = 3;
-
-        List<String> words() {
-            return List.of(networkId, name, target);
-        }
-
-        /// @param words as of [#words], for any number of links
-        static List<Link> of(List<String> words) {
-            return IntStream.range(0, words.size() / WORDS)
-                    .mapToObj(number -> words.subList(number * WORDS, (number + 1) * WORDS))
-                    .map(each -> new Link(each.get(0), each.get(1), each.get(2)))
-                    .toList();
-        }
-    }
+    public record Link(String networkId, String name, String target) {}
 }

@@ -68,7 +68,7 @@ public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<
         return DEFAULT_DEVICE + number;
     }
 
-    static boolean isDefaultDevice(String device) {
+    private static boolean isDefaultDevice(String device) {
         return device.matches(DEFAULT_DEVICE + "[0-9]{1,3}");
     }
 

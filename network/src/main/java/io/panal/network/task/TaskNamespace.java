@@ -46,7 +46,6 @@ public final class TaskNamespace implements Closeable {
     private final TableWatch tables;
     private final Set<InetAddress> entries = new HashSet<>();
     private boolean haveLinksChanged;
-    private boolean isFromEarlierDaemon;
     /// Present if the task has an [IPv6 alias][Ipv6Aliases].
     private Optional<Ipv6Relay> relay;
 
@@ -58,7 +57,6 @@ public final class TaskNamespace implements Closeable {
         this.notifications = sockets.notifications();
         this.relay = sockets.relay();
         haveLinksChanged = isAdopted;
-        isFromEarlierDaemon = isAdopted;
         tables = new TableWatch(netfilter, isAdopted);
     }
 
@@ -329,13 +327,6 @@ public final class TaskNamespace implements Closeable {
         matchLinks(plan, outbound, findings);
         matchTable(plan, ServiceTable.NAMES, netlink -> ServiceTable.redirectNames(netlink, resolverSockets), findings);
         if (outbound.filter(OutboundRoutes::isMarked).isPresent()) {
-            if (isFromEarlierDaemon && findings.isMending()) {
-                // Earlier versions did not add this route.
-                try (Netlink route = Netlink.route(namespace)) {
-                    route.send(EntryAddresses.route());
-                }
-                isFromEarlierDaemon = false;
-            }
             matchTable(plan, ConnectionMarks.TABLE, ConnectionMarks::add, findings);
         }
         if (outbound.filter(routes -> routes.isMarked() && routes.replyRouting() == ReplyRouting.HOOK)

@@ -25,20 +25,6 @@ public final class ClusterControl {
 
     private ClusterControl() {}
 
-    /// Adds the networks that every node has to the state, so that services can name them. Also runs in swarms
-    /// that an older release created without them.
-    public static void predefine(Turn turn) {
-        if (turn.view().cluster().isEmpty()) {
-            return;
-        }
-        for (String driver : NetworkSpec.OF_NODE) {
-            if (turn.view().networks().all().stream()
-                    .noneMatch(network -> network.spec().driver().equals(driver))) {
-                turn.put(Network.created(turn.newId(), NetworkSpec.ofNode(driver)));
-            }
-        }
-    }
-
     static Answer create(Command.CreateCluster command, Turn turn) {
         if (turn.view().cluster().isPresent()) {
             return new Answer.Conflict("This node is already part of a swarm. Use \"docker swarm leave\" to leave this"
@@ -47,6 +33,10 @@ public final class ClusterControl {
         turn.put(command.cluster());
         turn.put(command.self());
         turn.put(Network.created(turn.newId(), INGRESS));
+        // The networks that every node has are in the state too, so that services can name them.
+        for (String driver : NetworkSpec.OF_NODE) {
+            turn.put(Network.created(turn.newId(), NetworkSpec.ofNode(driver)));
+        }
         return Answers.done(command.cluster().id());
     }
 
