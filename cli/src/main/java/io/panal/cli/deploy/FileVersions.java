@@ -116,10 +116,10 @@ record FileVersions(Map<ObjectKind, Map<String, FileVersion>> held) {
             engine.post(query.toString(), body.map());
             return true;
         } catch (RefusedException refused) {
-            if (refused.reason().contains("only updates to Labels are allowed")) {
+            if (refused.kind() == RefusedException.Kind.CONTENT_CHANGED) {
                 return false;
             }
-            if (FailureKind.isOutOfSequence(refused)) {
+            if (refused.kind() == RefusedException.Kind.OUT_OF_SEQUENCE) {
                 return true;
             }
             throw refused;

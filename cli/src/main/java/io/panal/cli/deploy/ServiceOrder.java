@@ -1,11 +1,13 @@
 package io.panal.cli.deploy;
 
+import io.panal.cli.client.RefusedException;
 import io.panal.cli.json.JsonObject;
 import io.panal.core.model.ServiceExtensions;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// The services that remain to be created or updated, each after those on which it depends.
 ///
@@ -39,12 +41,13 @@ final class ServiceOrder {
 
     /// The steps of services that still have the ports for which others were refused.
     List<DeploymentStep> portHolders(List<Outcome> outcomes) {
-        List<String> refusals = outcomes.stream()
+        List<String> holders = outcomes.stream()
                 .flatMap(outcome -> outcome.failure().stream())
-                .map(failure -> String.valueOf(failure.getMessage()))
+                .flatMap(failure ->
+                        failure instanceof RefusedException refused ? refused.portHolder().stream() : Stream.empty())
                 .toList();
         return open.entrySet().stream()
-                .filter(one -> refusals.stream().anyMatch(why -> why.contains("by service '" + one.getKey() + "'")))
+                .filter(one -> holders.contains(one.getKey()))
                 .map(one -> one.getValue().step())
                 .toList();
     }

@@ -5,6 +5,7 @@ import io.panal.cli.client.RefusedException;
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.shown.Text;
+import io.panal.core.model.TaskStatus;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -61,7 +62,7 @@ public final class Reasons {
     /// Whether no node accepts the task.
     private static boolean isHomeless(JsonObject task) {
         return task.text("Status.State").equals("pending")
-                && task.text("Status.Err").startsWith("no suitable node");
+                && task.text("Status.Err").startsWith(TaskStatus.NO_SUITABLE_NODE);
     }
 
     /// The state of the newest task, or the error of the one before it.

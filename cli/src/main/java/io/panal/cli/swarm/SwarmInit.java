@@ -88,9 +88,7 @@ final class SwarmInit implements Subcommand.Action {
         try {
             return session.engine().postText("/swarm/init", request.map());
         } catch (RefusedException refused) {
-            boolean addressMissing = refused.reason().contains("could not choose an IP address to advertise")
-                    || refused.reason().contains("could not find the system's IP address");
-            if (addressMissing) {
+            if (refused.kind() == RefusedException.Kind.NO_ADDRESS) {
                 throw CommandFailure.because(refused.getMessage() + " - specify one with --advertise-addr");
             }
             throw refused;

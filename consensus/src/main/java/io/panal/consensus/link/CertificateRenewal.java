@@ -123,7 +123,9 @@ public final class CertificateRenewal implements AutoCloseable {
                     LOG.log(
                             WARNING,
                             () -> "could not renew the certificate manager=%s reason=%s".formatted(manager, why));
-                case CertificateRequests.Joined.Unanswered(String why) ->
+                case CertificateRequests.Joined.OtherSwarm _ ->
+                    throw new IllegalStateException("a renewal has no token");
+                case CertificateRequests.Joined.Unanswered(String why, boolean _) ->
                     LOG.log(
                             INFO,
                             () -> "could not renew the certificate yet manager=%s reason=%s".formatted(manager, why));

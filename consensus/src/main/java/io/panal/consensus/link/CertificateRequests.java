@@ -8,6 +8,7 @@ import io.panal.consensus.identity.JoinToken;
 import io.panal.consensus.identity.PinnedTrust;
 import io.panal.consensus.identity.SigningRequest;
 import io.panal.kernel.crypto.Pem;
+import io.panal.kernel.system.SocketFailure;
 import io.panal.kernel.time.Deadline;
 import java.io.IOException;
 import java.security.KeyPair;
@@ -31,8 +32,13 @@ public final class CertificateRequests {
         /// @param why reason for the user
         record Refused(String why) implements Joined {}
 
+        /// The manager's root is not the token's, so it belongs to another swarm. It has not got the token.
+        record OtherSwarm() implements Joined {}
+
         /// No manager answered within the limit; the caller may try again.
-        record Unanswered(String why) implements Joined {}
+        ///
+        /// @param isPortClosed whether the host refused the last connection
+        record Unanswered(String why, boolean isPortClosed) implements Joined {}
     }
 
     /// Asks a manager, and the leader that it names, to admit this node.
@@ -53,8 +59,7 @@ public final class CertificateRequests {
         return ask(manager, limit, key, address -> {
             Optional<X509Certificate> root = pinnedRoot(address, token);
             if (root.isEmpty()) {
-                return new IssuedCertificate.Refused(
-                        "remote CA does not match fingerprint. Expected: " + token.fingerprint());
+                throw new OtherRoot();
             }
             X509ExtendedTrustManager trust = PinnedTrust.managersSignedBy(root.get());
             ManagedChannel channel = LinkClient.channel(address, trust);
@@ -80,6 +85,10 @@ public final class CertificateRequests {
         return roots.stream().filter(token::pins).findFirst();
     }
 
+    private static final class OtherRoot extends IOException {
+        private static final long serialVersionUID = 1;
+    }
+
     private interface Asking {
         IssuedCertificate at(String address) throws IOException;
     }
@@ -88,7 +97,9 @@ public final class CertificateRequests {
         Deadline deadline = Deadline.after(limit);
         String address = manager;
         String why;
+        boolean isPortClosed;
         do {
+            isPortClosed = false;
             try {
                 switch (asking.at(address)) {
                     case IssuedCertificate.Granted(String chain, String roots) -> {
@@ -103,7 +114,10 @@ public final class CertificateRequests {
                     }
                     case IssuedCertificate.Later(String reason) -> why = reason;
                 }
+            } catch (OtherRoot _) {
+                return new Joined.OtherSwarm();
             } catch (IOException e) {
+                isPortClosed = SocketFailure.of(e) == SocketFailure.REFUSED;
                 why = String.valueOf(e.getMessage());
                 if (Status.fromThrowable(e).getCode() == Status.Code.PERMISSION_DENIED) {
                     return new Joined.Refused(why);
@@ -112,7 +126,7 @@ public final class CertificateRequests {
             }
             Thread.sleep(RETRY);
         } while (!deadline.isOver());
-        return new Joined.Unanswered(why);
+        return new Joined.Unanswered(why, isPortClosed);
     }
 
     private static byte[] called(ManagedChannel channel, String name, byte[] request) throws IOException {

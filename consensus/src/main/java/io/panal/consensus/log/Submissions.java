@@ -14,6 +14,7 @@ import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.exceptions.ResourceUnavailableException;
 import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
@@ -59,11 +60,16 @@ final class Submissions {
                     ? new Submission.NotLeader(leader.get())
                     : new Submission.Committed(reply.getLogIndex());
         }
-        String why = String.valueOf(problem != null ? problem : reply == null ? "closed" : reply.getException());
+        Throwable failure = problem != null || reply == null ? problem : reply.getException();
+        String why = failure == null ? "closed" : failure.toString();
         if (proposal.mayBeInTheLog()) {
             return new Submission.Unknown(why);
         }
-        return why.contains("ResourceUnavailable") ? new Submission.Busy(why) : new Submission.NotLeader(leader.get());
+        return isBusy(failure) ? new Submission.Busy(why) : new Submission.NotLeader(leader.get());
+    }
+
+    private static boolean isBusy(@Nullable Throwable failure) {
+        return failure instanceof ResourceUnavailableException || (failure != null && isBusy(failure.getCause()));
     }
 
     static Submission await(CompletableFuture<Submission> answer, Duration limit) throws InterruptedException {

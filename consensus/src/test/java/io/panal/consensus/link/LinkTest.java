@@ -343,7 +343,7 @@ class LinkTest {
         return switch (CertificateRequests.join(first.address(), SigningRequest.newKey(), workerToken, "", LIMIT)) {
             case CertificateRequests.Joined.Admitted(Credentials credentials) -> new Identity(credentials);
             case CertificateRequests.Joined.Refused(String why) -> throw new AssertionError(why);
-            case CertificateRequests.Joined.Unanswered(String why) -> throw new AssertionError(why);
+            case CertificateRequests.Joined other -> throw new AssertionError(other);
         };
     }
 
@@ -400,13 +400,13 @@ class LinkTest {
 
         var otherSwarm = JoinToken.create(Authority.create(Instant.now()).certificate(), new SecureRandom());
         assertThat(CertificateRequests.join(first.address(), SigningRequest.newKey(), otherSwarm, "", LIMIT))
-                .isInstanceOfSatisfying(
-                        CertificateRequests.Joined.Refused.class,
-                        refused -> assertThat(refused.why()).contains("does not match fingerprint"));
+                .isEqualTo(new CertificateRequests.Joined.OtherSwarm());
 
         assertThat(CertificateRequests.join(
                         "127.0.0.1:" + freePort(), SigningRequest.newKey(), workerToken, "", Duration.ofMillis(500)))
-                .isInstanceOf(CertificateRequests.Joined.Unanswered.class);
+                .isInstanceOfSatisfying(
+                        CertificateRequests.Joined.Unanswered.class,
+                        unanswered -> assertThat(unanswered.isPortClosed()).isTrue());
     }
 
     @Test

@@ -13,6 +13,13 @@ public final class CommandExit {
 
     private CommandExit() {}
 
+    /// Whether a start failed because the command is missing or cannot be run.
+    public static boolean isCommandsFault(ContainersException failed) {
+        return of(failed, NOT_STARTED) != NOT_STARTED;
+    }
+
+    /// runc says why only in words, and this is the one place that reads them.
+    ///
     /// @param otherwise the code if the failure has another reason than the command
     public static int of(ContainersException failed, int otherwise) {
         String why = failed.text();

@@ -2,6 +2,7 @@ package io.panal.network.dataplane;
 
 import io.panal.kernel.system.IcmpEcho;
 import io.panal.kernel.system.NetworkNamespace;
+import io.panal.kernel.system.SocketFailure;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -120,7 +121,7 @@ final class PeerMonitor implements Closeable {
             channel.socket().connect(new InetSocketAddress(there, DISCARD_PORT), (int) REPLY.toMillis());
             return true;
         } catch (ConnectException refusal) {
-            return String.valueOf(refusal.getMessage()).contains("refused");
+            return SocketFailure.of(refusal) == SocketFailure.REFUSED;
         } catch (IOException _) {
             return false;
         }

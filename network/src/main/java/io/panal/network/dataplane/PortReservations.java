@@ -1,6 +1,7 @@
 package io.panal.network.dataplane;
 
 import io.panal.kernel.system.NetworkNamespace;
+import io.panal.kernel.system.SocketFailure;
 import io.panal.network.plan.HostPortKey;
 import io.panal.network.task.TcpRelay;
 import java.io.Closeable;
@@ -43,7 +44,7 @@ final class PortReservations implements Closeable {
         try {
             sockets.put(port, host.enter(() -> open(port)));
         } catch (BindException taken) {
-            boolean isForeignAddress = String.valueOf(taken.getMessage()).contains("assign requested address");
+            boolean isForeignAddress = SocketFailure.of(taken) == SocketFailure.NO_SUCH_ADDRESS;
             PortTakenException clear =
                     isForeignAddress ? PortTakenException.noSuchAddress(port) : new PortTakenException(port);
             clear.initCause(taken);

@@ -1,5 +1,6 @@
 package io.panal.node.host;
 
+import io.panal.containers.lifecycle.CommandExit;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.lifecycle.LifePolicy;
 import io.panal.containers.lifecycle.Supervisor;
@@ -42,7 +43,7 @@ public final class ContainerStarts implements Supervisor {
         try {
             return containers.start(container.id());
         } catch (ContainersException failure) {
-            throw isUsersMistake(failure.text()) ? ContainersException.invalid(failure.text()) : failure;
+            throw CommandExit.isCommandsFault(failure) ? ContainersException.invalid(failure.text()) : failure;
         }
     }
 
@@ -51,7 +52,7 @@ public final class ContainerStarts implements Supervisor {
         try {
             containers.restart(container.id(), signal, grace);
         } catch (ContainersException failure) {
-            throw isUsersMistake(failure.text()) ? ContainersException.invalid(failure.text()) : failure;
+            throw CommandExit.isCommandsFault(failure) ? ContainersException.invalid(failure.text()) : failure;
         }
     }
 
@@ -61,14 +62,6 @@ public final class ContainerStarts implements Supervisor {
                     "container %s belongs to a swarm task and cannot be started again: scale or update its service instead"
                             .formatted(container.plan().name()));
         }
-    }
-
-    /// Whether a start failed because the command is missing or not executable; dockerd reports that with another
-    /// status.
-    private static boolean isUsersMistake(String why) {
-        return why.contains("no such file or directory")
-                || why.contains("executable file not found")
-                || why.contains("permission denied");
     }
 
     @Override

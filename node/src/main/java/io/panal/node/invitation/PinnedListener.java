@@ -9,6 +9,7 @@ import io.panal.http.ClientLimits;
 import io.panal.http.Handler;
 import io.panal.http.HttpRefusal;
 import io.panal.http.HttpServer;
+import io.panal.kernel.system.SocketFailure;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -56,7 +57,7 @@ final class PinnedListener implements Closeable {
             return new PinnedListener(server, listening, pin(certificate));
         } catch (IOException failed) {
             server.close();
-            throw String.valueOf(failed.getMessage()).contains("in use")
+            throw SocketFailure.of(failed) == SocketFailure.ADDRESS_IN_USE
                     ? new HttpRefusal(
                             409,
                             "port %d is in use by another program (see ss -ltnp): choose another one with --port"

@@ -187,6 +187,7 @@ final class Admissions implements Enrollment {
             case Answer.Refused(String why) -> new Verdict.Refused(why);
             case Answer.Denied(String why) -> new Verdict.Refused(why);
             case Answer.Conflict(String why) -> new Verdict.Refused(why);
+            case Answer.NameTaken(String why) -> new Verdict.Refused(why);
             case Answer.Missing(String why) -> new Verdict.Refused(why);
             case Answer.Unsupported(String why) -> new Verdict.Refused(why);
             case Answer.OutOfSequence(String why) -> new Verdict.Later(why);

@@ -358,6 +358,7 @@ public final class ManagerRuntime implements AutoCloseable {
             case Answer.Done _ -> new Downward.Hosted(guest, 200, "");
             case Answer.Missing(String why) -> new Downward.Hosted(guest, 404, why);
             case Answer.Conflict(String why) -> new Downward.Hosted(guest, 409, why);
+            case Answer.NameTaken(String why) -> new Downward.Hosted(guest, 409, why);
             case Answer.Denied(String why) -> new Downward.Hosted(guest, 403, why);
             case Answer.Refused(String why) -> new Downward.Hosted(guest, 400, why);
             case Answer.OutOfSequence(String why) -> new Downward.Hosted(guest, 500, why);

@@ -119,12 +119,12 @@ public final class SwarmEntry {
         return switch (CertificateRequests.join(address, key, token, said, ENROL_PATIENCE)) {
             case CertificateRequests.Joined.Admitted(Credentials credentials) -> Optional.of(credentials);
             case CertificateRequests.Joined.Refused(String why) ->
-                throw why.startsWith("remote CA")
-                        ? new HttpRefusal(500, why)
-                        : new HttpRefusal(400, "rpc error: code = InvalidArgument desc = " + why);
-            case CertificateRequests.Joined.Unanswered(String why) -> {
+                throw new HttpRefusal(400, "rpc error: code = InvalidArgument desc = " + why);
+            case CertificateRequests.Joined.OtherSwarm _ ->
+                throw new HttpRefusal(500, "remote CA does not match fingerprint. Expected: " + token.fingerprint());
+            case CertificateRequests.Joined.Unanswered(String why, boolean isPortClosed) -> {
                 LOG.log(INFO, () -> "not admitted yet manager=%s reason=%s".formatted(address, why));
-                if (why.contains("refused")) {
+                if (isPortClosed) {
                     throw new HttpRefusal(
                             503,
                             "rpc error: code = Unavailable desc = connection error: desc = \"transport: Error while dialing dial tcp %s: connect: connection refused\""

@@ -109,7 +109,7 @@ class ClusterCallsTest {
             @Override
             public Answer submit(Command command) {
                 return isFirst.getAndSet(false) && command instanceof Command.CreateService create
-                        ? new Answer.Conflict("service %s already exists"
+                        ? new Answer.NameTaken("service %s already exists"
                                 .formatted(create.spec().name()))
                         : super.submit(command);
             }

@@ -22,6 +22,9 @@ public sealed interface Answer {
     /// The name or port is already in use (409).
     record Conflict(String why) implements Answer {}
 
+    /// Another service has the name (409).
+    record NameTaken(String why) implements Answer {}
+
     /// The command is not allowed (403).
     record Denied(String why) implements Answer {}
 

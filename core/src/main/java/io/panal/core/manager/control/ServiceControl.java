@@ -27,8 +27,9 @@ final class ServiceControl {
             return refusal.get();
         }
         if (turn.view().serviceNamed(spec.name()).isPresent()) {
-            return Answers.exists(
-                    "name conflicts with an existing object: service %s already exists".formatted(spec.name()));
+            return new Answer.NameTaken(
+                    "rpc error: code = AlreadyExists desc = name conflicts with an existing object: service %s already exists"
+                            .formatted(spec.name()));
         }
         Revisions.Choice revision = Revisions.forSpec(command.id(), spec, command.registryAuth(), turn.view(), turn);
         revision.fresh().ifPresent(turn::put);

@@ -75,11 +75,9 @@ final class ServiceBodies {
     /// Whether the leader has refused the name that [#completed] chose, because another request took it meanwhile.
     /// Nothing was created then, so the request can be completed and sent again.
     static boolean hasLostItsName(ApiRequest asked, ApiRequest completed, Answer answer) {
-        return answer instanceof Answer.Conflict(String why)
-                && !completed.body().equals(asked.body())
+        return answer instanceof Answer.NameTaken
                 && name(asked).isEmpty()
-                && !name(completed).isEmpty()
-                && why.contains(name(completed));
+                && !name(completed).isEmpty();
     }
 
     private static String name(ApiRequest request) {
