@@ -196,7 +196,7 @@
                                     <arg>-Werror</arg>
                                     <arg>-XDcompilePolicy=simple</arg>
                                     <arg>--should-stop=ifError=FLOW</arg>
-                                    <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:StringConcatToTextBlock:OFF -Xep:InvalidBlockTag:OFF -Xep:MissingSummary:OFF -Xep:UnescapedEntity:OFF -Xep:InvalidParam:OFF -Xep:InvalidThrows:OFF -Xep:InvalidInlineTag:OFF -Xep:EmptyBlockTag:OFF</arg>
+                                    <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:StringConcatToTextBlock:OFF -Xep:InvalidBlockTag:OFF -Xep:MissingSummary:OFF -Xep:UnescapedEntity:OFF -Xep:InvalidInlineTag:OFF -Xep:EmptyBlockTag:OFF</arg>
                                 </compilerArgs>
                                 <annotationProcessorPaths>
                                     <path>

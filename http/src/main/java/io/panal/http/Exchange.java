@@ -127,7 +127,7 @@ public final class Exchange {
 
     /// Reads the whole body into memory.
     ///
-    /// @throws Refusal 413 if it is longer than the server's limit; does not read the rest
+    /// @throws HttpRefusal 413 if it is longer than the server's limit; does not read the rest
     public byte[] bodyBytes() throws IOException {
         long announced = HttpUtil.getContentLength(request, 0L);
         boolean isUnknown = HttpUtil.isTransferEncodingChunked(request);

@@ -7,7 +7,7 @@ import java.io.IOException;
 public interface Handler {
     /// Answers `exchange` once, by [Exchange#respond], [Exchange#stream] or [Exchange#upgrade].
     ///
-    /// @throws Refusal for a response with its status and message
+    /// @throws HttpRefusal for a response with its status and message
     /// @throws IOException if the client has disconnected, or for any other failure, which is answered with 500
     void handle(Exchange exchange) throws IOException;
 }

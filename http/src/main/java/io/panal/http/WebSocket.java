@@ -61,7 +61,7 @@ public final class WebSocket implements Closeable {
 
     /// Accepts a request for a WebSocket and upgrades the connection.
     ///
-    /// @throws Refusal 426 if the request is for something else, 400 if its key is missing
+    /// @throws HttpRefusal 426 if the request is for something else, 400 if its key is missing
     public static WebSocket accept(Exchange exchange) throws IOException {
         boolean isAsked = exchange.header("Upgrade")
                 .map(protocol -> protocol.toLowerCase(Locale.ROOT).equals("websocket"))

@@ -19,7 +19,7 @@ import java.util.List;
 ///
 /// As in docker-machine's driver, it can be restarted, but not started or stopped.
 record GenericHost(MachineSite site, Machine machine, Driver.Generic driver, Folder folder) implements MachineHost {
-    private static final int KNOCK_MILLIS = 1_000;
+    private static final int PROBE_MILLIS = 1_000;
 
     private Server server() {
         var ssh = new Ssh(machine.address(), driver.login(), folder.path().resolve("known_hosts"));
@@ -33,7 +33,7 @@ record GenericHost(MachineSite site, Machine machine, Driver.Generic driver, Fol
             socket.connect(
                     new InetSocketAddress(
                             machine.address().toString(), driver.login().port()),
-                    KNOCK_MILLIS);
+                    PROBE_MILLIS);
             return true;
         } catch (IOException silent) {
             return false;

@@ -50,9 +50,8 @@ final class ReloadableSettings {
         DaemonOptions others = DaemonOptions.of(read);
         DaemonLog otherLog = DaemonLog.of(read);
         List<String> changed = configuration.differences(read).stream()
-                .filter(name -> treatment(name)
-                        .filter(Key.Treatment.WITHOUT_MEANING::equals)
-                        .isEmpty())
+                .filter(name ->
+                        treatment(name).filter(Key.Treatment.IGNORED::equals).isEmpty())
                 .toList();
         configuration = read;
         options = others;

@@ -21,18 +21,18 @@ final class DaemonCommand implements Subcommand.Action {
     static final String OPTIONS = """
             --add-runtime map   Programs for docker run --runtime beside runc: NAME=PATH, or NAME=SHIM as containerd calls it
             --allow-direct-routing   Not supported: a container's own address is for this host; publish its port
-            --api-cors-header string   Taken, without meaning here: Docker has taken it away too
+            --api-cors-header string   Ignored: Docker has removed this option
             --authorization-plugin list   Not supported: there are no plugins, and requests would go unchecked; use TLS with tlsverify
             --bip string   Address of the default network's bridge, with its subnet: 10.1.0.1/16
             --bip6 string   Not supported: name the subnet: fixed-cidr-v6
             -b, --bridge string   Not supported: make a network: docker network create -o com.docker.network.bridge.name=NAME
-            --builder map   Taken, without meaning here: docker builder prune empties the build cache
+            --builder map   Ignored: docker builder prune empties the build cache
             --cdi-spec-dir list   Directories where vendors describe devices for docker run --device and --gpus (default "/etc/cdi", "/var/run/cdi")
             --cgroup-parent string   Control group below which each container has its own (default "/panal")
             --config-file string   Daemon configuration file (default "/etc/panal/daemon.json")
-            --containerd string   Taken, without meaning here: the daemon runs a containerd of its own
-            --containerd-namespace string   Taken, without meaning here: the daemon runs a containerd of its own
-            --containerd-plugins-namespace string   Taken, without meaning here: the daemon runs a containerd of its own
+            --containerd string   Ignored: the daemon runs a containerd of its own
+            --containerd-namespace string   Ignored: the daemon runs a containerd of its own
+            --containerd-plugins-namespace string   Ignored: the daemon runs a containerd of its own
             --cpu-rt-period int   Not supported: say how much of the processors a container has: docker run --cpus
             --cpu-rt-runtime int   Not supported: say how much of the processors a container has: docker run --cpus
             --cri-containerd   Not supported: the daemon's containerd is its own; run another one for Kubernetes
@@ -47,14 +47,14 @@ final class DaemonCommand implements Subcommand.Action {
             --default-runtime string   Runtime of containers that name none (default "runc")
             --default-shm-size bytes   Size of /dev/shm in containers (default 64MiB)
             --default-ulimit ulimit   Limits of containers that have none of their own
-            --deprecated-key-path string   Taken, without meaning here: Docker has taken it away too
+            --deprecated-key-path string   Ignored: Docker has removed this option
             --dns list   Name servers of containers, in place of the host's
             --dns-opt list   Resolver options of containers, in place of the host's
             --dns-search list   Search domains of containers, in place of the host's
-            --exec-opt list   Taken, without meaning here: the daemon makes control groups itself; their limits are the same
+            --exec-opt list   Ignored: the daemon makes control groups itself; their limits are the same
             --exec-root string   Root directory of sockets and of state that a reboot may take (default "/run/panal")
-            --experimental   Taken, without meaning here: nothing is switched on by it
-            --feature map   Taken, without meaning here: nothing is switched on by it
+            --experimental   Ignored: it switches nothing on
+            --feature map   Ignored: it switches nothing on
             --fixed-cidr string   Part of the default network's subnet that containers have addresses of
             --fixed-cidr-v6 string   IPv6 subnet of the default network
             -G, --group string   Group that may use the unix socket (default "docker", where there is one)
@@ -64,39 +64,39 @@ final class DaemonCommand implements Subcommand.Action {
             --https-proxy string   Proxy for registries that are asked with TLS
             --icc   Containers on the default network reach each other (default true)
             --init   Containers run below a small first process that ends orphans
-            --init-path string   Taken, without meaning here: the first process of docker run --init is tini
+            --init-path string   Ignored: the first process of docker run --init is tini
             --insecure-registry list   Registries that need no valid certificate: HOST[:PORT], or a range of addresses
             --ip string   Address that ports are published on when a container on the default network names none
             --ip-forward   Not supported: networks of containers need it
-            --ip-forward-no-drop   Taken, without meaning here: the policy of the host's firewall stays as it is
+            --ip-forward-no-drop   Ignored: the policy of the host's firewall stays as it is
             --ip-masq   Containers on the default network reach other hosts by this host's address (default true)
             --ip6tables   Not supported: networks and published ports are made of nf_tables, in a table of their own
             --iptables   Not supported: networks and published ports are made of nf_tables, in a table of their own
             --ipv6   The default network has IPv6 too
             --label list   Labels of this engine, name=value, for docker info and for constraints
-            --live-restore   Taken, without meaning here: containers always go on when the daemon stops
+            --live-restore   Ignored: containers always go on when the daemon stops
             --log-driver string   Log driver of containers that name none (default "json-file")
             --log-format string   The daemon's own log: text or json (default "text")
             -l, --log-level string   The daemon's own log: debug, info, warn, error or fatal (default "info")
             --log-opt map   Options of that log driver
             --made-images   Panal's own: make nginx, postgres and a few more from Debian's packages when no registry answers (default true)
-            --max-concurrent-downloads int   Taken, without meaning here: three layers at once
-            --max-concurrent-uploads int   Taken, without meaning here: five layers at once
-            --max-download-attempts int   Taken, without meaning here: a download goes on where it broke off
+            --max-concurrent-downloads int   Ignored: three layers at once
+            --max-concurrent-uploads int   Ignored: five layers at once
+            --max-download-attempts int   Ignored: a download goes on where it broke off
             --metrics-addr string   ADDRESS:PORT that answers /metrics for Prometheus and /healthz, without TLS
             --mtu int   Largest packet on the default network, in bytes (default 1500)
-            --network-control-plane-mtu int   Taken, without meaning here: nodes talk by TCP
+            --network-control-plane-mtu int   Ignored: nodes talk by TCP
             --network-diagnostic-port int   Not supported: use panal network doctor
             --no-new-privileges   No set-user-id program raises its rights in containers that say nothing of it
             --no-proxy string   Hosts that are asked without a proxy, between commas
             --node-generic-resource list   What this node has for services that ask for it: gpu=2, or gpu=UUID for each
             -p, --pidfile string   File that the daemon writes its process id to
-            --raw-logs   Taken, without meaning here: the log has no colours
+            --raw-logs   Ignored: the log has no colours
             --registry-mirror list   Mirrors of the public registry: http://HOST:PORT or https://HOST
             --rootless   Not supported: the daemon needs root
             --seccomp-profile string   Not supported: say it for a container: docker run --security-opt seccomp=FILE
             --selinux-enabled   Not supported: containers have no SELinux labels here
-            --shutdown-timeout int   Taken, without meaning here: when the host goes down, each container has its own stop timeout
+            --shutdown-timeout int   Ignored: when the host goes down, each container has its own stop timeout
             -s, --storage-driver string   Not supported: images lie in containerd's overlayfs
             --storage-opt list   Not supported: images lie in containerd's overlayfs, which takes none
             --swarm-default-advertise-addr string   Address or interface that swarm init and join advertise when they name none
@@ -105,8 +105,8 @@ final class DaemonCommand implements Subcommand.Action {
             --tlscert string   This server's certificate
             --tlskey string   Its key
             --tlsverify   TLS on TCP sockets; clients show a certificate
-            --userland-proxy   Taken, without meaning here: published ports need no proxy
-            --userland-proxy-path string   Taken, without meaning here: published ports need no proxy
+            --userland-proxy   Ignored: published ports need no proxy
+            --userland-proxy-path string   Ignored: published ports need no proxy
             --userns-remap string   Not supported: containers have the host's users; run them with docker run --user
             --validate   Check the flags and the configuration file, and exit
             """;

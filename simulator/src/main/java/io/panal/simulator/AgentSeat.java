@@ -110,7 +110,7 @@ final class AgentSeat {
     private void beat(Link on) {
         inThisLife(period, () -> {
             if (link.filter(on::equals).isPresent()) {
-                on.up(new Upward.Beat());
+                on.up(new Upward.Heartbeat());
                 beat(on);
             }
         });

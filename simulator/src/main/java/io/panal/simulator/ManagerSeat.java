@@ -184,7 +184,7 @@ final class ManagerSeat {
         String session = link.session();
         switch (message) {
             case Upward.Hello hello -> greet(link, hello);
-            case Upward.Beat _ -> hear(new ManagerEvent.Beaten(node, session));
+            case Upward.Heartbeat _ -> hear(new ManagerEvent.HeartbeatReceived(node, session));
             case Upward.Reports(var reports) -> hear(new ManagerEvent.Reported(node, session, reports));
             case Upward.Connected(long generation) -> hear(new ManagerEvent.Connected(node, session, generation));
             case Upward.Hosts word ->

@@ -129,13 +129,13 @@ final class SimulatedCandidate {
     private void perform(Candidacy.Effect effect) {
         switch (effect) {
             case Candidacy.Look _ -> replica.later(Duration.ZERO, () -> hear(seen()));
-            case Candidacy.Knock(Id<Node> node) -> knock(node);
+            case Candidacy.ProbeLeader(Id<Node> node) -> probe(node);
             case Candidacy.Forget(Id<Node> leader) -> replica.forget(leader);
             case Candidacy.AnswerPreVotes _ -> {
                 preVotes.forEach(answer -> replica.later(Duration.ZERO, answer));
                 preVotes.clear();
             }
-            case Candidacy.Stand _ ->
+            case Candidacy.StartElection _ ->
                 replica.later(Duration.ZERO, () -> {
                     if (replica.leader().isEmpty()) {
                         stand(false);
@@ -144,7 +144,7 @@ final class SimulatedCandidate {
         }
     }
 
-    private void knock(Id<Node> node) {
+    private void probe(Id<Node> node) {
         Optional<SimulatedMachine> host = all.of(node).map(other -> other.seat().machine());
         SimulatedMachine own = replica.seat().machine();
         boolean isCarried = host.filter(
@@ -153,7 +153,8 @@ final class SimulatedCandidate {
         Candidacy.Answer answer = !isCarried
                 ? Candidacy.Answer.SILENT
                 : host.get().isUp() ? Candidacy.Answer.LISTENS : Candidacy.Answer.REFUSES;
-        replica.later(isCarried ? all.ether().delay() : NO_ANSWER, () -> hear(new Candidacy.Knocked(node, answer)));
+        replica.later(
+                isCarried ? all.ether().delay() : NO_ANSWER, () -> hear(new Candidacy.LeaderProbed(node, answer)));
     }
 
     /// @param certain whether to request votes at once

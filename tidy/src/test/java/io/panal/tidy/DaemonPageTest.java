@@ -38,7 +38,7 @@ class DaemonPageTest {
         return switch (key.treatment()) {
             case HONOURED -> key.about();
             case RELOADED -> key.about() + "; **SIGHUP reads it again**";
-            case WITHOUT_MEANING -> "without meaning: " + key.about();
+            case IGNORED -> "ignored: " + key.about();
             case REFUSED -> "refused%s: %s".formatted(harmless(key), key.about());
         };
     }

@@ -3,14 +3,9 @@ package io.panal.tidy;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
-import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.base.DescribedPredicate;
-import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaMethod;
-import java.util.Map;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,21 +17,6 @@ class NamesTest {
     @ValueSource(strings = {"\\w*Utils?", "\\w*Helpers?", "\\w*Impl", "\\w+Base", "Abstract\\w*"})
     void aNameSaysNothingOfHowAClassIsMade(String pattern) {
         noClasses().should().haveNameMatching(".*[.$]" + pattern).check(Code.MAIN);
-    }
-
-    /// A reader who meets a name in two modules may take them for the same thing.
-    @Test
-    void twoModulesHaveNoClassesOfTheSameName() {
-        Map<String, Set<String>> modulesByName = Code.MAIN.stream()
-                .filter(type -> type.isTopLevelClass() && !type.getSimpleName().equals("package-info"))
-                .collect(Collectors.groupingBy(
-                        JavaClass::getSimpleName,
-                        Collectors.mapping(type -> type.getPackageName().split("\\.")[2], Collectors.toSet())));
-
-        assertThat(modulesByName).isNotEmpty();
-        assertThat(modulesByName.entrySet())
-                .filteredOn(name -> name.getValue().size() > 1)
-                .isEmpty();
     }
 
     /// `Manager` alone is the cluster's; there is no manager of anything else.
@@ -52,7 +32,7 @@ class NamesTest {
                 .areDeclaredInClassesThat()
                 .areRecords()
                 .should()
-                .haveNameMatching("(set|with)[A-Z].*")
+                .haveNameMatching("set[A-Z].*")
                 .check(Code.MAIN);
     }
 

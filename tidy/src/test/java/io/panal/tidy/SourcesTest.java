@@ -2,6 +2,8 @@ package io.panal.tidy;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.tngtech.archunit.core.domain.Dependency;
+import com.tngtech.archunit.core.domain.JavaClass;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -9,6 +11,7 @@ import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// What only the source text shows.
@@ -20,6 +23,7 @@ class SourcesTest {
     /// enough.
     private static final Pattern EMPTY_CATCH = Pattern.compile("catch \\([^)]*\\) \\{\\s*\\}");
     private static final Pattern SKIPPED = Pattern.compile("@[D]isabled\\b|\\bassum[e](True|False|That)\\(");
+    private static final Pattern THROWS = Pattern.compile("/// @throws (?:\\w+\\.)*(\\w+)");
     private static final int LOOP_REACH = 10;
     private static final Pattern CLASS = Pattern.compile("\\bio\\.panal(\\.[a-z]\\w*)+\\.[A-Z]\\w*");
     /// Made by the build from BuildKit's and containerd's definitions.
@@ -86,6 +90,24 @@ class SourcesTest {
         }
         assertThat(classes).contains(SourcesTest.class.getName());
         assertThat(unknown).isEmpty();
+    }
+
+    /// Error Prone's InvalidThrows says nothing about a name that it cannot resolve.
+    @Test
+    void aClassThatThrowsNamesExists() {
+        Set<String> known = Code.MAIN.stream()
+                .flatMap(type -> Stream.concat(
+                        Stream.of(type),
+                        type.getDirectDependenciesFromSelf().stream().map(Dependency::getTargetClass)))
+                .filter(type -> type.isAssignableTo(Throwable.class))
+                .map(JavaClass::getSimpleName)
+                .collect(Collectors.toSet());
+        List<String> tags = linesWith(THROWS, "/src/main/java/");
+
+        assertThat(tags).isNotEmpty();
+        assertThat(tags)
+                .filteredOn(line -> THROWS.matcher(line).results().noneMatch(tag -> known.contains(tag.group(1))))
+                .isEmpty();
     }
 
     @Test

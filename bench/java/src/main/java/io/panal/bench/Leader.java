@@ -90,7 +90,7 @@ final class Leader {
     void pass(int seconds) {
         for (int i = 0; i < seconds; i++) {
             for (Id<Node> node : sessions.keySet()) {
-                manager.on(new ManagerEvent.Beaten(node, node.value()), now).forEach(this::perform);
+                manager.on(new ManagerEvent.HeartbeatReceived(node, node.value()), now).forEach(this::perform);
             }
             now = now.plusSeconds(1);
             settle();

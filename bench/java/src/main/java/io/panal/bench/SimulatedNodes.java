@@ -110,7 +110,7 @@ public final class SimulatedNodes {
                 if (beat.isOver()) {
                     beat = Deadline.after(HEARTBEAT);
                     if (isWelcome) {
-                        send(new Upward.Beat());
+                        send(new Upward.Heartbeat());
                     }
                 }
             }

@@ -21,7 +21,7 @@ public final class Arguments {
         this.operands = operands;
     }
 
-    /// @throws Failure with docker's message if an option or the number of arguments is wrong
+    /// @throws CommandFailure with docker's message if an option or the number of arguments is wrong
     static Arguments read(CommandUsage usage, List<String> words) throws CommandFailure {
         var reader = new Reader(usage.flags(), usage.arity().optionsFirst());
         try {
@@ -32,7 +32,7 @@ public final class Arguments {
         return new Arguments(usage, reader.values, reader.operands);
     }
 
-    /// @throws Failure with docker's message if there are too many or too few arguments
+    /// @throws CommandFailure with docker's message if there are too many or too few arguments
     void checkArity() throws CommandFailure {
         int least = usage.arity().least();
         int most = usage.arity().most();
@@ -96,7 +96,7 @@ public final class Arguments {
 
     /// The values of `--filter` by name.
     ///
-    /// @throws Failure if one is not `name=value`
+    /// @throws CommandFailure if one is not `name=value`
     public Map<String, List<String>> filters() throws CommandFailure {
         Map<String, List<String>> filters = new TreeMap<>();
         for (String filter : all("filter")) {

@@ -15,7 +15,7 @@ public final class OneByOne {
     }
 
     /// @return 0, the exit code
-    /// @throws Failure after the last object, with a line for each error
+    /// @throws CommandFailure after the last object, with a line for each error
     public static int run(List<String> references, Work work) throws CommandFailure, IOException {
         List<String> errors = new ArrayList<>();
         for (String reference : references) {

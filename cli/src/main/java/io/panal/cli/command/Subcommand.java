@@ -61,7 +61,7 @@ public sealed interface Subcommand {
     @FunctionalInterface
     interface Action {
         /// @return the program's exit code
-        /// @throws Failure if the action fails
+        /// @throws CommandFailure if the action fails
         /// @throws IOException if the daemon refuses or cannot be reached; the message is for the user
         int run(Arguments arguments, Session session) throws CommandFailure, IOException;
     }

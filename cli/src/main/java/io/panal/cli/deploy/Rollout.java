@@ -57,7 +57,7 @@ public final class Rollout {
 
     /// @param changed names of the services that this deployment created or updated
     /// @param patience the longest time to wait
-    /// @throws Failure with the reason of each task that does not run
+    /// @throws CommandFailure with the reason of each task that does not run
     public static void await(Session session, String stack, Set<String> changed, Duration patience, boolean quiet)
             throws CommandFailure, IOException {
         var display = new Display(session.out(), session.isTerminal(), quiet);

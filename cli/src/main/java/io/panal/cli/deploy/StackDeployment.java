@@ -65,7 +65,7 @@ public final class StackDeployment {
         throw CommandFailure.because("stack %s could not be finished: %s".formatted(target.stack(), trouble));
     }
 
-    /// @throws Failure if the swarm would refuse something
+    /// @throws CommandFailure if the swarm would refuse something
     private StackChanges look() throws CommandFailure, IOException {
         Duration deadline = session.elapsed().plus(PATIENCE);
         while (true) {

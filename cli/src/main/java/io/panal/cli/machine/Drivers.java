@@ -19,7 +19,7 @@ final class Drivers {
 
     /// The driver's name.
     ///
-    /// @throws Failure if the driver is unknown, or options of another one were given
+    /// @throws CommandFailure if the driver is unknown, or options of another one were given
     static String chosen(Arguments arguments, Session session) throws CommandFailure {
         var variable = session.variable("MACHINE_DRIVER");
         var driver = arguments.text("driver", variable.isEmpty() ? Driver.Local.NAME : variable);

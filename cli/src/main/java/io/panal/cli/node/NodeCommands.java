@@ -35,7 +35,7 @@ public final class NodeCommands {
 
     /// The id of the daemon's own node for `self`; other references stay as they are.
     ///
-    /// @throws Failure if the daemon is in no swarm
+    /// @throws CommandFailure if the daemon is in no swarm
     static String resolved(EngineClient engine, String reference) throws CommandFailure, IOException {
         if (!reference.equals("self")) {
             return reference;

@@ -34,7 +34,7 @@ public final class Convergence {
     }
 
     /// @param service its id or name, for requests and messages
-    /// @throws Failure if the service's update was paused
+    /// @throws CommandFailure if the service's update was paused
     public static void await(Session session, String service, boolean quiet) throws CommandFailure, IOException {
         var display = new Display(session.out(), session.isTerminal(), quiet);
         var watched = new Convergence(session, display, service);

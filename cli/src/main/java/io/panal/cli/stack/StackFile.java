@@ -30,7 +30,7 @@ record StackFile(ReadResult.Read read, FileSource disk) {
             --profile list   Also the services of this profile, "*" for all
             """;
 
-    /// @throws Failure with each problem and its position
+    /// @throws CommandFailure with each problem and its position
     static StackFile read(Arguments given, Session session) throws CommandFailure {
         FileSource disk = new DiskFiles(session.in());
         List<String> files = new ArrayList<>(given.all("file"));
@@ -53,7 +53,7 @@ record StackFile(ReadResult.Read read, FileSource disk) {
 
     /// The objects that the stack needs.
     ///
-    /// @throws Failure with each key that a swarm cannot honour, and its position
+    /// @throws CommandFailure with each key that a swarm cannot honour, and its position
     StackPlan plan(Session session) throws CommandFailure {
         return switch (Stacks.plan(read.project(), disk, read.environment())) {
             case Planning.Planned(StackPlan plan, List<Problem> remarks) -> {

@@ -103,13 +103,13 @@ final class Elections implements AutoCloseable {
     private void perform(Candidacy.Effect effect) {
         switch (effect) {
             case Candidacy.Look _ -> look();
-            case Candidacy.Knock(Id<Node> node) ->
-                Thread.ofVirtual().name("knock").start(() -> loop.tell(new Candidacy.Knocked(node, probe(node))));
+            case Candidacy.ProbeLeader(Id<Node> node) ->
+                Thread.ofVirtual().name("probe").start(() -> loop.tell(new Candidacy.LeaderProbed(node, probe(node))));
             case Candidacy.Forget(Id<Node> leader) ->
                 division.get().ifPresent(own -> ElectionTrigger.forgetLeader(own, leader.value()));
             case Candidacy.AnswerPreVotes _ ->
                 preVotes.getAndSet(new CountDownLatch(1)).countDown();
-            case Candidacy.Stand _ -> division.get().ifPresent(ElectionTrigger::startElection);
+            case Candidacy.StartElection _ -> division.get().ifPresent(ElectionTrigger::startElection);
         }
     }
 
@@ -154,8 +154,8 @@ final class Elections implements AutoCloseable {
         if (place.isEmpty()) {
             return Candidacy.Answer.SILENT;
         }
-        try (Socket knock = new Socket()) {
-            knock.connect(MemberNames.socketAddress(place.get()), PROBE_MILLIS);
+        try (Socket probe = new Socket()) {
+            probe.connect(MemberNames.socketAddress(place.get()), PROBE_MILLIS);
             return Candidacy.Answer.LISTENS;
         } catch (ConnectException refused) {
             LOG.log(INFO, () -> "leader refuses connections node=%s reason=%s".formatted(node, refused.getMessage()));

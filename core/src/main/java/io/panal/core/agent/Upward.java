@@ -24,7 +24,7 @@ public sealed interface Upward {
         }
     }
 
-    record Beat() implements Upward {}
+    record Heartbeat() implements Upward {}
 
     record Reports(List<Report> reports) implements Upward {
         public Reports {

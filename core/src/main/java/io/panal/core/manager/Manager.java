@@ -3,11 +3,11 @@ package io.panal.core.manager;
 import io.panal.core.Actor;
 import io.panal.core.manager.ManagerEvent.Abandoned;
 import io.panal.core.manager.ManagerEvent.Asked;
-import io.panal.core.manager.ManagerEvent.Beaten;
 import io.panal.core.manager.ManagerEvent.ClockJumped;
 import io.panal.core.manager.ManagerEvent.Committed;
 import io.panal.core.manager.ManagerEvent.Connected;
 import io.panal.core.manager.ManagerEvent.Deposed;
+import io.panal.core.manager.ManagerEvent.HeartbeatReceived;
 import io.panal.core.manager.ManagerEvent.KernelsAnswered;
 import io.panal.core.manager.ManagerEvent.Led;
 import io.panal.core.manager.ManagerEvent.MembersChanged;
@@ -68,7 +68,7 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
             case SessionClosed(Id<Node> node, String session) ->
                 leadership.ifPresent(own -> own.dispatcher().closed(node, session));
             case Paused(Id<Node> node, String session) -> leadership.ifPresent(own -> own.paused(node, session, now));
-            case Beaten(Id<Node> node, String session) -> beaten(node, session, now, effects);
+            case HeartbeatReceived(Id<Node> node, String session) -> heartbeatReceived(node, session, now, effects);
             case Reported reported ->
                 leadership.ifPresent(own -> own.dispatcher().reported(reported, own.time(now)));
             case Connected(Id<Node> node, String session, long generation) ->
@@ -83,9 +83,9 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
 
     /// A node that connected during a change of leader would wait for orders that never come. Ending its session
     /// makes it look for the leader again.
-    private void beaten(Id<Node> node, String session, Instant now, List<ManagerEffect> effects) {
+    private void heartbeatReceived(Id<Node> node, String session, Instant now, List<ManagerEffect> effects) {
         boolean isKnown = leadership
-                .filter(own -> own.dispatcher().beaten(node, session, own.time(now)))
+                .filter(own -> own.dispatcher().heartbeatReceived(node, session, own.time(now)))
                 .isPresent();
         if (!isKnown) {
             effects.add(new ManagerEffect.EndSession(node, session, "this manager does not know the session"));

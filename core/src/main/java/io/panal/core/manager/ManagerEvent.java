@@ -43,7 +43,7 @@ public sealed interface ManagerEvent {
     record SessionOpened(Id<Node> node, String session, Node.Description description, String address)
             implements ManagerEvent {}
 
-    record Beaten(Id<Node> node, String session) implements ManagerEvent {}
+    record HeartbeatReceived(Id<Node> node, String session) implements ManagerEvent {}
 
     record Reported(Id<Node> node, String session, List<Report> reports) implements ManagerEvent {
         public Reported {

@@ -34,9 +34,9 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
     static final Duration SILENCE = Duration.ofMillis(3_200);
     /// How many connection attempts to the leader's host may time out before it counts as dead. The first packet
     /// may have been lost.
-    static final int KNOCKS = 2;
-    static final Duration KNOCK_AGAIN = Duration.ofMillis(100);
-    static final Duration KNOCK_SELDOM = Duration.ofSeconds(1);
+    static final int PROBES = 2;
+    static final Duration PROBE_AGAIN = Duration.ofMillis(100);
+    static final Duration PROBE_SELDOM = Duration.ofSeconds(1);
 
     private final Id<Node> self;
     private Seen seen = new Seen(Role.FOLLOWER, Optional.empty(), Duration.ZERO, List.of());
@@ -76,8 +76,8 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
     /// The stream has ended: the other process ended, or it opens a new stream, as after a change of members.
     public record StreamEnded(Id<Node> node) implements Event {}
 
-    /// The result of [Knock].
-    public record Knocked(Id<Node> node, Answer answer) implements Event {}
+    /// The result of [ProbeLeader].
+    public record LeaderProbed(Id<Node> node, Answer answer) implements Event {}
 
     /// How a host answers a connection attempt to its managers' port.
     public enum Answer {
@@ -107,8 +107,8 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
     /// Ask the Raft engine for its state; [Seen] is the answer.
     public record Look() implements Effect {}
 
-    /// Try to connect to the member's address; [Knocked] is the answer.
-    public record Knock(Id<Node> node) implements Effect {}
+    /// Try to connect to the member's address; [LeaderProbed] is the answer.
+    public record ProbeLeader(Id<Node> node) implements Effect {}
 
     /// Stop following this leader until its next message. The Raft engine grants no pre-vote while it follows one.
     public record Forget(Id<Node> leader) implements Effect {}
@@ -117,7 +117,7 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
     public record AnswerPreVotes() implements Effect {}
 
     /// Ask for pre-votes, and stand for election if a majority grants them. Does nothing if there is a leader.
-    public record Stand() implements Effect {}
+    public record StartElection() implements Effect {}
 
     /// A leader that may be dead.
     ///
@@ -139,7 +139,7 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
 
         Suspicion answered(Instant now) {
             Duration twice = pause.multipliedBy(2);
-            Duration next = twice.compareTo(KNOCK_SELDOM) < 0 ? twice : KNOCK_SELDOM;
+            Duration next = twice.compareTo(PROBE_SELDOM) < 0 ? twice : PROBE_SELDOM;
             return new Suspicion(node, since, 0, next, Optional.of(now.plus(pause)));
         }
     }
@@ -181,7 +181,7 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
             case Seen news -> see(news, now);
             case StreamBegan(Id<Node> node) -> trust(node);
             case StreamEnded(Id<Node> node) -> isFollowed(node) ? suspect(node, now) : List.of();
-            case Knocked(Id<Node> node, Answer answer) -> heard(node, answer, now);
+            case LeaderProbed(Id<Node> node, Answer answer) -> heard(node, answer, now);
             case VoteAsked(Id<Node> by) -> {
                 standBack(by, now);
                 yield List.of();
@@ -237,8 +237,8 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         if (suspicion.filter(doubt -> doubt.node().equals(node)).isPresent()) {
             return List.of();
         }
-        suspicion = Optional.of(new Suspicion(node, now, 0, KNOCK_AGAIN, Optional.empty()));
-        return List.of(new Knock(node));
+        suspicion = Optional.of(new Suspicion(node, now, 0, PROBE_AGAIN, Optional.empty()));
+        return List.of(new ProbeLeader(node));
     }
 
     private List<Effect> checkLeader(Id<Node> asking, Instant now) {
@@ -262,7 +262,7 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
             return List.of();
         }
         Suspicion doubt = suspicion.get();
-        if (answer == Answer.REFUSES || (answer == Answer.SILENT && doubt.silent() + 1 >= KNOCKS)) {
+        if (answer == Answer.REFUSES || (answer == Answer.SILENT && doubt.silent() + 1 >= PROBES)) {
             suspicion = Optional.empty();
             vacancy = Optional.of(vacant(Optional.of(node), now));
             return List.of(new Forget(node), new Look());
@@ -328,7 +328,7 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
                 .filter(doubt -> doubt.again().filter(at -> !at.isAfter(now)).isPresent())
                 .ifPresent(doubt -> {
                     suspicion = Optional.of(doubt.awaiting());
-                    effects.add(new Knock(doubt.node()));
+                    effects.add(new ProbeLeader(doubt.node()));
                 });
         if (vacancy.filter(open -> !open.turn().isAfter(now)
                         || open.look().filter(at -> !at.isAfter(now)).isPresent())
@@ -348,7 +348,7 @@ public final class Candidacy implements Actor<Candidacy.Event, Candidacy.Effect>
         boolean isStanding = seen.role() == Role.FOLLOWER;
         vacancy = Optional.of(turnAt(
                 now.plus(pause(next, open.gone())), open.gone(), next, isStanding ? Optional.of(now) : open.stood()));
-        return isStanding ? List.of(new Stand()) : List.of();
+        return isStanding ? List.of(new StartElection()) : List.of();
     }
 
     /// The time from this member's turn to its next one, with a turn for each member.

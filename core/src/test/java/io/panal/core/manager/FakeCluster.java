@@ -262,7 +262,7 @@ final class FakeCluster {
             now = now.plusMillis(500);
             for (FakeNode node : nodes.values()) {
                 if (node.isUp) {
-                    hear(new ManagerEvent.Beaten(node.id, node.session));
+                    hear(new ManagerEvent.HeartbeatReceived(node.id, node.session));
                 }
             }
             if (manager.wakeAt().filter(at -> !at.isAfter(now)).isPresent()) {

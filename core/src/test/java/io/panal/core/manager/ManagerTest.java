@@ -202,11 +202,11 @@ class ManagerTest {
     /// orders forever.
     @Test
     void aBeatOfASessionThatIsNotKnownEndsItWhetherTheManagerLeadsOrNot() {
-        var beat = new ManagerEvent.Beaten(WORKER, "forgotten");
+        var beat = new ManagerEvent.HeartbeatReceived(WORKER, "forgotten");
         var end = new ManagerEffect.EndSession(WORKER, "forgotten", "this manager does not know the session");
         FakeCluster cluster = FakeCluster.of(1);
 
-        cluster.hear(new ManagerEvent.Beaten(WORKER, cluster.nodes.get(WORKER).session));
+        cluster.hear(new ManagerEvent.HeartbeatReceived(WORKER, cluster.nodes.get(WORKER).session));
         assertThat(cluster.effects).noneMatch(ManagerEffect.EndSession.class::isInstance);
         cluster.hear(beat);
         assertThat(cluster.effects).contains(end);

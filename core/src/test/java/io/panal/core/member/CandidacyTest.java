@@ -6,11 +6,11 @@ import io.panal.core.member.Candidacy.Answer;
 import io.panal.core.member.Candidacy.Effect;
 import io.panal.core.member.Candidacy.Event;
 import io.panal.core.member.Candidacy.Forget;
-import io.panal.core.member.Candidacy.Knock;
 import io.panal.core.member.Candidacy.Look;
+import io.panal.core.member.Candidacy.ProbeLeader;
 import io.panal.core.member.Candidacy.Role;
 import io.panal.core.member.Candidacy.Seen;
-import io.panal.core.member.Candidacy.Stand;
+import io.panal.core.member.Candidacy.StartElection;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import java.time.Duration;
@@ -64,7 +64,7 @@ class CandidacyTest {
     }
 
     @Test
-    void whoFollowsALeaderWaitsForNothing() {
+    void aFollowerWaitsForNothing() {
         assertThat(hear(engine)).isEmpty();
         assertThat(member.wakeAt()).isEmpty();
     }
@@ -73,8 +73,9 @@ class CandidacyTest {
     void theFirstInOrderSucceedsALeaderWhoseProcessIsGoneAtOnce() {
         hear(engine);
 
-        assertThat(hear(new Candidacy.StreamEnded(A))).containsExactly(new Knock(A));
-        assertThat(hear(new Candidacy.Knocked(A, Answer.REFUSES))).containsExactly(new Forget(A), new Stand());
+        assertThat(hear(new Candidacy.StreamEnded(A))).containsExactly(new ProbeLeader(A));
+        assertThat(hear(new Candidacy.LeaderProbed(A, Answer.REFUSES)))
+                .containsExactly(new Forget(A), new StartElection());
     }
 
     @Test
@@ -82,8 +83,8 @@ class CandidacyTest {
         hear(engine);
         hear(new Candidacy.StreamEnded(A));
 
-        hear(new Candidacy.Knocked(A, Answer.LISTENS));
-        assertThat(pass(Candidacy.KNOCK_AGAIN)).containsExactly(new Knock(A));
+        hear(new Candidacy.LeaderProbed(A, Answer.LISTENS));
+        assertThat(pass(Candidacy.PROBE_AGAIN)).containsExactly(new ProbeLeader(A));
         hear(new Candidacy.StreamBegan(A));
         assertThat(pass(Duration.ofMinutes(1))).isEmpty();
     }
@@ -93,44 +94,45 @@ class CandidacyTest {
         hear(engine);
         hear(new Candidacy.StreamEnded(A));
 
-        hear(new Candidacy.Knocked(A, Answer.SILENT));
-        assertThat(pass(Duration.ZERO)).containsExactly(new Knock(A));
-        assertThat(hear(new Candidacy.Knocked(A, Answer.SILENT))).containsExactly(new Forget(A), new Stand());
+        hear(new Candidacy.LeaderProbed(A, Answer.SILENT));
+        assertThat(pass(Duration.ZERO)).containsExactly(new ProbeLeader(A));
+        assertThat(hear(new Candidacy.LeaderProbed(A, Answer.SILENT)))
+                .containsExactly(new Forget(A), new StartElection());
     }
 
     @Test
-    void whoHearsTheLostLeaderAgainDoesNotStandAgain() {
+    void noElectionStartsWhenTheLostLeaderReturns() {
         hear(engine);
         hear(new Candidacy.StreamEnded(A));
-        hear(new Candidacy.Knocked(A, Answer.REFUSES));
+        hear(new Candidacy.LeaderProbed(A, Answer.REFUSES));
 
         engine = following(A, Duration.ZERO);
-        assertThat(hear(engine)).containsExactly(new Knock(A));
-        hear(new Candidacy.Knocked(A, Answer.LISTENS));
-        assertThat(pass(Duration.ofMinutes(1))).containsOnly(new Knock(A));
+        assertThat(hear(engine)).containsExactly(new ProbeLeader(A));
+        hear(new Candidacy.LeaderProbed(A, Answer.LISTENS));
+        assertThat(pass(Duration.ofMinutes(1))).containsOnly(new ProbeLeader(A));
     }
 
     @Test
-    void whoIsAskedForAPreVoteKeepsALeaderThatListens() {
+    void aPreVoteDoesNotDeposeALeaderThatListens() {
         hear(engine);
 
-        assertThat(hear(new Candidacy.PreVoteAsked(C))).containsExactly(new Knock(A));
-        assertThat(hear(new Candidacy.Knocked(A, Answer.LISTENS))).containsExactly(new Candidacy.AnswerPreVotes());
+        assertThat(hear(new Candidacy.PreVoteAsked(C))).containsExactly(new ProbeLeader(A));
+        assertThat(hear(new Candidacy.LeaderProbed(A, Answer.LISTENS))).containsExactly(new Candidacy.AnswerPreVotes());
     }
 
     @Test
-    void whoIsAskedForAPreVoteForgetsADeadLeaderBeforeItAnswers() {
+    void aFollowerForgetsADeadLeaderBeforeItAnswersAPreVote() {
         hear(engine);
         hear(new Candidacy.PreVoteAsked(C));
 
-        assertThat(hear(new Candidacy.Knocked(A, Answer.SILENT))).isEmpty();
-        assertThat(pass(Duration.ZERO)).containsExactly(new Knock(A));
-        assertThat(hear(new Candidacy.Knocked(A, Answer.SILENT)))
+        assertThat(hear(new Candidacy.LeaderProbed(A, Answer.SILENT))).isEmpty();
+        assertThat(pass(Duration.ZERO)).containsExactly(new ProbeLeader(A));
+        assertThat(hear(new Candidacy.LeaderProbed(A, Answer.SILENT)))
                 .containsExactly(new Forget(A), new Candidacy.AnswerPreVotes());
     }
 
     @Test
-    void whoLeadsOrHasNoLeaderAnswersAPreVoteAtOnce() {
+    void aMemberThatFollowsNobodyAnswersAPreVoteAtOnce() {
         for (Seen state : List.of(leaderless(), new Seen(Role.LEADER, Optional.of(B), Duration.ZERO, ALL))) {
             engine = state;
             hear(engine);
@@ -140,33 +142,33 @@ class CandidacyTest {
     }
 
     @Test
-    void aLeaderThatFallsSilentIsKnockedAt() {
+    void aSilentLeaderIsProbed() {
         engine = following(A, Candidacy.SILENCE.plusMillis(1));
 
-        assertThat(hear(engine)).containsExactly(new Knock(A));
+        assertThat(hear(engine)).containsExactly(new ProbeLeader(A));
         engine = following(A, Duration.ZERO);
         assertThat(hear(engine)).isEmpty();
-        hear(new Candidacy.Knocked(A, Answer.REFUSES));
+        hear(new Candidacy.LeaderProbed(A, Answer.REFUSES));
         assertThat(pass(Duration.ofMinutes(1))).isEmpty();
     }
 
     @Test
-    void whoComesLaterInOrderGivesTheOthersTheirTurns() {
+    void membersStartElectionsInTheOrderOfTheirIds() {
         member = new Candidacy(C);
         hear(engine);
         hear(new Candidacy.StreamEnded(A));
-        hear(new Candidacy.Knocked(A, Answer.REFUSES));
+        hear(new Candidacy.LeaderProbed(A, Answer.REFUSES));
 
         assertThat(pass(Candidacy.FIRST_TURN.minusMillis(1))).isEmpty();
-        assertThat(pass(Duration.ofMillis(1))).containsExactly(new Stand());
+        assertThat(pass(Duration.ofMillis(1))).containsExactly(new StartElection());
     }
 
     @Test
-    void whoIsAskedForItsVoteStandsBack() {
+    void aRequestForAVotePostponesTheOwnElection() {
         member = new Candidacy(C);
         hear(engine);
         hear(new Candidacy.StreamEnded(A));
-        hear(new Candidacy.Knocked(A, Answer.REFUSES));
+        hear(new Candidacy.LeaderProbed(A, Answer.REFUSES));
         pass(Candidacy.FIRST_TURN.minusMillis(1));
 
         hear(new Candidacy.VoteAsked(B));
@@ -177,7 +179,7 @@ class CandidacyTest {
     }
 
     @Test
-    void whoGivesUpTheLeadDoesNotStandAgainstTheOneThatTakesIt() {
+    void aLeaderThatStepsDownDoesNotCompeteWithItsSuccessor() {
         member = new Candidacy(A);
         engine = new Seen(Role.LEADER, Optional.of(A), Duration.ZERO, ALL);
         hear(engine);
@@ -195,7 +197,7 @@ class CandidacyTest {
         List<Duration> pauses = new ArrayList<>();
         Instant last = now;
         for (int round = 0; round < 6; round++) {
-            while (!pass(Duration.ofMillis(10)).contains(new Stand())) {
+            while (!pass(Duration.ofMillis(10)).contains(new StartElection())) {
                 assertThat(now).isBefore(last.plusSeconds(60));
                 boolean isCounting = round > 0 && now.isBefore(last.plus(Candidacy.FIRST_TURN.multipliedBy(2)));
                 engine = isCounting ? new Seen(Role.CANDIDATE, Optional.empty(), Duration.ZERO, ALL) : leaderless();
@@ -209,10 +211,10 @@ class CandidacyTest {
     }
 
     @Test
-    void aMemberAloneStandsAtOnceAndOneThatIsNoneNever() {
+    void aSingleMemberStartsAnElectionAtOnceAndANonMemberNever() {
         member = new Candidacy(A);
         engine = new Seen(Role.FOLLOWER, Optional.empty(), Duration.ZERO, List.of(A));
-        assertThat(hear(engine)).containsExactly(new Stand());
+        assertThat(hear(engine)).containsExactly(new StartElection());
 
         member = new Candidacy(C);
         hear(engine);
@@ -220,27 +222,27 @@ class CandidacyTest {
     }
 
     @Test
-    void whoHasVainlyStoodStandsAgainWhenAnotherMemberIsThere() {
+    void candidateRetriesWhenAPeerReturns() {
         member = new Candidacy(A);
         engine = leaderless();
-        assertThat(hear(engine)).containsExactly(new Stand());
+        assertThat(hear(engine)).containsExactly(new StartElection());
         assertThat(pass(Duration.ofMillis(500))).isEmpty();
 
         hear(new Candidacy.Greeted(B));
-        assertThat(pass(Duration.ZERO)).containsExactly(new Stand());
+        assertThat(pass(Duration.ZERO)).containsExactly(new StartElection());
     }
 
     @Test
-    void whoseVotesAreRefusedInTimeStandsAgainSoon() {
+    void candidateRetriesSoonAfterAPromptRefusal() {
         engine = leaderless();
         hear(engine);
 
-        assertThat(pass(Duration.ofSeconds(30)).stream().filter(new Stand()::equals))
+        assertThat(pass(Duration.ofSeconds(30)).stream().filter(new StartElection()::equals))
                 .hasSizeGreaterThan(7);
     }
 
     @Test
-    void oneThatIsNeverElectedKeepsNobodyFromStanding() {
+    void aHopelessCandidateBlocksNoOtherElection() {
         engine = leaderless();
         hear(engine);
         List<Effect> wanted = new ArrayList<>();
@@ -249,7 +251,7 @@ class CandidacyTest {
             hear(new Candidacy.VoteAsked(A));
         }
 
-        assertThat(wanted).contains(new Stand());
+        assertThat(wanted).contains(new StartElection());
     }
 
     @Test
@@ -262,6 +264,6 @@ class CandidacyTest {
         engine = leaderless();
 
         hear(new Candidacy.VoteAsked(A));
-        assertThat(pass(Candidacy.FIRST_TURN.multipliedBy(2))).containsExactly(new Stand());
+        assertThat(pass(Candidacy.FIRST_TURN.multipliedBy(2))).containsExactly(new StartElection());
     }
 }

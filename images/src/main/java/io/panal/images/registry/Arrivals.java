@@ -49,7 +49,7 @@ final class Arrivals implements AutoCloseable {
 
     /// Waits until the tag is up to date with the upstream, if possible.
     ///
-    /// @throws Failure if this takes too long; the client should ask again
+    /// @throws RegistryFailure if this takes too long; the client should ask again
     void await(String path, String tag) throws IOException, RegistryFailure {
         if (upstream.equals(Upstream.NONE)) {
             return;

@@ -79,7 +79,7 @@ final class RegistryStorage {
 
     /// Turns a finished upload into a blob of the repository.
     ///
-    /// @throws Failure if its content does not match the digest; the upload is deleted then
+    /// @throws RegistryFailure if its content does not match the digest; the upload is deleted then
     void commit(String repository, String upload, Digest digest) throws IOException, RegistryFailure {
         uploads.finish(upload, digest, draft -> {
             lock.readLock().lock();

@@ -76,7 +76,7 @@ final class Uploads {
     ///
     /// @param from the sender's assumed position; negative if it does not say
     /// @return the new number of bytes
-    /// @throws Failure if the real position differs
+    /// @throws RegistryFailure if the real position differs
     long append(String id, long from, InputStream body) throws IOException, RegistryFailure {
         existing(id);
         Upload upload = takenOver(id);
@@ -128,7 +128,7 @@ final class Uploads {
 
     /// Checks a complete upload, makes it durable and passes it on, while nobody can append to it.
     ///
-    /// @throws Failure if the content does not match the digest; the upload is deleted
+    /// @throws RegistryFailure if the content does not match the digest; the upload is deleted
     void finish(String id, Digest digest, Publication publication) throws IOException, RegistryFailure {
         existing(id);
         Upload upload = open.computeIfAbsent(id, _ -> new Upload());

@@ -19,10 +19,10 @@ final class ContextChanges implements Closeable {
     private final Optional<FormerContext> former;
     private final Optional<DataOutputStream> list;
 
-    /// @param next  its first file that has not been compared; its path is empty after the last file
     private static final class FormerContext implements Closeable {
         private final DataInputStream list;
         private final FileChannel archive;
+        /// Its first file that has not been compared; the path is empty after the last file.
         private Stat next = Stat.getDefaultInstance();
         private long place;
 

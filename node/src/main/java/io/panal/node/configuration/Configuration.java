@@ -119,7 +119,7 @@ public record Configuration(ObjectNode values) {
     public List<String> withoutMeaning() {
         return values.properties().stream()
                 .map(value -> Map.entry(Keys.named(value.getKey()).orElseThrow(), value.getValue()))
-                .filter(value -> value.getKey().treatment() == Treatment.WITHOUT_MEANING)
+                .filter(value -> value.getKey().treatment() == Treatment.IGNORED)
                 .map(value -> "setting ignored %s=%s reason=%s"
                         .formatted(
                                 value.getKey().name(),

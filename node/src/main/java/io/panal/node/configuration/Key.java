@@ -16,7 +16,7 @@ public record Key(String name, String flag, Form form, Treatment treatment, Stri
         /// Like HONOURED, and SIGHUP reloads it.
         RELOADED,
         /// Accepted with a warning in the log, because it has no effect here.
-        WITHOUT_MEANING,
+        IGNORED,
         /// Refused, because its user relies on it.
         REFUSED
     }

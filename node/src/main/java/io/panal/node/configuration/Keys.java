@@ -62,16 +62,16 @@ public final class Keys {
             """;
 
     /// Name, form, why it has no effect.
-    private static final String WITHOUT_MEANING = """
-            api-cors-header | TEXT | Docker has taken it away too
+    private static final String IGNORED = """
+            api-cors-header | TEXT | Docker has removed this option
             builder | OBJECT | docker builder prune empties the build cache
             containerd | TEXT | the daemon runs a containerd of its own
             containerd-namespace | TEXT | the daemon runs a containerd of its own
             containerd-plugins-namespace | TEXT | the daemon runs a containerd of its own
-            deprecated-key-path | TEXT | Docker has taken it away too
+            deprecated-key-path | TEXT | Docker has removed this option
             exec-opts/exec-opt | LIST | the daemon makes control groups itself; their limits are the same
-            experimental | SWITCH | nothing is switched on by it
-            features/feature | SWITCHES | nothing is switched on by it
+            experimental | SWITCH | it switches nothing on
+            features/feature | SWITCHES | it switches nothing on
             init-path | TEXT | the first process of docker run --init is tini
             ip-forward-no-drop | SWITCH | the policy of the host's firewall stays as it is
             live-restore | SWITCH | containers always go on when the daemon stops
@@ -119,7 +119,7 @@ public final class Keys {
     private static List<Key> all() {
         List<Key> keys = new ArrayList<>();
         HONOURED.lines().forEach(line -> keys.add(read(line, Treatment.HONOURED)));
-        WITHOUT_MEANING.lines().forEach(line -> keys.add(read(line, Treatment.WITHOUT_MEANING)));
+        IGNORED.lines().forEach(line -> keys.add(read(line, Treatment.IGNORED)));
         REFUSED.lines().forEach(line -> keys.add(read(line, Treatment.REFUSED)));
         keys.sort(Comparator.comparing(Key::name));
         return List.copyOf(keys);

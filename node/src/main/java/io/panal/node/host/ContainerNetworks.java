@@ -298,9 +298,7 @@ public final class ContainerNetworks {
                 .orElse(List.of());
     }
 
-    /// Compares the kernel's state of all networks with the wanted state.
-    ///
-    /// @param mending whether to repair the differences
+    /// How many problems the networks have.
     public int problems() {
         return dataplane.map(plane -> plane.problems().size()).orElse(0);
     }

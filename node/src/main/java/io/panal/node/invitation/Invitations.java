@@ -58,7 +58,7 @@ public final class Invitations implements Closeable {
     /// @param pin the server's key, in the form of curl's and wget's option `--pinnedpubkey`
     public record Invitation(String url, String pin) {}
 
-    /// @throws Refusal if no invitation is possible, with what to do
+    /// @throws HttpRefusal if no invitation is possible, with what to do
     public Invitation open(Request request) throws IOException {
         OwnPackage.Build _ = own.build();
         Ticket ticket = issuer.ticket(request.role());

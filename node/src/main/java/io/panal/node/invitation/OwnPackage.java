@@ -33,7 +33,7 @@ final class OwnPackage {
     /// Version and architecture as dpkg names them.
     record Build(String version, String architecture) {}
 
-    /// @throws Refusal if Panal was not installed from a package
+    /// @throws HttpRefusal if Panal was not installed from a package
     Build build() throws IOException {
         if (!Files.isExecutable(packer)) {
             throw new HttpRefusal(409, NOT_INSTALLED);

@@ -37,7 +37,7 @@ final class PinnedListener implements Closeable {
     }
 
     /// @param advertised address at which hosts reach this one; may be a gateway's
-    /// @throws Refusal if the port is in use
+    /// @throws HttpRefusal if the port is in use
     static PinnedListener open(InetAddress advertised, int port, Handler handler) throws IOException {
         KeyPair key = SigningRequest.newKey();
         // Clients check only the key, so the certificate's authority is not kept.

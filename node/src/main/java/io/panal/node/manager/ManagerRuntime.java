@@ -236,7 +236,8 @@ public final class ManagerRuntime implements AutoCloseable {
         }
         switch (content) {
             case Upward.Hello _ -> throw new IllegalStateException("greeted above");
-            case Upward.Beat _ -> pass(from, new ManagerEvent.Beaten(node, session.session()), message.length);
+            case Upward.Heartbeat _ ->
+                pass(from, new ManagerEvent.HeartbeatReceived(node, session.session()), message.length);
             case Upward.Reports(List<Report> reports) ->
                 pass(from, new ManagerEvent.Reported(node, session.session(), reports), message.length);
             case Upward.Connected(long generation) ->

@@ -202,7 +202,10 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
     private void scheduleHeartbeats() {
         nextHeartbeat.cancel(false);
         nextHeartbeat = heartbeats.scheduleAtFixedRate(
-                () -> outgoing.add(new Upward.Beat()), period.toMillis(), period.toMillis(), TimeUnit.MILLISECONDS);
+                () -> outgoing.add(new Upward.Heartbeat()),
+                period.toMillis(),
+                period.toMillis(),
+                TimeUnit.MILLISECONDS);
     }
 
     /// Messages are dropped while no session is open: each new session begins with the full state.

@@ -112,7 +112,7 @@ class ManagerRuntimeTest {
         int beats = 50_000;
         Thread flood = Thread.ofPlatform().unstarted(() -> {
             for (int i = 0; i < beats; i++) {
-                say(new Upward.Beat());
+                say(new Upward.Heartbeat());
             }
         });
         session.closing.lock();

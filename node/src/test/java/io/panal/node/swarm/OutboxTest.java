@@ -41,8 +41,8 @@ class OutboxTest {
         assertThat(endedSessions).hasValue(1);
 
         outbox.begin(new Upward.Connected(1));
-        outbox.add(new Upward.Beat());
+        outbox.add(new Upward.Heartbeat());
 
-        assertThat(List.of(take(), take())).containsExactly(new Upward.Connected(1), new Upward.Beat());
+        assertThat(List.of(take(), take())).containsExactly(new Upward.Connected(1), new Upward.Heartbeat());
     }
 }

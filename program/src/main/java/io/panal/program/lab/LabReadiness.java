@@ -12,7 +12,7 @@ record LabReadiness(Supplier<LabCommands.Ran> standing) {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final Duration LOOK_AGAIN = Duration.ofMillis(100);
 
-    /// @throws Failure if this takes too long, with the client's last message
+    /// @throws CommandFailure if this takes too long, with the client's last message
     void await(String machine) throws CommandFailure {
         Deadline deadline = Deadline.after(PATIENCE);
         LabCommands.Ran ran = standing.get();

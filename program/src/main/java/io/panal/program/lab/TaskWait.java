@@ -11,7 +11,7 @@ record TaskWait(Function<String[], LabCommands.Ran> docker) {
     private static final Duration STANDSTILL = Duration.ofMinutes(2);
     private static final Duration LOOK_AGAIN = Duration.ofMillis(100);
 
-    /// @throws Failure if no further task runs for two minutes; the message says what delays the tasks
+    /// @throws CommandFailure if no further task runs for two minutes; the message says what delays the tasks
     void await(String service, int tasks) throws CommandFailure {
         var patience = new Patience(STANDSTILL, System::nanoTime);
         String replicas = "";

@@ -31,7 +31,7 @@ public final class ClientDeployment {
         this.docker = docker;
     }
 
-    /// @throws Refusal 400 for an invalid name or file, 409 if this host has no docker client
+    /// @throws HttpRefusal 400 for an invalid name or file, 409 if this host has no docker client
     public Outcome deploy(DaemonAddress manager, String name, String composeFile) throws IOException {
         if (!NAME.matcher(name).matches()) {
             throw new HttpRefusal(

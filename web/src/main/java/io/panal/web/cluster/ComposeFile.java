@@ -26,7 +26,7 @@ final class ComposeFile {
 
     private ComposeFile() {}
 
-    /// @throws Refusal 400 if the text is not YAML, or names a file
+    /// @throws HttpRefusal 400 if the text is not YAML, or names a file
     static void check(String text) throws HttpRefusal {
         // An alias refers to a node that may have been checked already; check each node once.
         Set<Node> seen = Collections.newSetFromMap(new IdentityHashMap<>());

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 public record DockerClient(String path) {
     /// A docker command for this engine.
     ///
-    /// @throws Refusal 409 if this host has no docker client
+    /// @throws HttpRefusal 409 if this host has no docker client
     public List<String> line(DaemonAddress engine, List<String> words) throws HttpRefusal {
         List<String> line = new ArrayList<>(List.of(program().toString(), "--host", engine.name()));
         engine.tls().ifPresent(tls -> {

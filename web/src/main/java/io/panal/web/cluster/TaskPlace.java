@@ -12,7 +12,7 @@ import java.io.IOException;
 /// @param container its id
 public record TaskPlace(DaemonAddress engine, String container) {
     /// @param task its id
-    /// @throws Refusal 409 if the task is not running, or this server cannot reach its node's engine
+    /// @throws HttpRefusal 409 if the task is not running, or this server cannot reach its node's engine
     public static TaskPlace of(DaemonAddress manager, String task) throws IOException {
         if (!task.matches("[a-z0-9]{1,25}")) {
             throw new HttpRefusal(400, "\"%s\" is not a task's id".formatted(task));

@@ -25,7 +25,7 @@ public record Guard(Tokens tokens, boolean isTls) {
     /// The tokens in the teacher's links.
     public record Tokens(String teacher, String student) {}
 
-    /// @throws Refusal 403 if another site's page causes the request
+    /// @throws HttpRefusal 403 if another site's page causes the request
     public void check(Exchange exchange) throws HttpRefusal {
         Optional<String> origin = exchange.header("Origin");
         String own = (isTls ? "https://" : "http://") + exchange.header("Host").orElse("");

@@ -20,7 +20,7 @@ public final class JsonRecords {
 
     /// The request's body; an empty one counts as an empty object.
     ///
-    /// @throws Refusal 400 if it does not match the record
+    /// @throws HttpRefusal 400 if it does not match the record
     public static <T> T read(Exchange exchange, Class<T> type) throws IOException {
         byte[] bytes = exchange.bodyBytes();
         try {

@@ -12,7 +12,7 @@ public record FaultSetting(String kind, int value) {
     private static final int USUAL_KILOBITS = 500;
     private static final int USUAL_PERCENT = 20;
 
-    /// @throws Refusal 400 if this fault does not exist
+    /// @throws HttpRefusal 400 if this fault does not exist
     public FaultSetting checked() throws HttpRefusal {
         return switch (kind) {
             case "kill", "stop", "pause", "unplug", "full" -> new FaultSetting(kind, 0);

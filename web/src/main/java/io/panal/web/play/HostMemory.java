@@ -25,7 +25,7 @@ final class HostMemory {
 
     /// Reserves memory for machines until they are created.
     ///
-    /// @throws Refusal 507 if there is not enough
+    /// @throws HttpRefusal 507 if there is not enough
     static synchronized void claim(int machines) throws IOException {
         if (!hasRoomFor(machines)) {
             throw new HttpRefusal(507, "this host is full: it has no memory for %d more machines".formatted(machines));

@@ -40,7 +40,7 @@ public record MachineFiles(MachineShell shell, MachineName machine) {
         return shell.run(machine, command, input);
     }
 
-    /// @throws Refusal 404 if there is neither a directory nor a file; reading a device or pipe might never end
+    /// @throws HttpRefusal 404 if there is neither a directory nor a file; reading a device or pipe might never end
     public boolean isDirectory(String path) throws IOException {
         CommandResult ran = run("[ -d \"$1\" ] && exit 0; [ -f \"$1\" ] && exit 1; exit 2", nothing(), path);
         if (ran.status() > 1) {
@@ -78,7 +78,7 @@ public record MachineFiles(MachineShell shell, MachineName machine) {
 
     /// Writes a file atomically, and creates missing parent directories.
     ///
-    /// @throws Refusal 413 if it is too large, 507 if the machine's disk is full
+    /// @throws HttpRefusal 413 if it is too large, 507 if the machine's disk is full
     public void write(String path, InputStream content) throws IOException {
         String draft = "%s.%s.part".formatted(path, UUID.randomUUID());
         boolean isWritten = false;

@@ -81,7 +81,7 @@ public final class PlaySession {
         return new MachineShell(machines::entry);
     }
 
-    /// @throws Refusal 404 if there is no such machine
+    /// @throws HttpRefusal 404 if there is no such machine
     public MachineName machine(String name) throws IOException {
         return machines.names().stream()
                 .filter(each -> each.text().equals(name))
@@ -106,7 +106,7 @@ public final class PlaySession {
     /// The machine and container of a task.
     public record Place(MachineName machine, String container) {}
 
-    /// @throws Refusal 409 if the task has no running container
+    /// @throws HttpRefusal 409 if the task has no running container
     public Place task(String id) throws IOException {
         if (!id.matches("[a-z0-9]{1,25}")) {
             throw new HttpRefusal(400, "\"%s\" is not a task's id".formatted(id));
@@ -126,7 +126,7 @@ public final class PlaySession {
 
     /// A running manager of the session's swarm.
     ///
-    /// @throws Refusal 409 if none answers
+    /// @throws HttpRefusal 409 if none answers
     public MachineName manager() throws IOException {
         return manager(states.running())
                 .orElseThrow(() -> new HttpRefusal(409, "no manager of this session's swarm answers"));
@@ -188,7 +188,7 @@ public final class PlaySession {
 
     /// Creates everything in a template, in a separate thread.
     ///
-    /// @throws Refusal 409 if the session has machines, or is being changed
+    /// @throws HttpRefusal 409 if the session has machines, or is being changed
     public void setUp(SessionTemplate template) throws IOException {
         SessionTemplate wanted = template.checked(allowance.machines());
         if (!machines.names().isEmpty()) {
@@ -269,7 +269,7 @@ public final class PlaySession {
 
     /// Does the work that has failed again, in a separate thread. Machines that it had created are replaced.
     ///
-    /// @throws Refusal 409 unless the last work failed
+    /// @throws HttpRefusal 409 unless the last work failed
     public void retry() throws HttpRefusal {
         work.retry();
     }

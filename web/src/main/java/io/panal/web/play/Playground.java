@@ -101,7 +101,7 @@ public final class Playground {
         return session;
     }
 
-    /// @throws Refusal 404 if there is none
+    /// @throws HttpRefusal 404 if there is none
     public PlaySession session(String key) throws IOException {
         synchronized (open) {
             PlaySession there = open.get(key);

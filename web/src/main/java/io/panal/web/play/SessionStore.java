@@ -125,7 +125,7 @@ public final class SessionStore {
                 || Files.exists(folder(number).resolve(MACHINES));
     }
 
-    /// @throws Refusal 404 if this or another process has removed the session
+    /// @throws HttpRefusal 404 if this or another process has removed the session
     void save(SessionRecord session) throws IOException {
         try {
             MachineStorage.writeWhole(

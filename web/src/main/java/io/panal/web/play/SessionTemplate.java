@@ -62,7 +62,7 @@ public record SessionTemplate(
     }
 
     /// @param most maximum number of machines in a session
-    /// @throws Refusal 400 with the error
+    /// @throws HttpRefusal 400 with the error
     SessionTemplate checked(int most) throws HttpRefusal {
         require(
                 isName(name),

@@ -76,7 +76,7 @@ public final class Templates {
         return Optional.empty();
     }
 
-    /// @throws Refusal 404 if there is none with this name
+    /// @throws HttpRefusal 404 if there is none with this name
     public SessionTemplate named(String name) throws IOException {
         List<String> names =
                 all().stream().map(listed -> listed.template().name()).toList();
@@ -101,7 +101,7 @@ public final class Templates {
         }
     }
 
-    /// @throws Refusal 400 with the invalid line
+    /// @throws HttpRefusal 400 with the invalid line
     public static SessionTemplate parse(String yaml) throws HttpRefusal {
         try {
             // Aliases could make a list contain itself, or grow exponentially.
@@ -125,7 +125,7 @@ public final class Templates {
 
     /// Stores a template, and replaces an own one with the same name.
     ///
-    /// @throws Refusal 409 if the program has one with this name, 400 if the template is invalid
+    /// @throws HttpRefusal 409 if the program has one with this name, 400 if the template is invalid
     public void save(SessionTemplate wanted) throws IOException {
         // The template's name becomes a file name.
         SessionTemplate template = wanted.checked(Integer.MAX_VALUE);
@@ -140,7 +140,7 @@ public final class Templates {
                 JsonRecords.JSON.writerWithDefaultPrettyPrinter().writeValueAsString(template) + "\n");
     }
 
-    /// @throws Refusal 404 if there is no own template with this name
+    /// @throws HttpRefusal 404 if there is no own template with this name
     public void remove(String name) throws IOException {
         boolean isOwn = all().stream()
                 .anyMatch(each -> each.own() && each.template().name().equals(name));

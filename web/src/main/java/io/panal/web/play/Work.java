@@ -51,7 +51,7 @@ final class Work {
         return state.isEmpty() && retry.isPresent();
     }
 
-    /// @throws Refusal 409 unless the last work failed
+    /// @throws HttpRefusal 409 unless the last work failed
     synchronized void retry() throws HttpRefusal {
         Errand again = retry.orElseThrow(
                 () -> new HttpRefusal(409, "there is nothing to try again: no work of this session has failed"));
@@ -59,7 +59,7 @@ final class Work {
     }
 
     /// @param again does the same after the errand has failed at any point
-    /// @throws Refusal 409 if other work is in progress
+    /// @throws HttpRefusal 409 if other work is in progress
     synchronized void begin(Errand errand, Errand again) throws HttpRefusal {
         if (!state.isEmpty()) {
             throw new HttpRefusal(409, "this session is being changed: %s".formatted(note));

@@ -34,14 +34,14 @@ public final class Gate {
         return guard.isLocal(call.exchange());
     }
 
-    /// @throws Refusal 401 unless the caller is a teacher
+    /// @throws HttpRefusal 401 unless the caller is a teacher
     public void requireTeacher(Call call) throws IOException {
         if (role(call) != VisitorRole.TEACHER) {
             throw new HttpRefusal(401, "only a teacher may do this: use the link that panal play printed");
         }
     }
 
-    /// @throws Refusal 401 if the caller may not create sessions
+    /// @throws HttpRefusal 401 if the caller may not create sessions
     public void requireMember(Call call) throws IOException {
         if (!role(call).mayMakeSessions()) {
             throw new HttpRefusal(401, "this playground belongs to somebody else: ask its owner for a link");

@@ -22,7 +22,7 @@ public final class SessionTerminals implements Closeable {
 
     /// The terminal with this name. The first caller starts it.
     ///
-    /// @throws Refusal 409 if there are too many
+    /// @throws HttpRefusal 409 if there are too many
     public Terminal open(String name, Command command, Terminal.Size size) throws IOException {
         synchronized (open) {
             Terminal there = open.get(name);

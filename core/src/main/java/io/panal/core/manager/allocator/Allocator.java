@@ -54,7 +54,7 @@ public final class Allocator {
     ///
     /// @return when to try again, if that room is used up or a network has no free address for the service
     public Plan service(Id<Service> id) {
-        Plan.Draftsman plan = turn.plan();
+        Plan.Builder plan = turn.plan();
         turn.view().services().find(id).ifPresent(service -> {
             Service.Endpoint given = endpoint(service, plan);
             if (given.equals(service.endpoint())) {
@@ -69,7 +69,7 @@ public final class Allocator {
         return plan.plan();
     }
 
-    private Service.Endpoint endpoint(Service service, Plan.Draftsman plan) {
+    private Service.Endpoint endpoint(Service service, Plan.Builder plan) {
         View view = turn.view();
         ServiceSpec spec = service.spec();
         List<Id<Network>> networks = Attachments.wantedBy(service, view);

@@ -44,7 +44,8 @@ public final class Dispatcher {
 
     private static final String SILENT = "heartbeat failure";
 
-    /// A new leader allows this time for each node's TLS handshake and reports, because all nodes connect at once. It
+    /// A new leader allows this time for each node's TLS handshake and reports, because all nodes connect at
+    /// once. It
     /// exceeds the default of three heartbeats from 500 nodes on.
     private static final Duration RECONNECTION = Duration.ofMillis(30);
 
@@ -140,7 +141,7 @@ public final class Dispatcher {
     }
 
     /// @return whether the session is the node's present one
-    public boolean beaten(Id<Node> node, String session, Instant now) {
+    public boolean heartbeatReceived(Id<Node> node, String session, Instant now) {
         boolean isCurrent = isCurrent(node, session);
         if (isCurrent) {
             heard(node, now);

@@ -22,7 +22,7 @@ final class Global {
     private Global() {}
 
     static Plan reconcile(Service service, NavigableMap<Slot.Key, Slot> slots, Turn turn, Restarts restarts) {
-        Plan.Draftsman plan = turn.plan();
+        Plan.Builder plan = turn.plan();
         giveUpExcluded(service, slots.values(), turn.view(), plan);
         for (Node node : eligible(service, turn.view())) {
             Slot.Key key = Slot.Key.on(node);
@@ -35,7 +35,7 @@ final class Global {
         return plan.plan();
     }
 
-    private static void giveUpExcluded(Service service, Collection<Slot> slots, View view, Plan.Draftsman plan) {
+    private static void giveUpExcluded(Service service, Collection<Slot> slots, View view, Plan.Builder plan) {
         Revision revision = view.revisions().require(service.revision());
         List<Constraint> constraints = Constraint.of(revision.spec());
         for (Slot slot : slots) {

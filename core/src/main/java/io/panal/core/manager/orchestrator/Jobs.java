@@ -64,7 +64,7 @@ final class Jobs {
     }
 
     static Plan replicated(Service service, Mode.ReplicatedJob job, Turn turn) {
-        Plan.Draftsman plan = turn.plan();
+        Plan.Builder plan = turn.plan();
         NavigableMap<Long, NavigableMap<Slot.Key, Slot>> iterations = iterations(service, turn.view(), plan);
         if (hasBegun(service)) {
             iterations.forEach((iteration, slots) -> {
@@ -76,7 +76,8 @@ final class Jobs {
         return plan.plan();
     }
 
-    /// A former iteration ends if something of it was given up, if it is from before an update, or if the reaper has
+    /// A former iteration ends if something of it was given up, if it is from before an update, or if the
+    /// reaper has
     /// begun to delete it, which it does from the first slot on.
     private static boolean continues(NavigableMap<Slot.Key, Slot> slots, Service service) {
         return !slots.isEmpty()
@@ -90,7 +91,7 @@ final class Jobs {
 
     private record Iteration(Service service, Mode.ReplicatedJob job, long number) {}
 
-    private static void fill(Iteration iteration, NavigableMap<Slot.Key, Slot> slots, Turn turn, Plan.Draftsman plan) {
+    private static void fill(Iteration iteration, NavigableMap<Slot.Key, Slot> slots, Turn turn, Plan.Builder plan) {
         long total = total(iteration.job());
         long atOnce = iteration.job().maxConcurrent().orElse(total);
         long running = slots.values().stream()
@@ -108,7 +109,7 @@ final class Jobs {
     /// Keeps one task on each node that existed when the iteration started. If a node was drained or restarted and
     /// lost its task, it gets another one.
     static Plan global(Service service, Turn turn, Restarts restarts) {
-        Plan.Draftsman plan = turn.plan();
+        Plan.Builder plan = turn.plan();
         long present = iteration(service);
         NavigableMap<Slot.Key, Slot> slots =
                 iterations(service, turn.view(), plan).getOrDefault(present, new TreeMap<>());
@@ -130,7 +131,7 @@ final class Jobs {
 
     /// The iterations that continue, including the present one. The tasks of all others are stopped.
     private static NavigableMap<Long, NavigableMap<Slot.Key, Slot>> iterations(
-            Service service, View view, Plan.Draftsman plan) {
+            Service service, View view, Plan.Builder plan) {
         Optional<Overlap> overlap = service.spec().extensions().schedule().map(Schedule::whileItRuns);
         boolean isAllowed = overlap.filter(Overlap.ALLOW::equals).isPresent();
         NavigableMap<Long, List<Task>> ongoing = new TreeMap<>();
@@ -152,7 +153,7 @@ final class Jobs {
     }
 
     /// Stops running tasks. Tasks that have ended stay as the history of a job with a schedule.
-    private static void giveUp(List<Task> former, Plan.Draftsman plan) {
+    private static void giveUp(List<Task> former, Plan.Builder plan) {
         for (Task task : former) {
             if (task.isLive() && plan.hasRoom()) {
                 if (task.isAssigned()) {

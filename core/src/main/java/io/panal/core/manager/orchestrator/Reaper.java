@@ -25,7 +25,7 @@ final class Reaper {
 
     static Plan reconcile(Id<Service> service, Collection<Task> tasks, Collection<Slot> slots, Turn turn) {
         View view = turn.view();
-        Plan.Draftsman plan = turn.plan();
+        Plan.Builder plan = turn.plan();
         for (Task task : tasks) {
             if (task.desiredState().compareTo(TaskState.REMOVE) >= 0
                     && (task.isEnded() || !task.isAssigned())
@@ -74,7 +74,7 @@ final class Reaper {
         return known;
     }
 
-    private static void forget(Slot slot, long kept, Optional<Instant> updating, Plan.Draftsman plan, View view) {
+    private static void forget(Slot slot, long kept, Optional<Instant> updating, Plan.Builder plan, View view) {
         if (slot.tasks().size() == 1 && slot.wanted().size() == 1) {
             return;
         }
@@ -114,7 +114,7 @@ final class Reaper {
     /// Must run after tasks were deleted.
     static Plan revisions(Id<Service> service, Turn turn) {
         View view = turn.view();
-        Plan.Draftsman plan = turn.plan();
+        Plan.Builder plan = turn.plan();
         for (Revision revision : view.revisionsOf(service)) {
             boolean isCurrent = view.services()
                     .find(service)

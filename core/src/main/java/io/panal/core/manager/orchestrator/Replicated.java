@@ -27,7 +27,7 @@ final class Replicated {
     private Replicated() {}
 
     static Plan reconcile(Service service, long replicas, Turn turn) {
-        Plan.Draftsman plan = turn.plan();
+        Plan.Builder plan = turn.plan();
         Numbers taken = turn.view().countOf(service.id()).taken();
         if (taken.count() < replicas) {
             open(service, replicas - taken.count(), taken, turn, plan);
@@ -39,7 +39,7 @@ final class Replicated {
     }
 
     /// Uses the lowest free slot numbers first, like Swarm.
-    private static void open(Service service, long missing, Numbers taken, Turn turn, Plan.Draftsman plan) {
+    private static void open(Service service, long missing, Numbers taken, Turn turn, Plan.Builder plan) {
         long number = 0;
         for (int opened = 0; opened < missing && plan.hasRoom(); opened++) {
             number = taken.free(number + 1, Integer.MAX_VALUE).orElseThrow();
@@ -63,7 +63,7 @@ final class Replicated {
     }
 
     /// Stops tasks permanently. Deletes tasks without a node immediately.
-    static void close(Collection<Task> tasks, Plan.Draftsman plan) {
+    static void close(Collection<Task> tasks, Plan.Builder plan) {
         for (Task task : tasks) {
             if (!plan.hasRoom()) {
                 return;

@@ -36,7 +36,7 @@ final class Restarts {
 
     /// Stops the tasks of a slot that have ended or may not stay, and creates a replacement if the restart policy
     /// allows it.
-    void settle(Service service, Slot slot, Plan.Draftsman plan) {
+    void settle(Service service, Slot slot, Plan.Builder plan) {
         List<Task> over = new ArrayList<>();
         for (Task task : slot.wanted()) {
             if (!isDone(service, task) && (placement.isMisplaced(task) || isOver(task, plan))) {
@@ -62,7 +62,7 @@ final class Restarts {
 
     /// If a replacement ends before its delay is over, it keeps its slot until then. Otherwise a task that fails
     /// during its preparation would be replaced again and again without delay.
-    private boolean isOver(Task task, Plan.Draftsman plan) {
+    private boolean isOver(Task task, Plan.Builder plan) {
         Instant start = startOf(task);
         if (task.isEnded() && start.isAfter(turn.now())) {
             plan.askAt(start);
@@ -84,7 +84,7 @@ final class Restarts {
                 && left.stream().noneMatch(task -> task.origin().revision().equals(current));
     }
 
-    private void replace(Service service, Slot slot, Task lost, Plan.Draftsman plan) {
+    private void replace(Service service, Slot slot, Task lost, Plan.Builder plan) {
         boolean isHomeless = slot.key().isNode() && placement.isMisplaced(lost);
         if (isHomeless || !allows(lost)) {
             return;
@@ -143,7 +143,7 @@ final class Restarts {
 
     /// Changes the desired state of replacements from `ready` to `running` after their delay, when their
     /// predecessors have ended.
-    void promote(Service service, Slot slot, Plan.Draftsman plan) {
+    void promote(Service service, Slot slot, Plan.Builder plan) {
         for (Task task : slot.tasks()) {
             if (task.desiredState() != TaskState.READY) {
                 continue;

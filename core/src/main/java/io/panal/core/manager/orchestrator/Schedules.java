@@ -41,7 +41,7 @@ final class Schedules {
             // The leader that accepted the job may have known newer time zones. Its runs count as missed.
             return Plan.NOTHING;
         }
-        Plan.Draftsman plan = turn.plan();
+        Plan.Builder plan = turn.plan();
         Instant shown = turn.shown();
         JobStatus status = service.jobStatus().get();
         Instant settled = status.settledUntil()

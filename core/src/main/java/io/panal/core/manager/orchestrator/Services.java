@@ -41,7 +41,7 @@ public final class Services {
     public static void reconcile(Agenda.Look look, Turn turn, Agenda agenda) {
         Id<Service> id = look.service();
         if (turn.view().services().find(id).isEmpty()) {
-            Plan.Draftsman end = turn.plan();
+            Plan.Builder end = turn.plan();
             Replicated.close(tasks(look, turn.view()), end);
             Plan ending = end.plan();
             turn.apply(ending);
@@ -104,12 +104,12 @@ public final class Services {
     }
 
     private interface Care {
-        void take(Restarts restarts, Slot slot, Plan.Draftsman plan);
+        void take(Restarts restarts, Slot slot, Plan.Builder plan);
     }
 
     /// If one slot must be examined again later, the others need not be.
     private Plan each(NavigableMap<Slot.Key, Slot> present, Care care) {
-        Plan.Draftsman plan = turn.plan();
+        Plan.Builder plan = turn.plan();
         Restarts restarts = new Restarts(turn.view(), turn);
         for (Slot slot : present.values()) {
             int asked = plan.asked();

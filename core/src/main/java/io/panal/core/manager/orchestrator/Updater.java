@@ -35,7 +35,7 @@ final class Updater {
     private final View view;
     private final Turn turn;
     private final Outdated outdated;
-    private final Plan.Draftsman plan;
+    private final Plan.Builder plan;
 
     /// The progress of an update in one slot.
     ///

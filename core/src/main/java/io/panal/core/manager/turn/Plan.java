@@ -22,14 +22,14 @@ public record Plan(List<Change> changes, Optional<Instant> askAgain) {
     /// Collects the changes of a plan.
     ///
     /// If the turn has no room for more changes, the step must stop, and continues in the next turn.
-    public static final class Draftsman {
+    public static final class Builder {
         private final int room;
         private final Instant now;
         private final List<Change> changes = new ArrayList<>();
         private Optional<Instant> askAgain = Optional.empty();
         private int asked;
 
-        Draftsman(int room, Instant now) {
+        Builder(int room, Instant now) {
             this.room = room;
             this.now = now;
         }

@@ -90,8 +90,8 @@ public final class Turn {
         }
     }
 
-    public Plan.Draftsman plan() {
-        return new Plan.Draftsman(Math.max(0, limits.batchChanges() - draft.size() - weight), now());
+    public Plan.Builder plan() {
+        return new Plan.Builder(Math.max(0, limits.batchChanges() - draft.size() - weight), now());
     }
 
     /// Counts a large object like several changes.

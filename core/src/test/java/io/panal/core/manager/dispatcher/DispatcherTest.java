@@ -49,7 +49,7 @@ class DispatcherTest {
         report(LOUD, Limits.DEFAULT.waitingReports());
         report(OTHER, 1);
 
-        assertThat(dispatcher.beaten(OTHER, "of other", NOW)).isTrue();
-        assertThat(dispatcher.beaten(LOUD, "of loud", NOW)).isFalse();
+        assertThat(dispatcher.heartbeatReceived(OTHER, "of other", NOW)).isTrue();
+        assertThat(dispatcher.heartbeatReceived(LOUD, "of loud", NOW)).isFalse();
     }
 }

@@ -77,7 +77,7 @@ public final class RemoteTasks {
     /// Answers a request about a task's container on another node.
     ///
     /// @return false if the request is about something else
-    /// @throws Refusal if the task's node does not answer
+    /// @throws HttpRefusal if the task's node does not answer
     public boolean answer(Exchange exchange) throws IOException {
         Optional<Destination> destination = destination(exchange);
         if (destination.isEmpty()) {

@@ -85,7 +85,7 @@ public final class VolumeCalls {
         JsonBodies.json(call, 201, shown(own.ensure(wish, body.labels())));
     }
 
-    /// @throws Refusal if such a volume is impossible
+    /// @throws HttpRefusal if such a volume is impossible
     private Volumes.Volume require(String name) throws IOException {
         return volumes.find(name).orElseThrow(() -> new HttpRefusal(404, "get %s: no such volume".formatted(name)));
     }

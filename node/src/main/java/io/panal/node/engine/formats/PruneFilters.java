@@ -21,7 +21,7 @@ import java.util.Optional;
 public record PruneFilters(Filters filters, Optional<Instant> until) {
 
     /// @param more keys that are accepted beside `label`, `label!` and `until`
-    /// @throws Refusal for an unreadable time; nothing is removed then
+    /// @throws HttpRefusal for an unreadable time; nothing is removed then
     public static PruneFilters of(Query query, Instant now, String... more) throws HttpRefusal {
         List<String> accepted = new ArrayList<>(List.of("label", "label!", "until"));
         accepted.addAll(List.of(more));

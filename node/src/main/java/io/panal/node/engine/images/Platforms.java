@@ -29,7 +29,7 @@ public final class Platforms {
                 image.configuration().operatingSystem(), image.configuration().architecture(), "");
     }
 
-    /// @throws Refusal 404, after which Docker's client pulls the image again
+    /// @throws HttpRefusal 404, after which Docker's client pulls the image again
     public static void check(Call call, StoredImage image, String name) throws HttpRefusal {
         Optional<Platform> asked = asked(call);
         Platform own = of(image);

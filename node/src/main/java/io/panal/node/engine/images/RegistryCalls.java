@@ -83,7 +83,7 @@ public final class RegistryCalls {
         JsonBodies.json(call, 200, node);
     }
 
-    /// @throws Refusal if the text is no reference
+    /// @throws HttpRefusal if the text is no reference
     public static Reference reference(String text) throws HttpRefusal {
         try {
             return Reference.parse(text);

@@ -11,7 +11,7 @@ final class RequestedPlatforms {
     private RequestedPlatforms() {}
 
     /// @param name the image's name for messages
-    /// @throws Refusal 404 with dockerd's message if the image has another platform
+    /// @throws HttpRefusal 404 with dockerd's message if the image has another platform
     static void require(StoredImage image, String name, Iterable<PlatformSpec> wanted) throws HttpRefusal {
         for (PlatformSpec each : wanted) {
             if (!platform(each).runs(own(image))) {
@@ -23,7 +23,7 @@ final class RequestedPlatforms {
         }
     }
 
-    /// @throws Refusal 400 if the platform is incomplete
+    /// @throws HttpRefusal 400 if the platform is incomplete
     static Platform platform(PlatformSpec wanted) throws HttpRefusal {
         if (wanted.os().isEmpty() || wanted.architecture().isEmpty()) {
             throw new HttpRefusal(400, "both OS and Architecture must be provided");
@@ -36,7 +36,7 @@ final class RequestedPlatforms {
                 image.configuration().operatingSystem(), image.configuration().architecture(), "");
     }
 
-    /// @throws Refusal 400 for more than one platform: API versions before 1.52 do not have that, and this host
+    /// @throws HttpRefusal 400 for more than one platform: API versions before 1.52 do not have that, and this host
     ///   stores only one
     static void refuseSeveral(List<PlatformSpec> wanted, boolean isKnown) throws HttpRefusal {
         if (wanted.size() > 1) {

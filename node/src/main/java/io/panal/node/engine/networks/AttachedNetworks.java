@@ -93,7 +93,7 @@ public final class AttachedNetworks {
     ///
     /// A worker cannot check names of the swarm's networks; it accepts them until a manager answers.
     ///
-    /// @throws Refusal if there is none
+    /// @throws HttpRefusal if there is none
     String required(String text) throws IOException {
         Optional<String> here = networks.here(text).map(LocalNetwork::name);
         Optional<String> known = here.or(() -> networks.attachments()

@@ -14,7 +14,7 @@ final class NetworkBodies {
 
     private NetworkBodies() {}
 
-    /// @throws Refusal with dockerd's message
+    /// @throws HttpRefusal with dockerd's message
     static NetworkRequest own(CreateNetwork body) throws HttpRefusal {
         refuseOtherDrivers(body.driver());
         if (body.kind().ingress()) {
