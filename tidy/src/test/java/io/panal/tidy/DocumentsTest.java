@@ -9,6 +9,8 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// The documents hold together.
 class DocumentsTest {
@@ -48,6 +50,23 @@ class DocumentsTest {
                     .as(named.group())
                     .isTrue();
         });
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"findings", "docs/decisions"})
+    void anIndexListsEveryEntry(String name) {
+        Path index = Sources.ROOT.resolve(name).resolve("README.md");
+        List<String> listed = LINK.matcher(String.join("\n", Sources.lines(index)))
+                .results()
+                .map(link -> link.group(1))
+                .toList();
+        List<String> entries = Sources.ending("").stream()
+                .filter(file -> file.getParent().equals(index.getParent()) && !file.equals(index))
+                .map(file -> file.getFileName().toString())
+                .toList();
+
+        assertThat(entries).isNotEmpty();
+        assertThat(listed).containsAll(entries);
     }
 
     /// A page and its translation tell the same commands; what is said beside them is each language's own.
