@@ -106,7 +106,8 @@ record FileVersions(Map<ObjectKind, Map<String, FileVersion>> held) {
         return file.text("Data").isEmpty() || isSecretOf(engine, object, file);
     }
 
-    /// The API never returns a secret's content, but it refuses an update that would change it. The outdated version
+    /// The API never returns a secret's content, but it refuses an update that would change it. The outdated
+    /// version
     /// number makes sure that nothing is updated.
     private static boolean isSecretOf(EngineClient engine, JsonObject secret, JsonObject file) throws IOException {
         RequestPath query = RequestPath.of("/secrets/", secret.text("ID"), "/update")

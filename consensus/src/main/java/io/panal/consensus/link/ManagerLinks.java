@@ -105,7 +105,8 @@ public final class ManagerLinks implements AutoCloseable {
         return JoiningInformation.decode(Base64.getDecoder().decode(granted));
     }
 
-    /// Asks the leader to add this node to the log's members; finds the leader through the given manager. If the data
+    /// Asks the leader to add this node to the log's members; finds the leader through the given manager. If
+    /// the data
     /// keys have changed since this node was introduced, requests them again.
     ///
     /// @param limit how long to wait while nothing arrives; receiving a large state may take much longer

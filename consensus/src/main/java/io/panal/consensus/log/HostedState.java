@@ -66,7 +66,8 @@ final class HostedState extends BaseStateMachine {
 
     /// Keeps as many snapshots as the cluster's present settings say.
     private final class KeptSnapshots extends SimpleStateMachineStorage {
-        /// Whether there is certainly no snapshot: none was found at the start, and none has been written since.
+        /// Whether there is certainly no snapshot: none was found at the start, and none has been written
+        /// since.
         private volatile boolean isEmpty;
         /// A snapshot that has replaced a damaged one at the same index; Ratis would keep the former digest.
         private volatile Optional<SingleFileSnapshotInfo> rewritten = Optional.empty();
@@ -234,7 +235,8 @@ final class HostedState extends BaseStateMachine {
         }
     }
 
-    /// Puts a written draft in the place of the newest snapshot, if both have the same index. Ratis takes no snapshot
+    /// Puts a written draft in the place of the newest snapshot, if both have the same index. Ratis takes no
+    /// snapshot
     /// then.
     void rewriteIfUnchanged(SnapshotDraft written) throws IOException {
         SingleFileSnapshotInfo latest = storage.getLatestSnapshot();

@@ -140,7 +140,6 @@ public record TaskNetwork(
             extraHosts = List.copyOf(extraHosts);
             links = List.copyOf(links);
         }
-
     }
 
     /// An additional name, only for this task, of whatever has the name `target` in a network.

@@ -86,7 +86,12 @@ class BridgeNamesTest {
         var chosen = new TaskNetwork.Attachment(
                 "app", "10.20.0.4/24", List.of("three"), List.of(), List.of(), "02:42:ac:11:00:99", 7, "inner0");
         TaskNetwork task = new TaskNetwork(
-                "run-3", "three", List.of(chosen), List.of(), false, new TaskNetwork.Names(List.of(), List.of(), List.of(), List.of(), links));
+                "run-3",
+                "three",
+                List.of(chosen),
+                List.of(),
+                false,
+                new TaskNetwork.Names(List.of(), List.of(), List.of(), List.of(), links));
         TaskPlan three = TaskPlan.of(task, Optional.empty(), BridgeNamesTest::find, Optional.empty());
         new TaskPlanFile(directory.resolve("three")).write(three);
 
