@@ -6,7 +6,7 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 import io.panal.consensus.link.ByteStream;
 import io.panal.core.store.View;
-import io.panal.node.engine.cluster.TaskNamesTest;
+import io.panal.node.engine.cluster.PlacedTasks;
 import io.panal.node.engine.formats.LogFrames;
 import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
@@ -68,7 +68,7 @@ class HostileWorkerTest {
     private static final class WithTasks extends NoSwarm {
         @Override
         public Optional<View> copy() {
-            return Optional.of(TaskNamesTest.VIEW);
+            return Optional.of(PlacedTasks.VIEW);
         }
     }
 
