@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /// Checks a host's clock, disk and programs.
 final class HostChecks {
@@ -12,6 +14,14 @@ final class HostChecks {
 
     private static final Map<String, String> PROGRAMS =
             new TreeMap<>(Map.of("containerd", "containerd", "runc", "runc", "nft", "nftables", "ip", "iproute2"));
+
+    private static final Pattern RUNC = Pattern.compile("runc version (\\S+)");
+
+    /// runc's advisories of 5 November 2025, fixed in 1.2.8, 1.3.3 and 1.4.0-rc.3.
+    private static final List<String> ESCAPES = List.of("CVE-2025-31133", "CVE-2025-52565", "CVE-2025-52881");
+
+    private static final String UNSAFE_RUNC =
+            "(0|1\\.[01]|1\\.2\\.[0-7]|1\\.3\\.[0-2]|1\\.4\\.0[-~]rc\\.?[12])(\\D.*)?";
 
     private HostChecks() {}
 
@@ -61,6 +71,28 @@ final class HostChecks {
                 findings.add(new Finding("the program %s is missing".formatted(program), "apt-get install " + debian));
             }
         });
+        findings.addAll(runc(host));
         return findings;
+    }
+
+    /// Distributions add fixes to old versions. Only their changelog can tell, and only if it names the advisory.
+    private static List<Finding> runc(InspectedHost host) {
+        String said = host.run("runc", "--version").out()
+                + host.run("/usr/sbin/runc", "--version").out();
+        Matcher version = RUNC.matcher(said);
+        if (!version.find() || !version.group(1).matches(UNSAFE_RUNC)) {
+            return List.of();
+        }
+        String changes =
+                host.run("zcat", "/usr/share/doc/runc/changelog.Debian.gz").out();
+        List<String> open =
+                ESCAPES.stream().filter(each -> !changes.contains(each)).toList();
+        return open.isEmpty()
+                ? List.of()
+                : List.of(
+                        new Finding(
+                                "runc %s lets a hostile image or container escape to this host (%s), unless your distribution has added the fixes without naming them"
+                                        .formatted(version.group(1), String.join(", ", open)),
+                                "install runc 1.2.8, 1.3.3, 1.4.0 or a later one of these series; until then, run only images that you trust"));
     }
 }

@@ -11,6 +11,8 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /// Tests each check with a host that has the problem, and with one that does not.
 class HostChecksTest {
@@ -84,6 +86,27 @@ class HostChecksTest {
         programs.put("df -P -i", new InspectedHost.Outcome(0, DISK.formatted(99)));
         programs.put("df -P", new InspectedHost.Outcome(0, DISK.formatted(40)));
         isCured(HostChecks.disk(host, "/var/lib/panal"), "99 % of the inodes", "docker system prune");
+    }
+
+    @ParameterizedTest(name = "runc {0} with the changelog \"{1}\": {2} findings")
+    @CsvSource(delimiter = '|', textBlock = """
+            1.1.5+ds1      | CVE-2024-21626                               | 1
+            1.1.15+ds1     | CVE-2025-31133                               | 1
+            1.1.15+ds1     | CVE-2025-31133 CVE-2025-52565 CVE-2025-52881 | 0
+            1.2.7          | none                                         | 1
+            1.2.8          | none                                         | 0
+            1.2.10         | none                                         | 0
+            1.3.2-0ubuntu1 | none                                         | 1
+            1.3.3          | none                                         | 0
+            1.4.0-rc.2     | none                                         | 1
+            1.4.0          | none                                         | 0
+            1.10.0         | none                                         | 0
+            """)
+    void aRuncWithKnownEscapesIsFound(String version, String changelog, int findings) {
+        programs.put("runc", new InspectedHost.Outcome(0, "runc version %s\nspec: 1.0.2\n".formatted(version)));
+        programs.put("zcat", new InspectedHost.Outcome(0, changelog));
+
+        assertThat(HostChecks.programs(host)).hasSize(findings);
     }
 
     @Test
