@@ -2,6 +2,7 @@ package io.panal.program;
 
 import io.panal.cli.Cli;
 import io.panal.cli.command.Session;
+import io.panal.kernel.system.FileTrees;
 import io.panal.kernel.time.Deadline;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -18,7 +19,6 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Stream;
 
 /// A daemon in its own process and directory, used through docker's commands.
 final class RehearsedDaemon implements AutoCloseable {
@@ -103,7 +103,7 @@ final class RehearsedDaemon implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         endContainerd(place.resolve("run").resolve("containerd").resolve("containerd.pid"));
-        delete();
+        FileTrees.delete(place);
     }
 
     private static void endContainerd(Path pidFile) throws IOException {
@@ -113,16 +113,6 @@ final class RehearsedDaemon implements AutoCloseable {
             if (containerd.isPresent() && containerd.get().destroyForcibly()) {
                 boolean _ = holds(START_PATIENCE, () -> !containerd.get().isAlive());
             }
-        }
-    }
-
-    private void delete() throws IOException {
-        List<Path> found;
-        try (Stream<Path> all = Files.walk(place)) {
-            found = new ArrayList<>(all.toList());
-        }
-        for (Path path : found.reversed()) {
-            boolean _ = Files.deleteIfExists(path);
         }
     }
 }

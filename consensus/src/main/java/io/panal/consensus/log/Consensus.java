@@ -4,6 +4,7 @@ import io.panal.consensus.identity.EncryptionKey;
 import io.panal.core.member.LogAdmission;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import io.panal.kernel.system.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -89,7 +90,7 @@ public final class Consensus implements AutoCloseable {
             ConsensusSettings settings, JoiningInformation introduction, StateAndListener hosted, SecurePort port)
             throws IOException {
         new DiskRoom(settings.directory()).refuseShortage();
-        MemberFiles.erase(settings.directory());
+        FileTrees.delete(settings.directory());
         KeyRing keys = KeyRing.begin(settings, introduction.keys());
         new Generation(introduction.generation()).save(settings);
         var consensus = new Consensus(settings, keys, hosted, port, new Entry(false, introduction.members()));
@@ -115,7 +116,8 @@ public final class Consensus implements AutoCloseable {
         generation.next(settings, MemberChanges.peer(self()), term, index);
     }
 
-    /// Moves a closed log away after the swarm was recreated without it; replaces a log that was moved there before.
+    /// Moves a closed log away after the swarm was recreated without it; replaces a log that was moved there
+    /// before.
     ///
     /// @param by the new generation
     public static void putAside(Path directory, Path aside, long by) throws IOException {
@@ -126,7 +128,7 @@ public final class Consensus implements AutoCloseable {
     /// Moves a closed log away, if there is one; replaces a log that was moved there before.
     public static void moveAway(Path directory, Path aside) throws IOException {
         if (Files.exists(directory)) {
-            MemberFiles.erase(aside);
+            FileTrees.delete(aside);
             Files.move(directory, aside);
         }
     }
@@ -137,7 +139,7 @@ public final class Consensus implements AutoCloseable {
     /// @return false if there is none
     public static boolean bringBack(ConsensusSettings settings, Path aside) throws IOException {
         if (exists(aside) && !exists(settings.directory())) {
-            MemberFiles.erase(settings.directory());
+            FileTrees.delete(settings.directory());
             Files.move(aside, settings.directory());
         }
         return Generation.regain(settings);
@@ -156,7 +158,7 @@ public final class Consensus implements AutoCloseable {
 
     /// Deletes the log; this member must be closed.
     public static void erase(Path directory) throws IOException {
-        MemberFiles.erase(directory);
+        FileTrees.delete(directory);
     }
 
     /// How the membership begins.
@@ -307,7 +309,8 @@ public final class Consensus implements AutoCloseable {
         return proofs.isGiven(limit);
     }
 
-    /// Tells the followers at once what is committed, because one of them waits for it. Otherwise they learn it with
+    /// Tells the followers at once what is committed, because one of them waits for it. Otherwise they learn it
+    /// with
     /// the next entry, or after 10 ms.
     public void announceCommits() {
         division().ifPresent(own -> notes.hurry(own.getRaftLog().getLastCommittedIndex()));
@@ -462,7 +465,8 @@ public final class Consensus implements AutoCloseable {
         keys.change(known -> known.and(again.keys()));
     }
 
-    /// Replaces the data key by one for this purpose, and deletes everything that was encrypted with the former from
+    /// Replaces the data key by one for this purpose, and deletes everything that was encrypted with the former
+    /// from
     /// all disks. The present leader does it, as soon as each member has received the key, including those that are
     /// down now.
     ///

@@ -2,6 +2,7 @@ package io.panal.consensus.log;
 
 import static java.lang.System.Logger.Level.INFO;
 
+import io.panal.kernel.system.FileTrees;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.FileInputStream;
@@ -118,7 +119,7 @@ final class HostedState extends BaseStateMachine {
     void deletePartialSnapshots() {
         try {
             if (received.isPresent()) {
-                MemberFiles.erase(received.get());
+                FileTrees.delete(received.get());
             }
         } catch (IOException failed) {
             LOG.log(INFO, () -> "could not delete an incomplete snapshot; the next attempt does it reason=" + failed);

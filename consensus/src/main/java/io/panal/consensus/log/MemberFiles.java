@@ -7,12 +7,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/// A member's files as a whole: whether they exist, the member's name, and their deletion.
+/// A member's files as a whole: whether they exist, their size, and the member's name.
 final class MemberFiles {
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -28,19 +26,6 @@ final class MemberFiles {
         return inside == null
                 ? place.length()
                 : Stream.of(inside).mapToLong(MemberFiles::bytes).sum();
-    }
-
-    static void erase(Path directory) throws IOException {
-        if (!Files.exists(directory)) {
-            return;
-        }
-        List<Path> found;
-        try (Stream<Path> all = Files.walk(directory)) {
-            found = new ArrayList<>(all.toList());
-        }
-        for (Path path : found.reversed()) {
-            Files.delete(path);
-        }
     }
 
     /// Returns the member's name; creates it on the first call. An emptied log never returns under its former name.

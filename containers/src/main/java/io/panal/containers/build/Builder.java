@@ -1,5 +1,6 @@
 package io.panal.containers.build;
 
+import io.panal.containers.store.Accounts;
 import io.panal.containers.store.StoredImage;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -32,6 +33,8 @@ public final class Builder {
             Globs.Exclusions.class,
             AddedArchives.class,
             FileSet.Placed.class,
+            FileSet.Slice.class,
+            Accounts.none().getClass(),
             BuildException.class);
 
     private static final int LARGEST_TEXT_BYTES = 16 << 20;

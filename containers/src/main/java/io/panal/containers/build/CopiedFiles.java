@@ -66,6 +66,7 @@ record CopiedFiles(List<Source> sources, Manner manner) {
                     hash.update(FileNames.bytes(entry.owner() + "\n"));
                 }
                 if (isFile(entry)) {
+                    hash.update(FileNames.bytes(entry.capabilities()));
                     files.update(hash, each.getValue());
                 }
             }
@@ -136,20 +137,16 @@ record CopiedFiles(List<Source> sources, Manner manner) {
         }
 
         void put(String target, FileSet files, FileSet.Placed file) throws IOException {
-            TarEntry entry = chmod.applied(owner.map(file.entry()::ownedBy).orElse(file.entry()));
+            TarEntry source = files.standalone(file);
+            TarEntry entry = chmod.applied(owner.map(source::ownedBy).orElse(source));
             Path there = FileNames.path(target);
             // The link must remain, because a new directory would hide the files of the one that it leads to.
             if (entry.kind() == TarEntry.Kind.DIRECTORY && Files.isSymbolicLink(there) && Files.isDirectory(there)) {
                 return;
             }
             String name = places.of(target).substring(1);
-            if (isFile(entry)) {
-                TarEntry written = TarEntry.file(name, entry.mode(), entry.owner(), entry.modified(), files.size(file));
-                try (InputStream content = files.content(file)) {
-                    layer.add(written, content);
-                }
-            } else {
-                layer.add(entry.called(name));
+            try (InputStream content = files.content(file)) {
+                layer.add(entry.called(name), content);
             }
         }
     }

@@ -1,6 +1,7 @@
 package io.panal.containers.build;
 
 import io.panal.images.archive.FileNames;
+import io.panal.images.archive.ListBudget;
 import io.panal.images.archive.TarEntry;
 import io.panal.images.archive.TarReader;
 import java.io.BufferedInputStream;
@@ -37,8 +38,11 @@ final class FileSet implements AutoCloseable {
         FileSet set = new FileSet(FileChannel.open(archive));
         try (InputStream in = new BufferedInputStream(Channels.newInputStream(FileChannel.open(archive)), 1 << 16)) {
             TarReader tar = new TarReader(in);
+            var budget = new ListBudget();
             for (Optional<TarEntry> next = tar.next(); next.isPresent(); next = tar.next()) {
                 String path = clean(next.get().name());
+                budget.spend(
+                        path, next.get().name(), next.get().link(), next.get().capabilities());
                 set.files.put(path, new Placed(next.get(), tar.position()));
             }
         } catch (IOException | RuntimeException failed) {
@@ -147,6 +151,18 @@ final class FileSet implements AutoCloseable {
         return new Slice(channel, real.offset(), real.entry().sizeBytes());
     }
 
+    /// The entry of a file for another archive, where a hard link becomes a file of its own.
+    TarEntry standalone(Placed placed) {
+        TarEntry entry = placed.entry();
+        if (entry.kind() != TarEntry.Kind.HARD_LINK) {
+            return entry;
+        }
+        String capabilities =
+                files.getOrDefault(clean(entry.link()), placed).entry().capabilities();
+        return TarEntry.file(entry.name(), entry.mode(), entry.owner(), entry.modified(), size(placed))
+                .capableOf(capabilities);
+    }
+
     /// The size of a file. A hard link has the size of its target.
     long size(Placed placed) {
         Placed target = files.get(clean(placed.entry().link()));
@@ -169,7 +185,7 @@ final class FileSet implements AutoCloseable {
 
     /// Reads a part of a file without changing the channel's position, so that several can be read at the same
     /// time.
-    private static final class Slice extends InputStream {
+    static final class Slice extends InputStream {
         private final FileChannel channel;
         private long at;
         private final long end;

@@ -1,24 +1,30 @@
 package io.panal.containers.build;
 
+import io.panal.containers.plan.ContainersException;
+import io.panal.containers.store.Accounts;
 import io.panal.images.archive.FileNames;
 import io.panal.images.archive.TarEntry;
 import java.io.IOException;
-import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.Map;
+import java.util.List;
 import java.util.Set;
 
 /// Follows links in an image's paths. The calling thread's root must be that of the image.
 ///
 /// If `/bin` is a link, a layer must not contain `/bin/x`, because a directory would then replace the link.
 final class ImagePaths {
-    private static final int LARGEST_FILE_BYTES = 4 << 20;
 
-    private final Map<Path, Path> directories = new HashMap<>();
+    private static final int MOST_LINKS = 40;
+    private static final int LONGEST_PATH = 4096;
+
     private final Set<String> made = new HashSet<>();
+
+    /// The files of one directory mostly follow each other.
+    private Path last = Path.of("/");
+
+    private Path lastReal = last;
 
     /// Whether this is the first call for a path.
     boolean isFirst(String path) {
@@ -39,65 +45,41 @@ final class ImagePaths {
     }
 
     private Path real(Path directory) throws IOException {
-        Path known = directories.get(directory);
-        if (known != null) {
-            return known;
+        if (!directory.equals(last)) {
+            lastReal = real(directory, 0);
+            last = directory;
         }
-        Path parent = directory.getParent();
-        Path real = directory;
-        if (Files.exists(directory)) {
-            real = directory.toRealPath();
-        } else if (parent != null) {
-            real = real(parent).resolve(directory.getFileName());
-        }
-        directories.put(directory, real);
-        return real;
+        return lastReal;
     }
 
-    /// @param text `user[:group]`, names or numbers; empty for root
+    /// Also follows a link whose target does not exist yet, as Docker does.
+    private static Path real(Path path, int links) throws IOException {
+        if (links > MOST_LINKS || path.toString().length() > LONGEST_PATH) {
+            throw new BuildException("a path in the image is too long, or has too many levels of symbolic links");
+        }
+        Path done = Path.of("/");
+        for (int i = 0; i < path.getNameCount(); i++) {
+            Path here = done.resolve(path.getName(i)).normalize();
+            if (Files.isSymbolicLink(here)) {
+                Path target = done.resolve(Files.readSymbolicLink(here));
+                int count = path.getNameCount();
+                return real(i + 1 == count ? target : target.resolve(path.subpath(i + 1, count)), links + 1);
+            }
+            done = here;
+        }
+        return done;
+    }
+
+    /// @param text `user[:group]`, names or numbers; empty for root. A number alone is also the group
     TarEntry.Owner owner(String text) throws IOException {
         if (text.isEmpty()) {
             return TarEntry.Owner.ROOT;
         }
-        String[] parts = text.split(":", 2);
-        String[] user = entry("/etc/passwd", parts[0]);
-        long uid = number(user.length > 2 ? user[2] : parts[0], "user");
-        if (parts.length < 2) {
-            return new TarEntry.Owner(uid, user.length > 3 ? number(user[3], "group") : uid);
+        try {
+            var identity = Accounts.under(Path.of("/")).resolve(text.replaceFirst("^[0-9]+$", "$0:$0"), List.of());
+            return new TarEntry.Owner(identity.uid(), identity.gid());
+        } catch (ContainersException unknown) {
+            throw new BuildException("unable to convert uid/gid chown string to host mapping: " + unknown.text());
         }
-        String[] group = entry("/etc/group", parts[1]);
-        return new TarEntry.Owner(uid, number(group.length > 2 ? group[2] : parts[1], "group"));
-    }
-
-    /// Reads only regular files, because reading a pipe or device might never end.
-    static String text(Path file) throws IOException {
-        if (!Files.isRegularFile(file)) {
-            return "";
-        }
-        try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(LARGEST_FILE_BYTES + 1);
-            if (bytes.length > LARGEST_FILE_BYTES) {
-                throw new BuildException("%s of the image is too large to find names in it".formatted(file));
-            }
-            return FileNames.text(bytes);
-        }
-    }
-
-    private static String[] entry(String file, String name) throws IOException {
-        return text(Path.of(file))
-                .lines()
-                .map(line -> line.split(":", -1))
-                .filter(fields -> fields[0].equals(name))
-                .findFirst()
-                .orElse(new String[0]);
-    }
-
-    private static long number(String text, String what) throws BuildException {
-        if (!text.matches("[0-9]{1,10}")) {
-            throw new BuildException(
-                    "unable to convert uid/gid chown string to host mapping: can't find %s %s: no such %s"
-                            .formatted(what, text, what));
-        }
-        return Long.parseLong(text);
     }
 }

@@ -1,6 +1,7 @@
 package io.panal.containers.build;
 
 import io.panal.containers.store.StoredImage;
+import io.panal.kernel.system.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -109,7 +110,7 @@ final class MountedFiles implements AutoCloseable {
     @Override
     public synchronized void close() throws IOException {
         for (Path files : known.values()) {
-            Repositories.delete(files.resolveSibling(""));
+            FileTrees.delete(files.resolveSibling(""));
         }
     }
 }

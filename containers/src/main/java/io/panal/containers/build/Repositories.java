@@ -2,15 +2,14 @@ package io.panal.containers.build;
 
 import io.panal.containers.lifecycle.FileArchive;
 import io.panal.images.archive.TarWriter;
+import io.panal.kernel.system.FileTrees;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -70,11 +69,11 @@ final class Repositories {
                 throw new BuildException("expected checksum to match %s, got %s".formatted(commit, head));
             }
             if (!keepsHistory) {
-                delete(clone.resolve(".git"));
+                FileTrees.delete(clone.resolve(".git"));
             }
             write(clone, address.directory(), archive);
         } finally {
-            delete(place);
+            FileTrees.delete(place);
         }
     }
 
@@ -152,17 +151,6 @@ final class Repositories {
         private static String beginning(Path file) throws IOException {
             try (InputStream in = Files.newInputStream(file)) {
                 return new String(in.readNBytes(LONGEST_TEXT), StandardCharsets.UTF_8).strip();
-            }
-        }
-    }
-
-    /// Deletes a directory and its content.
-    static void delete(Path directory) throws IOException {
-        if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
-            try (var files = Files.walk(directory)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    Files.deleteIfExists(file);
-                }
             }
         }
     }

@@ -205,7 +205,8 @@ final class Stage {
                 List.of(text),
                 name -> builder.images().written(image, draft, name, layer -> {
                     ImagePaths places = new ImagePaths();
-                    layer.add(TarEntry.directory(places.of(directory).substring(1), 0755, places.owner(user), made));
+                    layer.add(TarEntry.directory(
+                            places.directory(directory).substring(1), 0755, places.owner(user), made));
                 }));
     }
 

@@ -16,6 +16,7 @@ import io.panal.containers.specification.RuntimeProcess;
 import io.panal.containers.specification.RuntimeSpecification;
 import io.panal.containers.store.Accounts;
 import io.panal.containers.store.Containerd;
+import io.panal.kernel.system.FileTrees;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
@@ -95,7 +96,7 @@ final class ContainerWarmUp {
     private void print() throws IOException, InterruptedException {
         var directory = settings.pipes(NOBODY);
         // A daemon may have died during its rehearsal.
-        Directories.delete(directory);
+        FileTrees.delete(directory);
         Files.createDirectories(directory);
         var streams = ProcessStreams.in(directory, "", true, false);
         streams.make();

@@ -76,6 +76,7 @@ final class Creation {
             var kept = new ContainerRecords.Kept(plan, image.digest());
             var createdAt = records.create(kept, specification);
             var mounts = tasks.prepare(plan.id(), top);
+            RootFiles.writable(mounts.getFirst()).coverDevices();
             VolumeCopy.fill(plan, () -> top.isEmpty() ? List.of() : layers.layers(top), volumes, directory);
             CollectorFile.write(directory, plan, image.digest(), createdAt);
             leftovers.unmark(plan.id());

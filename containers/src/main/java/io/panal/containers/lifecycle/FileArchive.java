@@ -6,6 +6,8 @@ import io.panal.images.archive.TarEntry;
 import io.panal.images.archive.TarReader;
 import io.panal.images.archive.TarWriter;
 import io.panal.kernel.system.FileCapabilities;
+import io.panal.kernel.system.FileHandle;
+import io.panal.kernel.system.FileTrees;
 import io.panal.kernel.system.KernelException;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
@@ -13,16 +15,10 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.lang.System.Logger.Level;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.BasicFileAttributes;
-import java.nio.file.attribute.FileTime;
-import java.time.Instant;
-import java.util.Map;
 import java.util.Optional;
 
 /// Writes files to tar archives and unpacks them. The kernel follows links, so call it where the container's root
@@ -36,7 +32,7 @@ public final class FileArchive {
 
     /// Uses all needed classes once, because Java cannot load classes where a container's root is the root.
     /// A second caller waits for the first.
-    static synchronized void rehearse() throws IOException {
+    public static synchronized void rehearse() throws IOException {
         if (isRehearsed) {
             return;
         }
@@ -57,47 +53,36 @@ public final class FileArchive {
                 directory,
                 true,
                 Optional.of(TarEntry.Owner.ROOT));
-        Directories.delete(directory);
+        FileTrees.delete(directory);
         isRehearsed = true;
     }
 
     /// The archive entry that describes a file.
     ///
     /// @param name of the entry
-    public static TarEntry entry(Path file, String name) throws IOException {
-        Map<String, Object> facts =
-                Files.readAttributes(file, "unix:mode,uid,gid,size,lastModifiedTime,rdev", LinkOption.NOFOLLOW_LINKS);
-        int mode = fact(facts, "mode", Integer.class);
-        var owner = new TarEntry.Owner(
-                Integer.toUnsignedLong(fact(facts, "uid", Integer.class)),
-                Integer.toUnsignedLong(fact(facts, "gid", Integer.class)));
-        Instant modified = fact(facts, "lastModifiedTime", FileTime.class).toInstant();
-        TarEntry.Kind kind = kind(mode);
-        long device = fact(facts, "rdev", Long.class);
-        int major = (int) ((device >> 8) & 0xfff);
-        int minor = (int) ((device & 0xff) | ((device >> 12) & 0xfff00));
+    public static TarEntry entry(Path path, String name) throws IOException {
+        try (FileHandle file = FileHandle.of(bytes(path))) {
+            return entry(file, FileNames.text(path), name);
+        }
+    }
+
+    private static TarEntry entry(FileHandle file, String path, String name) throws IOException {
+        FileHandle.Facts facts = file.facts();
+        TarEntry.Kind kind = kind(facts.mode());
         return new TarEntry(
                 name,
                 kind,
-                mode & 07777,
-                owner,
-                Instant.ofEpochSecond(modified.getEpochSecond()),
-                kind == TarEntry.Kind.FILE ? fact(facts, "size", Long.class) : 0,
-                kind == TarEntry.Kind.SYMBOLIC_LINK ? FileNames.text(Files.readSymbolicLink(file)) : "",
-                new TarEntry.Device(major, minor),
-                kind == TarEntry.Kind.FILE ? FileNames.text(FileCapabilities.read(bytes(file))) : "");
+                facts.mode() & 07777,
+                new TarEntry.Owner(facts.user(), facts.group()),
+                facts.modified(),
+                facts.isRegular() ? facts.sizeBytes() : 0,
+                kind == TarEntry.Kind.SYMBOLIC_LINK ? FileNames.text(file.link()) : "",
+                new TarEntry.Device(facts.major(), facts.minor()),
+                facts.isRegular() ? FileNames.text(FileCapabilities.read(FileNames.bytes(path))) : "");
     }
 
     private static byte[] bytes(Path file) {
         return FileNames.bytes(FileNames.text(file));
-    }
-
-    private static <T> T fact(Map<String, Object> facts, String name, Class<T> type) {
-        Object fact = facts.get(name);
-        if (fact == null) {
-            throw new IllegalStateException("file attribute missing: " + name);
-        }
-        return type.cast(fact);
     }
 
     private static TarEntry.Kind kind(int mode) {
@@ -113,37 +98,25 @@ public final class FileArchive {
 
     /// Writes a file, or a directory with its content. It skips sockets, as Docker does.
     ///
-    /// @param name of the entry
-    public static void write(TarWriter tar, Path file, String name) throws IOException {
-        Files.walkFileTree(file, new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes facts) throws IOException {
-                add(tar, directory, called(directory));
-                return FileVisitResult.CONTINUE;
+    /// @param name of the entry; if empty, only the content is written
+    public static void write(TarWriter tar, Path tree, String name) throws IOException {
+        String top = FileNames.text(tree);
+        FileTrees.walk(bytes(tree), (path, file) -> {
+            String below = path.length == 0 ? "" : "/" + FileNames.text(path);
+            String called = name.isEmpty() ? FileNames.text(path) : name + below;
+            if (called.isEmpty()) {
+                return true;
             }
-
-            @Override
-            public FileVisitResult visitFile(Path each, BasicFileAttributes facts) throws IOException {
-                add(tar, each, called(each));
-                return FileVisitResult.CONTINUE;
+            TarEntry entry = entry(file, top + below, called);
+            if (entry.kind() != TarEntry.Kind.FILE) {
+                tar.add(entry);
+            } else if (file.facts().isRegular()) {
+                try (InputStream content = file.content()) {
+                    tar.add(entry, content);
+                }
             }
-
-            private String called(Path each) {
-                String below = FileNames.text(file.relativize(each));
-                return below.isEmpty() ? name : name + "/" + below;
-            }
+            return true;
         });
-    }
-
-    private static void add(TarWriter tar, Path file, String name) throws IOException {
-        TarEntry entry = entry(file, name);
-        if (entry.kind() != TarEntry.Kind.FILE) {
-            tar.add(entry);
-        } else if (Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)) {
-            try (InputStream content = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
-                tar.add(entry, content);
-            }
-        }
     }
 
     /// Unpacks an archive into a directory.
@@ -155,9 +128,8 @@ public final class FileArchive {
             throws IOException {
         for (Optional<TarEntry> next = tar.next(); next.isPresent(); next = tar.next()) {
             TarEntry entry = owner.map(next.get()::ownedBy).orElse(next.get());
-            Path target = inside(directory, entry.name());
-            if (!target.equals(directory)) {
-                unpack(entry, target, directory, replaces, tar.content());
+            if (!inside(directory, entry.name()).equals(directory)) {
+                unpack(entry, tar.content(), directory, replaces);
             }
         }
     }
@@ -168,8 +140,10 @@ public final class FileArchive {
         return directory.resolve(root.relativize(FileNames.path("/" + name).normalize()));
     }
 
-    private static void unpack(TarEntry entry, Path target, Path directory, boolean replaces, InputStream content)
+    /// Unpacks one entry into a directory.
+    public static void unpack(TarEntry entry, InputStream content, Path directory, boolean replaces)
             throws IOException {
+        Path target = inside(directory, entry.name());
         boolean comesDirectory = entry.kind() == TarEntry.Kind.DIRECTORY;
         if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
             boolean isDirectory = Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS);
@@ -182,10 +156,8 @@ public final class FileArchive {
                                 : "cannot overwrite directory \"%s\" with non-directory \"%s\""
                                         .formatted(target, directory));
             }
-            if (!isDirectory) {
-                Files.delete(target);
-            } else if (!comesDirectory) {
-                Directories.delete(target);
+            if (!isDirectory || !comesDirectory) {
+                FileTrees.delete(bytes(target));
             }
         }
         Path parent = target.getParent();
@@ -210,7 +182,8 @@ public final class FileArchive {
         own(entry, target);
     }
 
-    private static void own(TarEntry entry, Path target) throws IOException {
+    /// Gives a file the owner, mode, capabilities and time of an entry.
+    static void own(TarEntry entry, Path target) throws IOException {
         if (entry.kind() == TarEntry.Kind.HARD_LINK) {
             return;
         }
@@ -221,7 +194,7 @@ public final class FileArchive {
             if (!entry.capabilities().isEmpty()) {
                 FileCapabilities.write(bytes(target), FileNames.bytes(entry.capabilities()));
             }
-            Files.setLastModifiedTime(target, FileTime.from(entry.modified()));
         }
+        FileHandle.setTimes(bytes(target), entry.modified());
     }
 }

@@ -1,6 +1,7 @@
 package io.panal.containers.lifecycle;
 
 import io.panal.containers.plan.ContainersSettings;
+import io.panal.kernel.system.FileTrees;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.System.Logger.Level;
@@ -44,8 +45,8 @@ final class Leftovers {
 
     /// Deletes a container's directories, and then its mark.
     void delete(String id) throws IOException {
-        Directories.delete(settings.directory(id));
-        Directories.delete(settings.pipes(id));
+        FileTrees.delete(settings.directory(id));
+        FileTrees.delete(settings.pipes(id));
         unmark(id);
     }
 

@@ -130,7 +130,10 @@ final class RootFiles {
 
     /// The directories with the container's own files and its image's layers.
     WritableLayer writable(String id) throws ContainersException {
-        Mount mount = active(id).getFirst();
+        return writable(active(id).getFirst());
+    }
+
+    static WritableLayer writable(Mount mount) {
         String upper = option(mount, "upperdir=");
         if (upper.isEmpty()) {
             return new WritableLayer(Path.of(mount.getSource()), List.of());
@@ -177,17 +180,17 @@ final class RootFiles {
         try {
             List<PrivateRoot.Mount> all = new ArrayList<>();
             for (var mount : mounts) {
-                all.add(mount(mount, root));
+                all.add(mount(mount));
             }
             for (var each : further.entrySet()) {
                 // The order matters, because a volume may be mounted inside another one.
                 boolean isDirectory = Files.isDirectory(each.getValue());
                 var target = Path.of(each.getKey().target());
-                var place = PrivateRoot.in(root, all, () -> place(target, isDirectory));
+                boolean _ = PrivateRoot.in(root, all, () -> Files.exists(target) || create(target, isDirectory));
                 all.add(new PrivateRoot.Mount(
                         "bind",
                         each.getValue().toString(),
-                        root.resolve(place),
+                        target.toString(),
                         MountPlan.isReadOnly(each.getKey()),
                         ""));
             }
@@ -197,7 +200,7 @@ final class RootFiles {
         }
     }
 
-    private static PrivateRoot.Mount mount(Mount mount, Path root) {
+    private static PrivateRoot.Mount mount(Mount mount) {
         boolean bind = mount.getType().equals("bind");
         var data = bind
                 ? ""
@@ -205,19 +208,16 @@ final class RootFiles {
                         .filter(option -> !option.equals("ro") && !option.equals("rw"))
                         .collect(Collectors.joining(","));
         return new PrivateRoot.Mount(
-                mount.getType(), mount.getSource(), root, mount.getOptionsList().contains("ro"), data);
+                mount.getType(), mount.getSource(), "/", mount.getOptionsList().contains("ro"), data);
     }
 
-    /// The target of a mount, relative to the root, after links inside the root were followed. If it does not
-    /// exist, it is created as the runtime would create it: as a file if a file is mounted.
-    private static String place(Path target, boolean isDirectory) throws IOException {
-        if (!Files.exists(target)) {
-            Files.createDirectories(target);
-            if (!isDirectory) {
-                Files.delete(target);
-                Files.createFile(target);
-            }
+    /// Creates the target of a mount as the runtime would create it: as a file if a file is mounted.
+    private static boolean create(Path target, boolean isDirectory) throws IOException {
+        Files.createDirectories(target);
+        if (!isDirectory) {
+            Files.delete(target);
+            Files.createFile(target);
         }
-        return target.toRealPath().toString().substring(1);
+        return true;
     }
 }

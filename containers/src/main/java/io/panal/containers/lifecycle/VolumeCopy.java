@@ -3,18 +3,18 @@ package io.panal.containers.lifecycle;
 import io.panal.containers.plan.ContainerPlan;
 import io.panal.containers.plan.MountPlan;
 import io.panal.containers.specification.VolumeMounts;
+import io.panal.images.archive.FileNames;
+import io.panal.images.archive.TarEntry;
+import io.panal.kernel.system.FileHandle;
+import io.panal.kernel.system.FileTrees;
 import io.panal.kernel.system.HostMounts;
 import io.panal.kernel.system.PrivateRoot;
 import java.io.IOException;
-import java.nio.file.FileVisitResult;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /// Copies the image's files at a volume's target into the volume if it is empty, as Docker does.
@@ -63,8 +63,11 @@ final class VolumeCopy {
             // A volume with another file system may already contain files, which are visible only after it is
             // mounted.
             if (isEmpty(data)) {
-                Path _ = PrivateRoot.after(
-                        () -> mountBoth(layers, data, scratch), scratch, () -> Files.walkFileTree(from, copying));
+                FileArchive.rehearse();
+                boolean _ = PrivateRoot.after(() -> mountBoth(layers, data, scratch), scratch, () -> {
+                    FileTrees.walk(FileNames.bytes(FileNames.text(from)), copying);
+                    return true;
+                });
             }
         } finally {
             mounts.release(data, use);
@@ -97,7 +100,7 @@ final class VolumeCopy {
     }
 
     /// Copies directories, regular files and links. What another container has created meanwhile stays.
-    private static final class Copying extends SimpleFileVisitor<Path> {
+    private static final class Copying implements FileTrees.Visitor {
         private final Path from;
         private final Path to;
         private long skipped;
@@ -108,36 +111,25 @@ final class VolumeCopy {
         }
 
         @Override
-        public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes attributes) throws IOException {
-            var target = to.resolve(from.relativize(directory));
-            if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)
-                    && !Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS)) {
-                return FileVisitResult.SKIP_SUBTREE;
-            }
-            Files.createDirectories(target);
-            own(directory, target);
-            return FileVisitResult.CONTINUE;
-        }
-
-        @Override
-        public FileVisitResult visitFile(Path file, BasicFileAttributes attributes) throws IOException {
-            var target = to.resolve(from.relativize(file));
-            if (attributes.isOther()) {
+        public boolean visit(byte[] path, FileHandle file) throws IOException {
+            String name = FileNames.text(path);
+            Path below = FileNames.path(name);
+            Path target = to.resolve(below);
+            TarEntry entry = FileArchive.entry(from.resolve(below), name);
+            if (file.facts().isDirectory() && Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS)) {
+                FileArchive.own(entry, target);
+            } else if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
+                return false;
+            } else if (file.facts().isRegular()) {
+                try (InputStream content = file.content()) {
+                    FileArchive.unpack(entry, content, to, false);
+                }
+            } else if (file.facts().isDirectory() || entry.kind() == TarEntry.Kind.SYMBOLIC_LINK) {
+                FileArchive.unpack(entry, InputStream.nullInputStream(), to, false);
+            } else {
                 skipped++;
-            } else if (!Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
-                Files.copy(file, target, StandardCopyOption.COPY_ATTRIBUTES, LinkOption.NOFOLLOW_LINKS);
-                own(file, target);
             }
-            return FileVisitResult.CONTINUE;
-        }
-
-        private static void own(Path source, Path target) throws IOException {
-            Map<String, Object> owner = Files.readAttributes(source, "unix:uid,gid,mode", LinkOption.NOFOLLOW_LINKS);
-            Files.setAttribute(target, "unix:uid", owner.get("uid"), LinkOption.NOFOLLOW_LINKS);
-            Files.setAttribute(target, "unix:gid", owner.get("gid"), LinkOption.NOFOLLOW_LINKS);
-            if (!Files.isSymbolicLink(target)) {
-                Files.setAttribute(target, "unix:mode", owner.get("mode"));
-            }
+            return true;
         }
     }
 }

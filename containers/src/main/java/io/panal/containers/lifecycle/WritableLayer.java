@@ -1,19 +1,17 @@
 package io.panal.containers.lifecycle;
 
 import io.panal.images.archive.FileNames;
+import io.panal.images.archive.ListBudget;
+import io.panal.kernel.system.FileHandle;
+import io.panal.kernel.system.FileTrees;
+import io.panal.kernel.system.KernelException;
 import java.io.IOException;
-import java.nio.file.FileSystemException;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -46,12 +44,16 @@ record WritableLayer(Path upper, List<Path> lower) {
     /// The changes by path, including the directories above each changed file, as `docker diff` lists them.
     List<FileChange> changes() throws IOException {
         Map<String, FileChange.Kind> found = new TreeMap<>();
-        for (Path path : paths()) {
-            String name = "/" + FileNames.text(upper.relativize(path));
-            if (!OURS.contains(name)) {
-                found.put(name, kind(path));
+        var budget = new ListBudget();
+        FileTrees.walk(FileNames.bytes(upper.toString()), (path, file) -> {
+            String name = "/" + FileNames.text(path);
+            if (path.length > 0 && !OURS.contains(name)) {
+                // The name is copied for the list of parents, the result and the answer.
+                budget.spend(name, name, name, name);
+                found.put(name, kind(path, file.facts()));
             }
-        }
+            return true;
+        });
         // `/etc` does not count as changed if it only contains files that Panal has created.
         Set<String> parents = new HashSet<>();
         found.keySet().forEach(name -> parents.add(name.substring(0, name.lastIndexOf('/'))));
@@ -63,86 +65,44 @@ record WritableLayer(Path upper, List<Path> lower) {
 
     /// The size of all files in the layer.
     long sizeBytes() throws IOException {
-        long size = 0;
-        for (Path path : paths()) {
-            size += sizeBytes(path);
-        }
-        return size;
+        return FileTrees.sizeBytes(upper);
     }
 
-    /// Zero for a file that was deleted in the meantime.
-    private static long sizeBytes(Path path) throws IOException {
-        try {
-            return Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS) ? Files.size(path) : 0;
-        } catch (NoSuchFileException _) {
-            return 0;
+    /// Hides the image's `/dev` if that is no directory, as dockerd's own layer does. Older versions of runc
+    /// follow a
+    /// link there to the host's files (CVE-2026-41579).
+    void coverDevices() throws IOException {
+        if (ofImage(FileNames.bytes("dev"))
+                .filter(facts -> !facts.isDirectory())
+                .isPresent()) {
+            Files.createDirectory(upper.resolve("dev"));
         }
     }
 
-    /// All paths in the layer. The container may delete files in the meantime; these are skipped.
-    private List<Path> paths() throws IOException {
-        List<Path> paths = new ArrayList<>();
-        Files.walkFileTree(upper, new SimpleFileVisitor<>() {
-            @Override
-            public FileVisitResult preVisitDirectory(Path directory, BasicFileAttributes about) {
-                if (!directory.equals(upper)) {
-                    paths.add(directory);
-                }
-                return FileVisitResult.CONTINUE;
-            }
-
-            @Override
-            public FileVisitResult visitFile(Path file, BasicFileAttributes about) {
-                paths.add(file);
-                return FileVisitResult.CONTINUE;
-            }
-
-            @Override
-            public FileVisitResult visitFileFailed(Path file, IOException failed) throws IOException {
-                if (failed instanceof NoSuchFileException) {
-                    return FileVisitResult.CONTINUE;
-                }
-                throw failed;
-            }
-        });
-        return paths;
-    }
-
-    private FileChange.Kind kind(Path path) throws IOException {
-        if (isWhiteout(path)) {
+    private FileChange.Kind kind(byte[] path, FileHandle.Facts facts) throws IOException {
+        if (isWhiteout(facts)) {
             return FileChange.Kind.DELETED;
         }
-        return isBelow(upper.relativize(path)) ? FileChange.Kind.MODIFIED : FileChange.Kind.ADDED;
+        return ofImage(path).isPresent() ? FileChange.Kind.MODIFIED : FileChange.Kind.ADDED;
     }
 
-    private boolean isBelow(Path relative) throws IOException {
+    /// The image's file at a path without links.
+    private Optional<FileHandle.Facts> ofImage(byte[] path) throws IOException {
         for (Path layer : lower) {
-            Path part = layer;
-            for (Path name : relative) {
-                part = part.resolve(name);
-                if (isWhiteout(part)) {
-                    return false;
+            try (FileHandle top = FileHandle.inside(layer, "/");
+                    FileHandle file = top.below(path)) {
+                return Optional.of(file.facts()).filter(facts -> !isWhiteout(facts));
+            } catch (KernelException refused) {
+                // Anything but a directory on the way hides the layers below.
+                if (refused.error() != KernelException.ENOENT) {
+                    break;
                 }
             }
-            if (Files.exists(part, LinkOption.NOFOLLOW_LINKS)) {
-                return true;
-            }
         }
-        return false;
+        return Optional.empty();
     }
 
-    private static boolean isWhiteout(Path path) throws IOException {
-        try {
-            Map<String, Object> about = Files.readAttributes(path, "unix:mode,rdev", LinkOption.NOFOLLOW_LINKS);
-            return about.get("mode") instanceof Integer mode
-                    && (mode & KIND) == DEVICE
-                    && about.get("rdev") instanceof Long device
-                    && device == 0;
-        } catch (NoSuchFileException _) {
-            return false;
-        } catch (FileSystemException _) {
-            // A file of this layer is where another layer has a directory.
-            return false;
-        }
+    private static boolean isWhiteout(FileHandle.Facts facts) {
+        return (facts.mode() & KIND) == DEVICE && facts.major() == 0 && facts.minor() == 0;
     }
 }

@@ -6,18 +6,15 @@ import io.panal.core.codec.Codec;
 import io.panal.core.model.ContainerSpec;
 import io.panal.kernel.disk.DamagedData;
 import io.panal.kernel.disk.DurableFile;
+import io.panal.kernel.system.FileTrees;
 import io.panal.kernel.system.HostMounts;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
-import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.SimpleFileVisitor;
-import java.nio.file.attribute.BasicFileAttributes;
 import java.security.SecureRandom;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +24,6 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
 /// The local volumes of this host. Each has a directory with its files and a description.
 public final class Volumes {
@@ -63,31 +59,9 @@ public final class Volumes {
             return !(options.getOrDefault("type", "") + options.getOrDefault("device", "")).isEmpty();
         }
 
-        /// The size of the volume's files; zero for a volume with a file system of its own. Skips files that
-        /// disappear in the meantime or cannot be read.
+        /// The size of the volume's files; zero for a volume with a file system of its own.
         public long bytes() throws IOException {
-            long[] bytes = {0};
-            if (isElsewhere()) {
-                return 0;
-            }
-            Files.walkFileTree(data, new SimpleFileVisitor<>() {
-                @Override
-                public FileVisitResult visitFile(Path file, BasicFileAttributes facts) {
-                    bytes[0] += facts.isRegularFile() ? facts.size() : 0;
-                    return FileVisitResult.CONTINUE;
-                }
-
-                @Override
-                public FileVisitResult visitFileFailed(Path file, IOException gone) {
-                    return FileVisitResult.CONTINUE;
-                }
-
-                @Override
-                public FileVisitResult postVisitDirectory(Path folder, @Nullable IOException gone) {
-                    return FileVisitResult.CONTINUE;
-                }
-            });
-            return bytes[0];
+            return isElsewhere() ? 0 : FileTrees.sizeBytes(data);
         }
     }
 
@@ -277,11 +251,9 @@ public final class Volumes {
         // A daemon may have died while the volume's own file system was mounted. It must be unmounted first,
         // otherwise its files would be deleted.
         HostMounts.unmount(folder.resolve(DATA));
-        try (Stream<Path> files = Files.walk(folder)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
+        // The description goes last, so that a volume whose removal failed still has it.
+        FileTrees.delete(folder.resolve(DATA));
+        FileTrees.delete(folder);
     }
 
     /// Name of the volume whose directory is `data`.

@@ -1,9 +1,10 @@
 package io.panal.containers.store;
 
 import io.panal.containers.plan.ContainersException;
+import io.panal.kernel.system.FileHandle;
+import io.panal.kernel.system.KernelException;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.LinkOption;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -19,12 +20,19 @@ public record Accounts(String passwd, String group) {
 
     private static final long LARGEST_FILE_BYTES = 4 << 20;
 
+    /// The kernel takes the next number for "no change", which would leave the process to root.
+    private static final long LARGEST_ID = 0xfffffffeL;
+
+    /// Java cannot load classes where a container's root is the root. Naming them here loads them before.
+    static final List<Class<?>> NEEDED_INSIDE =
+            List.of(Identity.class, User.class, Group.class, ContainersException.Reason.class);
+
     private record User(String name, long uid, long gid) {}
 
     private record Group(String name, long gid, List<String> members) {}
 
-    /// Resolves `user[:group]`, names or numbers, as Docker does. A number need not exist in the files. Unless a
-    /// group is given, the groups that have the user as a member are added.
+    /// Resolves `user[:group]`, names or numbers, as Docker does. A number is always the id, whatever names
+    /// the files contain. Unless a group is given, the groups that have the user as a member are added.
     ///
     /// @param wanted empty for root
     /// @param additional names or numbers of additional groups
@@ -32,13 +40,13 @@ public record Accounts(String passwd, String group) {
         var parts = wanted.split(":", 2);
         var userPart = parts[0].isEmpty() ? "0" : parts[0];
         var groupPart = parts.length > 1 ? parts[1] : "";
-        var user = users().filter(candidate -> candidate.name.equals(userPart)
-                        || Long.toString(candidate.uid).equals(userPart))
+        Optional<Long> number = number(userPart);
+        var user = users().filter(candidate ->
+                        number.isPresent() ? candidate.uid == number.get() : candidate.name.equals(userPart))
                 .findFirst();
-        if (user.isEmpty() && !isNumber(userPart)) {
-            throw invalid("unable to find user %s: no matching entries in passwd file".formatted(userPart));
-        }
-        long uid = user.map(User::uid).orElseGet(() -> Long.parseLong(userPart));
+        long uid = number.or(() -> user.map(User::uid))
+                .orElseThrow(() ->
+                        invalid("unable to find user %s: no matching entries in passwd file".formatted(userPart)));
         var groups = new TreeSet<Long>();
         long gid = user.map(User::gid).orElse(0L);
         if (groupPart.isEmpty()) {
@@ -56,13 +64,23 @@ public record Accounts(String passwd, String group) {
     }
 
     private long gid(String wanted) throws ContainersException {
-        Optional<Group> group = groups().filter(candidate -> candidate.name.equals(wanted)
-                        || Long.toString(candidate.gid).equals(wanted))
-                .findFirst();
-        if (group.isEmpty() && !isNumber(wanted)) {
-            throw invalid("unable to find group %s: no matching entries in group file".formatted(wanted));
+        return number(wanted)
+                .or(() -> groups().filter(candidate -> candidate.name.equals(wanted))
+                        .map(Group::gid)
+                        .findFirst())
+                .orElseThrow(
+                        () -> invalid("unable to find group %s: no matching entries in group file".formatted(wanted)));
+    }
+
+    /// The id that a text is; empty for a name. As in Go, a number may have a sign.
+    private static Optional<Long> number(String text) throws ContainersException {
+        if (!text.matches("[-+]?[0-9]+")) {
+            return Optional.empty();
         }
-        return group.map(Group::gid).orElseGet(() -> Long.parseLong(wanted));
+        if (!isNumber(text.replaceFirst("^\\+", ""))) {
+            throw invalid("uids and gids must be in range 0-%d, not %s".formatted(LARGEST_ID, text));
+        }
+        return Optional.of(Long.parseLong(text));
     }
 
     private Stream<User> users() {
@@ -88,7 +106,7 @@ public record Accounts(String passwd, String group) {
     }
 
     private static boolean isNumber(String text) {
-        return text.matches("[0-9]{1,10}");
+        return text.matches("[0-9]{1,10}") && Long.parseLong(text) <= LARGEST_ID;
     }
 
     private static ContainersException invalid(String message) {
@@ -99,17 +117,33 @@ public record Accounts(String passwd, String group) {
     ///
     /// @param pid of one of its processes
     public static Accounts inside(int pid) throws IOException {
-        var etc = Path.of("/proc", Integer.toString(pid), "root", "etc");
-        return new Accounts(text(etc, "passwd"), text(etc, "group"));
+        return under(Path.of("/proc", Integer.toString(pid), "root"));
     }
 
-    /// Does not follow links, because they would lead to files of the host.
-    private static String text(Path etc, String name) throws IOException {
-        var file = etc.resolve(name);
-        boolean plain = Files.isDirectory(etc, LinkOption.NOFOLLOW_LINKS)
-                && Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS)
-                && Files.size(file) < LARGEST_FILE_BYTES;
-        return plain ? Files.readString(file) : "";
+    /// The users and groups of the system that has this root directory.
+    public static Accounts under(Path root) throws IOException {
+        return new Accounts(text(root, "/etc/passwd"), text(root, "/etc/group"));
+    }
+
+    /// Empty unless the path leads to a regular file.
+    private static String text(Path root, String path) throws IOException {
+        try (FileHandle file = FileHandle.inside(root, path)) {
+            if (!file.facts().isRegular()) {
+                return "";
+            }
+            if (file.facts().sizeBytes() > LARGEST_FILE_BYTES) {
+                throw invalid("cannot look up users: %s is larger than 4 MiB".formatted(path));
+            }
+            try (var content = file.content()) {
+                return new String(content.readAllBytes(), StandardCharsets.UTF_8);
+            }
+        } catch (KernelException refused) {
+            if (List.of(KernelException.ENOENT, KernelException.ENOTDIR, KernelException.ELOOP)
+                    .contains(refused.error())) {
+                return "";
+            }
+            throw refused;
+        }
     }
 
     /// No users and no groups, so that only numbers can be resolved.

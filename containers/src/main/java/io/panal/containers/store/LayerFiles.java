@@ -4,19 +4,20 @@ import io.panal.containerd.snapshots.RemoveSnapshotRequest;
 import io.panal.containerd.snapshots.ViewSnapshotRequest;
 import io.panal.containerd.types.Mount;
 import io.panal.containers.plan.ContainersException;
+import io.panal.kernel.system.HostMounts;
+import io.panal.kernel.system.PrivateRoot;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
-/// Reads an image's files from its layers' directories, without mounting them.
+/// Finds the directories of an image's layers, and its users.
 public final class LayerFiles {
-    private static final long LARGEST_FILE_BYTES = 4 << 20;
+    private static final int KEPT_IMAGES = 64;
+    private static final int KEPT_LENGTH = 64 << 10;
 
     private final Containerd containerd;
     /// By name of the image's topmost snapshot, whose content never changes.
@@ -29,15 +30,22 @@ public final class LayerFiles {
     /// The users and groups of an image.
     ///
     /// @param snapshot the image's topmost; empty for an image without layers
-    public Accounts accounts(String snapshot) throws ContainersException {
-        if (snapshot.isEmpty()) {
-            return Accounts.none();
-        }
-        var known = accounts.get(snapshot);
+    public Accounts accounts(String snapshot) throws IOException {
+        // This also loads the class, which is not possible under the image's root.
+        Accounts none = Accounts.none();
+        var known = snapshot.isEmpty() ? none : accounts.get(snapshot);
         if (known == null) {
             var layers = layers(snapshot);
-            known = new Accounts(text(layers, "etc/passwd"), text(layers, "etc/group"));
-            accounts.put(snapshot, known);
+            // Only the reading thread sees the mount, so any directory serves as its target.
+            Path top = layers.getFirst();
+            known = PrivateRoot.after(
+                    () -> HostMounts.mountLayers(layers, top), top, () -> Accounts.under(Path.of("/")));
+            if (accounts.size() >= KEPT_IMAGES) {
+                accounts.clear();
+            }
+            if (known.passwd().length() + known.group().length() <= KEPT_LENGTH) {
+                accounts.put(snapshot, known);
+            }
         }
         return known;
     }
@@ -67,29 +75,5 @@ public final class LayerFiles {
                 .map(option -> Stream.of(option.substring("lowerdir=".length()).split(":")))
                 .orElse(Stream.of(mount.getSource()))
                 .map(Path::of);
-    }
-
-    private static String text(List<Path> layers, String name) throws ContainersException {
-        try {
-            for (var layer : layers) {
-                var found = inside(layer, layer.resolve(name));
-                if (found.isPresent()) {
-                    return Files.readString(found.get());
-                }
-            }
-            return "";
-        } catch (IOException failed) {
-            throw new ContainersException(
-                    ContainersException.Reason.FAILED, "cannot read /%s of the image: %s".formatted(name, failed));
-        }
-    }
-
-    /// Only reads files inside the layer, because a link in the image may lead anywhere.
-    private static Optional<Path> inside(Path layer, Path file) throws IOException {
-        if (!Files.isRegularFile(file) || Files.size(file) > LARGEST_FILE_BYTES) {
-            return Optional.empty();
-        }
-        var real = file.toRealPath();
-        return real.startsWith(layer.toRealPath()) ? Optional.of(real) : Optional.empty();
     }
 }

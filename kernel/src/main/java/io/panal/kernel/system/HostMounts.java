@@ -88,18 +88,18 @@ public final class HostMounts {
                     List.of(directories.isEmpty() ? "ro" : "bind", "ro"));
             return;
         }
-        List<Integer> open = new ArrayList<>();
+        List<FileHandle> open = new ArrayList<>();
         try {
             for (Path directory : directories) {
-                open.add(SystemCalls.openBelow(directory, "."));
+                open.add(FileHandle.inside(directory, "."));
             }
             // The kernel accepts options of at most one page (4 KiB), and the paths of many layers are
             // longer.
-            String lower = open.stream().map(each -> "/proc/self/fd/" + each).collect(Collectors.joining(":"));
+            String lower = open.stream().map(each -> each.path().toString()).collect(Collectors.joining(":"));
             SystemCalls.mount("overlay", target, "overlay", READ_ONLY, "lowerdir=" + lower);
         } finally {
-            for (int each : open) {
-                SystemCalls.close(each);
+            for (FileHandle each : open) {
+                each.close();
             }
         }
     }
@@ -109,18 +109,14 @@ public final class HostMounts {
     ///
     /// @param below relative path of the file or directory
     public static void bindBelow(Path directory, String below, Path target) throws IOException {
-        int found = SystemCalls.openBelow(directory, below);
-        try {
-            Path source = Path.of("/proc/self/fd/" + found);
-            if (Files.isDirectory(source)) {
+        try (FileHandle found = FileHandle.inside(directory, below)) {
+            if (found.facts().isDirectory()) {
                 Files.createDirectories(target);
             } else if (!Files.exists(target)) {
                 Files.createDirectories(target.getParent());
                 Files.createFile(target);
             }
-            SystemCalls.mount(source.toString(), target, "none", BIND | RECURSIVE, "");
-        } finally {
-            SystemCalls.close(found);
+            SystemCalls.mount(found.path().toString(), target, "none", BIND | RECURSIVE, "");
         }
     }
 

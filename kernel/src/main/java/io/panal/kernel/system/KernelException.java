@@ -13,8 +13,11 @@ public final class KernelException extends IOException {
     public static final int EAGAIN = 11;
     public static final int EBUSY = 16;
     public static final int EEXIST = 17;
+    public static final int EXDEV = 18;
     public static final int ENODEV = 19;
+    public static final int ENOTDIR = 20;
     public static final int EINVAL = 22;
+    public static final int ELOOP = 40;
     public static final int EOPNOTSUPP = 95;
     public static final int EAFNOSUPPORT = 97;
     public static final int EADDRINUSE = 98;
@@ -38,12 +41,20 @@ public final class KernelException extends IOException {
         return error;
     }
 
+    /// Throws this exception unless it has the expected error number.
+    void unless(int expected) throws KernelException {
+        if (error != expected) {
+            throw this;
+        }
+    }
+
     private static String name(int error) {
         return switch (error) {
             case ENOENT -> "not found";
             case ESRCH -> "not found";
             case EBUSY -> "busy";
             case EEXIST -> "already exists";
+            case EXDEV -> "something is mounted there";
             case ENODEV -> "no such device";
             case EINVAL -> "invalid argument";
             case EOPNOTSUPP -> "not supported by this kernel";

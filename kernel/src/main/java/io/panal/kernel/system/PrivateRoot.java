@@ -17,9 +17,9 @@ public final class PrivateRoot {
     /// A mount that only the work sees.
     ///
     /// @param type   file system type, or `bind` for a bind mount of the host's files
-    /// @param target path on the host, inside the directory that becomes the root
+    /// @param target as the work sees it
     /// @param data   options of the file system
-    public record Mount(String type, String source, Path target, boolean readOnly, String data) {}
+    public record Mount(String type, String source, String target, boolean readOnly, String data) {}
 
     /// Mounts file systems, for example with [HostMounts].
     @FunctionalInterface
@@ -27,12 +27,15 @@ public final class PrivateRoot {
         void run() throws IOException;
     }
 
+    /// Java cannot load classes under another root. Naming them here loads them before.
+    static final List<List<Class<?>>> NEEDED_INSIDE = List.of(FileHandle.NEEDED_INSIDE, FileTrees.NEEDED_INSIDE);
+
     private PrivateRoot() {}
 
     /// @param root   becomes the root
     /// @param mounts created before, in this order
     public static <T> T in(Path root, List<Mount> mounts, NetworkNamespace.Work<T> work) throws IOException {
-        return after(() -> mount(mounts), root, work);
+        return after(() -> mount(root, mounts), root, work);
     }
 
     /// @param mounting runs first, with the host's root; only the work sees what it mounts
@@ -47,13 +50,18 @@ public final class PrivateRoot {
         });
     }
 
-    private static void mount(List<Mount> mounts) throws IOException {
+    /// Mounts on handles, because a container may put a link in the place of a target that is inside a volume.
+    private static void mount(Path root, List<Mount> mounts) throws IOException {
         for (Mount mount : mounts) {
             long flags = (mount.readOnly() ? READ_ONLY : 0) | (mount.type().equals("bind") ? BIND_ALL : 0);
-            SystemCalls.mount(mount.source(), mount.target(), mount.type(), flags, mount.data());
+            try (FileHandle target = FileHandle.inside(root, mount.target())) {
+                SystemCalls.mount(mount.source(), target.path(), mount.type(), flags, mount.data());
+            }
             if (mount.readOnly() && mount.type().equals("bind")) {
                 // A bind mount ignores the read-only flag until it is remounted.
-                SystemCalls.mount("none", mount.target(), "none", BIND_AGAIN | READ_ONLY, "");
+                try (FileHandle mounted = FileHandle.inside(root, mount.target())) {
+                    SystemCalls.mount("none", mounted.path(), "none", BIND_AGAIN | READ_ONLY, "");
+                }
             }
         }
     }

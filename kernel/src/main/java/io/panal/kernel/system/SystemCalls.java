@@ -4,9 +4,7 @@ import static java.lang.foreign.ValueLayout.ADDRESS;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
-import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
-import java.lang.foreign.MemorySegment;
 import java.lang.invoke.MethodHandle;
 import java.nio.file.Path;
 
@@ -17,12 +15,6 @@ public final class SystemCalls {
     static final int MS_BIND = 4096;
     static final int MNT_DETACH = 2;
     private static final int O_RDONLY_CLOEXEC = 0x80000;
-    /// openat2(2) of Linux 5.6 has the same number on all processors. `linux/openat2.h` describes its arguments.
-    private static final long OPENAT2 = 437;
-    private static final int OPEN_HOW_BYTES = 24;
-    private static final long O_PATH_CLOEXEC = 0x280000;
-    private static final long RESOLVE_IN_ROOT = 0x10;
-
     private static final MethodHandle OPEN =
             Bindings.bindVariadic("open", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT), 2);
     private static final MethodHandle CLOSE = Bindings.bind("close", FunctionDescriptor.of(JAVA_INT, JAVA_INT));
@@ -34,8 +26,6 @@ public final class SystemCalls {
     private static final MethodHandle CHANGE_ROOT = Bindings.bind("chroot", FunctionDescriptor.of(JAVA_INT, ADDRESS));
     private static final MethodHandle UNMOUNT =
             Bindings.bind("umount2", FunctionDescriptor.of(JAVA_INT, ADDRESS, JAVA_INT));
-    private static final MethodHandle CALL = Bindings.bindVariadic(
-            "syscall", FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_INT, ADDRESS, ADDRESS, JAVA_LONG), 1);
     private static final MethodHandle SET_PRIORITY =
             Bindings.bind("setpriority", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT));
 
@@ -84,28 +74,6 @@ public final class SystemCalls {
     static void changeRoot(Path directory) throws KernelException {
         Bindings.call("chroot " + directory, (arena, state) ->
                 (int) CHANGE_ROOT.invokeExact(state, arena.allocateFrom(directory.toString())));
-    }
-
-    /// Opens a file inside a directory, which is also the root for absolute symbolic links. The caller closes the
-    /// descriptor.
-    static int openBelow(Path directory, String below) throws KernelException {
-        int root = open(directory);
-        try (Arena arena = Arena.ofConfined()) {
-            MemorySegment state = Bindings.state(arena);
-            MemorySegment how = arena.allocate(OPEN_HOW_BYTES, 8);
-            how.set(JAVA_LONG, 0, O_PATH_CLOEXEC);
-            how.set(JAVA_LONG, 16, RESOLVE_IN_ROOT);
-            long found;
-            try {
-                found = (long)
-                        CALL.invokeExact(state, OPENAT2, root, arena.allocateFrom(below), how, (long) OPEN_HOW_BYTES);
-            } catch (Throwable impossible) {
-                throw Bindings.impossible(impossible);
-            }
-            return Bindings.checked("open %s/%s".formatted(directory, below), (int) found, state);
-        } finally {
-            close(root);
-        }
     }
 
     static void bindMount(Path source, Path target) throws KernelException {

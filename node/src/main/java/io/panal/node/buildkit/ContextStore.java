@@ -1,5 +1,6 @@
 package io.panal.node.buildkit;
 
+import io.panal.kernel.system.FileTrees;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -29,14 +30,10 @@ final class ContextStore {
     /// @param directory for these files alone
     ContextStore(Path directory) {
         this.directory = directory;
-        if (Files.isDirectory(directory)) {
-            try (var left = Files.list(directory)) {
-                for (Path file : left.toList()) {
-                    Files.delete(file);
-                }
-            } catch (IOException failed) {
-                LOG.log(Level.WARNING, () -> "could not delete old build contexts reason=" + failed);
-            }
+        try {
+            FileTrees.delete(directory);
+        } catch (IOException failed) {
+            LOG.log(Level.WARNING, () -> "could not delete old build contexts reason=" + failed);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.panal.node.buildkit;
 
 import io.panal.containers.build.BuildException;
+import io.panal.images.archive.ListBudget;
 import io.panal.images.archive.TarEntry;
 import io.panal.images.archive.TarReader;
 import java.io.BufferedInputStream;
@@ -19,6 +20,7 @@ final class SmallFiles {
     private static final int MOST_LINKS = 40;
 
     private final Map<String, String> texts = new HashMap<>();
+    private final ListBudget budget = new ListBudget();
     private final Map<String, String> links = new HashMap<>();
 
     static SmallFiles of(Path archive) throws IOException {
@@ -37,8 +39,11 @@ final class SmallFiles {
             if (entry.sizeBytes() > MOST_BYTES) {
                 throw new BuildException("%s is too large: %d bytes".formatted(entry.name(), entry.sizeBytes()));
             }
-            texts.put(entry.name(), new String(tar.content().readAllBytes(), StandardCharsets.UTF_8));
+            String text = new String(tar.content().readAllBytes(), StandardCharsets.UTF_8);
+            budget.spend(entry.name(), text);
+            texts.put(entry.name(), text);
         } else if (entry.kind() == TarEntry.Kind.SYMBOLIC_LINK) {
+            budget.spend(entry.name(), entry.name(), entry.link());
             Path from = Path.of("/", entry.name()).resolveSibling(entry.link());
             links.put(entry.name(), from.normalize().toString().substring(1));
         }

@@ -2,14 +2,13 @@ package io.panal.node.host;
 
 import io.panal.containers.build.Build;
 import io.panal.core.Hashes;
+import io.panal.kernel.system.FileTrees;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -118,7 +117,7 @@ public final class BuildCaches {
                 }
             }
         } finally {
-            delete(begun);
+            FileTrees.delete(begun);
         }
     }
 
@@ -140,7 +139,7 @@ public final class BuildCaches {
             } finally {
                 lock.unlock();
             }
-            bytes += delete(gone);
+            bytes += FileTrees.delete(gone);
             deleted.add(name);
         }
         return bytes;
@@ -150,7 +149,7 @@ public final class BuildCaches {
     void clearLeftovers() throws IOException {
         for (Path place : places()) {
             if (String.valueOf(place.getFileName()).startsWith(NEW)) {
-                long _ = delete(place);
+                FileTrees.delete(place);
             }
         }
     }
@@ -163,21 +162,5 @@ public final class BuildCaches {
             }
         }
         return places;
-    }
-
-    /// Deletes a directory and its contents.
-    ///
-    /// @return size of its files in bytes
-    public static long delete(Path directory) throws IOException {
-        long bytes = 0;
-        if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
-            try (var files = Files.walk(directory)) {
-                for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                    bytes += Files.isRegularFile(file, LinkOption.NOFOLLOW_LINKS) ? Files.size(file) : 0;
-                    Files.deleteIfExists(file);
-                }
-            }
-        }
-        return bytes;
     }
 }

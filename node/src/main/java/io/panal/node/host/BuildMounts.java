@@ -1,15 +1,15 @@
 package io.panal.node.host;
 
 import io.panal.containers.build.Build;
-import io.panal.containers.build.BuildException;
 import io.panal.containers.plan.MountPlan;
+import io.panal.kernel.system.FileTrees;
+import io.panal.kernel.system.HostMounts;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -81,12 +81,12 @@ public final class BuildMounts implements AutoCloseable {
     }
 
     private Path write(Build.Mount.Secret secret) throws IOException {
-        if (!Files.getFileStore(inMemory()).type().equals("tmpfs")) {
-            throw new BuildException("cannot mount the build secret: %s is not a tmpfs".formatted(inMemory()));
+        if (!Files.exists(secrets)) {
+            // Secrets must never be written to a disk, and all users may write to /dev/shm.
+            HostMounts.mount(
+                    "tmpfs", "tmpfs", Files.createDirectories(secrets), List.of("mode=700", "nosuid", "nodev"));
         }
-        Path directory = Files.createDirectories(
-                secrets, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
-        Path file = Files.createTempFile(directory, "secret-", "");
+        Path file = Files.createTempFile(secrets, "secret-", "");
         try (FileChannel out = FileChannel.open(file, StandardOpenOption.WRITE)) {
             ByteBuffer content = secret.content().duplicate();
             while (content.hasRemaining()) {
@@ -99,14 +99,17 @@ public final class BuildMounts implements AutoCloseable {
         return file;
     }
 
-    /// Returns a directory in memory, for files that must never be written to a disk.
-    public static Path inMemory() {
-        return Path.of("/dev/shm");
-    }
-
     @Override
     public void close() throws IOException {
         caches.values().forEach(BuildCaches.Use::close);
-        long _ = BuildCaches.delete(secrets);
+        remove(secrets);
+    }
+
+    /// Removes the secrets of one command, if it had any.
+    static void remove(Path secrets) throws IOException {
+        if (Files.exists(secrets)) {
+            HostMounts.unmount(secrets.toRealPath());
+            FileTrees.delete(secrets);
+        }
     }
 }

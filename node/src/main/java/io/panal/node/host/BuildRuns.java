@@ -53,7 +53,7 @@ public final class BuildRuns implements Build.Runs {
             throws IOException, InterruptedException {
         String id = ContainerCreation.newId();
         String brief = id.substring(0, 12);
-        Path secrets = BuildMounts.inMemory().resolve(secrets(host) + brief);
+        Path secrets = secrets(host).resolve(brief);
         try (BuildMounts mounts = BuildMounts.of(command.mounts(), host.caches(), secrets);
                 var name = creation.reserveName(id)) {
             try {
@@ -75,10 +75,9 @@ public final class BuildRuns implements Build.Runs {
         }
     }
 
-    /// Returns the beginning of the names of directories that hold secrets while a build's command runs.
-    public static String secrets(ContainerServices host) {
-        String own = host.caches().root().toAbsolutePath().toString();
-        return "panal-build-%08x-".formatted(own.hashCode());
+    /// Returns the parent of the directories that hold secrets while a build's command runs.
+    public static Path secrets(ContainerServices host) {
+        return host.caches().root().resolveSibling("build-secrets");
     }
 
     /// Removes containers and secrets that a killed daemon left. Call it before the first build.
@@ -90,9 +89,9 @@ public final class BuildRuns implements Build.Runs {
         }
         try {
             host.caches().clearLeftovers();
-            try (DirectoryStream<Path> left = Files.newDirectoryStream(BuildMounts.inMemory(), secrets(host) + "*")) {
+            try (DirectoryStream<Path> left = Files.newDirectoryStream(Files.createDirectories(secrets(host)))) {
                 for (Path each : left) {
-                    long _ = BuildCaches.delete(each);
+                    BuildMounts.remove(each);
                 }
             }
         } catch (IOException failed) {

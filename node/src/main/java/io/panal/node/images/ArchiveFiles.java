@@ -1,6 +1,7 @@
 package io.panal.node.images;
 
 import io.panal.images.archive.FileNames;
+import io.panal.images.archive.ListBudget;
 import io.panal.images.archive.TarEntry;
 import io.panal.images.archive.TarReader;
 import java.io.BufferedInputStream;
@@ -28,9 +29,11 @@ record ArchiveFiles(Path archive, Map<String, Place> places) {
     static ArchiveFiles index(Path archive) throws IOException {
         Map<String, Place> places = new HashMap<>();
         try (InputStream in = new BufferedInputStream(Files.newInputStream(archive), 1 << 16)) {
+            var budget = new ListBudget();
             TarReader reader = new TarReader(in);
             for (Optional<TarEntry> next = reader.next(); next.isPresent(); next = reader.next()) {
                 TarEntry entry = next.get();
+                budget.spend(entry.name(), entry.name(), entry.link());
                 switch (entry.kind()) {
                     case FILE -> places.put(plain(entry.name()), new Place(reader.position(), entry.sizeBytes(), ""));
                     case SYMBOLIC_LINK -> places.put(plain(entry.name()), new Place(0, 0, beside(entry)));

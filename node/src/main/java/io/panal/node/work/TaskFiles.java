@@ -7,6 +7,7 @@ import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.ContainerSpec.FileTarget;
 import io.panal.core.model.Id;
 import io.panal.core.model.Task;
+import io.panal.kernel.system.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -15,7 +16,6 @@ import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /// Writes tasks' secrets and configs to files in memory, and removes them with the task.
 ///
@@ -75,16 +75,6 @@ record TaskFiles(Path directory) {
     }
 
     void remove(Id<Task> task) throws IOException {
-        Path own = directory.resolve(task.value());
-        if (Files.isDirectory(own)) {
-            List<Path> files;
-            try (Stream<Path> listed = Files.list(own)) {
-                files = listed.toList();
-            }
-            for (Path file : files) {
-                Files.delete(file);
-            }
-            Files.delete(own);
-        }
+        FileTrees.delete(directory.resolve(task.value()));
     }
 }

@@ -15,6 +15,6 @@ class ContextStoreTest {
 
         var _ = new ContextStore(directory);
 
-        assertThat(directory).isEmptyDirectory();
+        assertThat(directory).doesNotExist();
     }
 }

@@ -12,7 +12,6 @@ import io.panal.core.host.HostConfig;
 import io.panal.images.archive.TarWriter;
 import io.panal.node.engine.build.ClassicSteps;
 import io.panal.node.engine.formats.JsonBodies;
-import io.panal.node.host.BuildMounts;
 import io.panal.node.host.BuildRuns;
 import io.panal.node.host.ContainerServices;
 import java.io.IOException;
@@ -67,7 +66,7 @@ class BuildSecretsTest {
         StringBuffer told = new StringBuffer();
         Path agent = directory.resolve("agent");
         StoredImage image;
-        String secrets;
+        Path secrets;
         try (EngineHost host = new EngineHost(new NoSwarm(), (_, _, _) -> {});
                 ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             socket.bind(UnixDomainSocketAddress.of(agent));
@@ -93,8 +92,6 @@ class BuildSecretsTest {
         assertThat(image.configuration().source())
                 .contains("cat /run/secrets/key")
                 .doesNotContain("hidden\"", "=hidden ");
-        try (var left = Files.newDirectoryStream(BuildMounts.inMemory(), secrets + "*")) {
-            assertThat(left).isEmpty();
-        }
+        assertThat(secrets).isEmptyDirectory();
     }
 }

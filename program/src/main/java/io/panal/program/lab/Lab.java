@@ -1,6 +1,7 @@
 package io.panal.program.lab;
 
 import io.panal.cli.command.CommandFailure;
+import io.panal.kernel.system.FileTrees;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -303,7 +304,7 @@ final class Lab {
             String _ = LabCommands.must(LabCommands.machine(site, words), "removing the machines");
         }
         new RegistryProcess(site).stop();
-        LabDirectories.delete(site.own());
+        FileTrees.delete(site.own());
         console.done(there.isEmpty() ? "there was no lab" : "%d machines removed".formatted(there.size()));
         return 0;
     }

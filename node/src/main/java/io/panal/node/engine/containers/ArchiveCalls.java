@@ -27,7 +27,6 @@ import java.util.Base64;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Stream;
 import tools.jackson.databind.node.ObjectNode;
 
 /// `docker cp` and `docker export`: copies files of containers as archives.
@@ -198,11 +197,7 @@ public final class ArchiveCalls {
                 new BufferedOutputStream(call.exchange().stream(200, "application/octet-stream"), 1 << 16)) {
             TarWriter tar = new TarWriter(out);
             boolean _ = host.containers().ownFiles(container.id(), () -> {
-                try (Stream<Path> top = Files.list(Path.of("/"))) {
-                    for (Path each : top.sorted().toList()) {
-                        FileArchive.write(tar, each, nameOf(each));
-                    }
-                }
+                FileArchive.write(tar, Path.of("/"), "");
                 return true;
             });
             tar.finish();

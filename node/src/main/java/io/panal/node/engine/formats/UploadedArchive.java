@@ -1,7 +1,7 @@
 package io.panal.node.engine.formats;
 
+import io.panal.kernel.system.FileTrees;
 import io.panal.node.buildkit.Builds;
-import io.panal.node.host.BuildCaches;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -9,6 +9,6 @@ import java.nio.file.Path;
 public record UploadedArchive(Path directory, Path archive) implements Builds.TemporaryDirectory {
     @Override
     public void close() throws IOException {
-        long _ = BuildCaches.delete(directory);
+        FileTrees.delete(directory);
     }
 }

@@ -1,7 +1,7 @@
 package io.panal.node.engine.formats;
 
 import io.panal.containers.lifecycle.PlainArchive;
-import io.panal.node.host.BuildCaches;
+import io.panal.kernel.system.FileTrees;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -32,6 +32,6 @@ public record UploadedArchives(Path root) {
 
     /// Removes what a killed daemon left. Call it before creating the first archive.
     public void clear() throws IOException {
-        long _ = BuildCaches.delete(root);
+        FileTrees.delete(root);
     }
 }

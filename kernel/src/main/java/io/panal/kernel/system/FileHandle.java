@@ -1,0 +1,301 @@
+package io.panal.kernel.system;
+
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+import static java.lang.foreign.ValueLayout.JAVA_SHORT;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+
+/// A file of any kind that a stranger controls. The handle stays with this file, whatever takes its name later.
+///
+/// Taking a handle does not open the file (`O_PATH`), so a FIFO cannot block and a device is not touched. Names are
+/// bytes, because a stranger's need not be UTF-8. See `docs/decisions/strangers-files.md`.
+public final class FileHandle implements Closeable {
+    /// The same number on all processors. `linux/openat2.h` describes the arguments.
+    private static final long OPENAT2 = 437;
+
+    private static final long RESOLVE_NO_XDEV = 1;
+    private static final long RESOLVE_NO_MAGICLINKS = 2;
+    private static final long RESOLVE_NO_SYMLINKS = 4;
+    private static final long RESOLVE_IN_ROOT = 0x10;
+    private static final long O_RDONLY_CLOEXEC = 0x80000;
+    private static final long O_PATH_CLOEXEC = 0x280000;
+    private static final long O_NOFOLLOW = System.getProperty("os.arch").matches("aarch64|ppc.*") ? 0x8000 : 0x20000;
+    private static final int AT_FDCWD = -100;
+    private static final int AT_SYMLINK_NOFOLLOW = 0x100;
+    private static final int AT_REMOVEDIR = 0x200;
+    private static final int AT_EMPTY_PATH = 0x1000;
+    private static final int STATX_BASIC_STATS = 0x7ff;
+    private static final int ATTEMPTS = 64;
+    private static final int PAGE_BYTES = 4096;
+    private static final MethodHandle SYSCALL = bind("syscall");
+    private static final MethodHandle STATX = bind("statx");
+    private static final MethodHandle READ = bind("read");
+    private static final MethodHandle READ_LINK = bind("readlinkat");
+    private static final MethodHandle READ_NAMES = bind("getdents64");
+    private static final MethodHandle SET_TIMES = bind("utimensat");
+    private static final MethodHandle UNLINK = bind("unlinkat");
+    private static final MethodHandle RENAME = bind("renameat");
+
+    /// Opened once, because a [PrivateRoot] has no `/proc`, or a stranger's.
+    private static final int DESCRIPTORS = descriptors();
+
+    /// Java cannot load classes in a [PrivateRoot]. Naming them here loads them before.
+    static final List<Class<?>> NEEDED_INSIDE =
+            List.of(Facts.class, Names.class, Content.class, OpenDescriptor.class, KernelException.class);
+
+    private final int descriptor;
+    private final Facts facts;
+
+    /// What the file was when the handle was taken.
+    ///
+    /// @param mode kind and permissions, see inode(7)
+    /// @param major with `minor`, the number of a device
+    public record Facts(int mode, long user, long group, long sizeBytes, Instant modified, int major, int minor) {
+        public boolean isDirectory() {
+            return (mode & 0170000) == 0040000;
+        }
+
+        public boolean isRegular() {
+            return (mode & 0170000) == 0100000;
+        }
+    }
+
+    /// Receives the names in a directory.
+    interface Names {
+        void accept(byte[] name) throws IOException;
+    }
+
+    private FileHandle(int descriptor) throws KernelException {
+        this.descriptor = descriptor;
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment statx = arena.allocate(256, 8);
+            call(
+                    "stat",
+                    STATX,
+                    descriptor,
+                    text(arena, new byte[0]),
+                    AT_EMPTY_PATH,
+                    STATX_BASIC_STATS,
+                    statx.address());
+            this.facts = new Facts(
+                    Short.toUnsignedInt(statx.get(JAVA_SHORT, 28)),
+                    Integer.toUnsignedLong(statx.get(JAVA_INT, 20)),
+                    Integer.toUnsignedLong(statx.get(JAVA_INT, 24)),
+                    statx.get(JAVA_LONG, 40),
+                    Instant.ofEpochSecond(Math.clamp(statx.get(JAVA_LONG, 112), -1L << 40, 1L << 40)),
+                    statx.get(JAVA_INT, 128),
+                    statx.get(JAVA_INT, 132));
+        } catch (KernelException refused) {
+            SystemCalls.close(descriptor);
+            throw refused;
+        }
+    }
+
+    /// The file at a path; a link at its end is not followed. No stranger may control the directories above it,
+    /// unless the caller runs in a [PrivateRoot].
+    public static FileHandle of(byte[] path) throws KernelException {
+        return new FileHandle(open(AT_FDCWD, path, O_PATH_CLOEXEC | O_NOFOLLOW, 0));
+    }
+
+    /// The file that a path leads to if `root` is the root directory: no link and no `..` leads out of it.
+    public static FileHandle inside(Path root, String path) throws IOException {
+        try (var top = new OpenDescriptor(open(AT_FDCWD, bytes(root), O_PATH_CLOEXEC, 0))) {
+            return new FileHandle(
+                    open(top.number(), bytes(path), O_PATH_CLOEXEC, RESOLVE_IN_ROOT | RESOLVE_NO_MAGICLINKS));
+        }
+    }
+
+    /// The file at a relative path without `..` in this directory. No link is followed.
+    public FileHandle below(byte[] path) throws KernelException {
+        return new FileHandle(open(descriptor, path, O_PATH_CLOEXEC | O_NOFOLLOW, RESOLVE_NO_SYMLINKS));
+    }
+
+    /// As [#below], but fails for a mount point.
+    FileHandle belowInSameMount(byte[] name) throws KernelException {
+        return new FileHandle(open(descriptor, name, O_PATH_CLOEXEC | O_NOFOLLOW, RESOLVE_NO_XDEV));
+    }
+
+    public Facts facts() {
+        return facts;
+    }
+
+    /// A path to this very file while the handle is open, to mount it or connect to it. Not for a [PrivateRoot].
+    public Path path() {
+        return Path.of("/proc/self/fd/" + descriptor);
+    }
+
+    /// Opens a regular file. The stream ends at the size in [#facts], so the files of `/proc` are empty.
+    ///
+    /// @throws IOException if it is another kind of file
+    public InputStream content() throws IOException {
+        if (!facts.isRegular()) {
+            throw new IOException("not a regular file");
+        }
+        return new Content(open(DESCRIPTORS, bytes(descriptor), O_RDONLY_CLOEXEC, 0), facts.sizeBytes());
+    }
+
+    /// The target of a symbolic link.
+    public byte[] link() throws KernelException {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment target = arena.allocate(PAGE_BYTES);
+            int length =
+                    call("read link", READ_LINK, descriptor, text(arena, new byte[0]), target.address(), PAGE_BYTES, 0);
+            return target.asSlice(0, length).toArray(JAVA_BYTE);
+        }
+    }
+
+    /// Sets the times of a file, see [#of]. Java would open the file for this, which may be a FIFO by now.
+    public static void setTimes(byte[] path, Instant time) throws KernelException {
+        try (Arena arena = Arena.ofConfined()) {
+            long seconds = time.getEpochSecond();
+            MemorySegment times = arena.allocateFrom(JAVA_LONG, seconds, time.getNano(), seconds, time.getNano());
+            call("set times", SET_TIMES, AT_FDCWD, text(arena, path), times.address(), AT_SYMLINK_NOFOLLOW, 0);
+        }
+    }
+
+    /// Lists a directory, one page at a time. A directory that is deleted meanwhile has no more names.
+    void list(Names names) throws IOException {
+        try (Arena arena = Arena.ofConfined();
+                var open = new OpenDescriptor(open(descriptor, bytes("."), O_RDONLY_CLOEXEC, 0))) {
+            MemorySegment page = arena.allocate(PAGE_BYTES, 8);
+            for (int length = next(open, page); length > 0; length = next(open, page)) {
+                // getdents(2): each record has its length at 16, and its name at 19.
+                for (int at = 0; at < length; at += page.get(JAVA_SHORT, at + 16L)) {
+                    String name = page.getString(at + 19L, ISO_8859_1);
+                    if (!name.equals(".") && !name.equals("..")) {
+                        names.accept(name.getBytes(ISO_8859_1));
+                    }
+                }
+            }
+        }
+    }
+
+    private static int next(OpenDescriptor directory, MemorySegment page) throws KernelException {
+        try {
+            return call("list", READ_NAMES, directory.number(), page.address(), PAGE_BYTES, 0, 0);
+        } catch (KernelException refused) {
+            refused.unless(KernelException.ENOENT);
+            return 0;
+        }
+    }
+
+    /// Deletes a name in this directory, or an absolute path.
+    void delete(byte[] name, boolean isDirectory) throws KernelException {
+        try (Arena arena = Arena.ofConfined()) {
+            String asked = "delete " + new String(name, UTF_8);
+            call(asked, UNLINK, descriptor, text(arena, name), isDirectory ? AT_REMOVEDIR : 0, 0, 0);
+        }
+    }
+
+    void move(byte[] name, FileHandle directory, byte[] newName) throws KernelException {
+        try (Arena arena = Arena.ofConfined()) {
+            call("move", RENAME, descriptor, text(arena, name), directory.descriptor, text(arena, newName), 0);
+        }
+    }
+
+    @Override
+    public void close() throws KernelException {
+        SystemCalls.close(descriptor);
+    }
+
+    private static final class Content extends InputStream {
+        private final int descriptor;
+        private long left;
+        private boolean isClosed;
+
+        Content(int descriptor, long sizeBytes) {
+            this.descriptor = descriptor;
+            this.left = sizeBytes;
+        }
+
+        @Override
+        public int read() throws IOException {
+            byte[] one = new byte[1];
+            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+        }
+
+        @Override
+        public int read(byte[] bytes, int start, int length) throws IOException {
+            if (length == 0 || left == 0) {
+                return length == 0 ? 0 : -1;
+            }
+            try (Arena arena = Arena.ofConfined()) {
+                MemorySegment piece = arena.allocate(Math.min(length, left));
+                int count = call("read", READ, descriptor, piece.address(), piece.byteSize(), 0, 0);
+                MemorySegment.copy(piece, JAVA_BYTE, 0, bytes, start, count);
+                left -= count;
+                return count == 0 ? -1 : count;
+            }
+        }
+
+        @Override
+        public void close() throws IOException {
+            if (!isClosed) {
+                isClosed = true;
+                left = 0;
+                SystemCalls.close(descriptor);
+            }
+        }
+    }
+
+    private static int descriptors() {
+        try {
+            return open(AT_FDCWD, bytes("/proc/self/fd"), O_PATH_CLOEXEC, 0);
+        } catch (KernelException refused) {
+            throw new UncheckedIOException("Panal needs /proc and Linux 5.6 or later", refused);
+        }
+    }
+
+    private static int open(int directory, byte[] path, long flags, long resolve) throws KernelException {
+        try (Arena arena = Arena.ofConfined()) {
+            String asked = "open " + new String(path, UTF_8);
+            MemorySegment how = arena.allocateFrom(JAVA_LONG, flags, 0, resolve);
+            for (int attempt = 1; ; attempt++) {
+                try {
+                    return call(asked, SYSCALL, OPENAT2, directory, text(arena, path), how.address(), how.byteSize());
+                } catch (KernelException refused) {
+                    // The kernel gives up on `..` if anything on the host is renamed or mounted at the same time.
+                    if (refused.error() != KernelException.EAGAIN || attempt == ATTEMPTS) {
+                        throw refused;
+                    }
+                }
+            }
+        }
+    }
+
+    static byte[] bytes(Object name) {
+        return name.toString().getBytes(UTF_8);
+    }
+
+    private static long text(Arena arena, byte[] name) {
+        return arena.allocateFrom(JAVA_BYTE, Arrays.copyOf(name, name.length + 1))
+                .address();
+    }
+
+    /// On Linux, numbers and addresses go into the same registers, and a function ignores those that it does not
+    /// need. So one shape serves all, and Java generates one stub.
+    private static MethodHandle bind(String name) {
+        return Bindings.bindVariadic(
+                name, FunctionDescriptor.of(JAVA_INT, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG), 1);
+    }
+
+    private static int call(String asked, MethodHandle function, long a, long b, long c, long d, long e)
+            throws KernelException {
+        return Bindings.call(asked, (_, state) -> (int) function.invokeExact(state, a, b, c, d, e));
+    }
+}

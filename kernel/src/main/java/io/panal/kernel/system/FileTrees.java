@@ -1,0 +1,155 @@
+package io.panal.kernel.system;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.ThreadLocalRandom;
+
+/// Visits, measures and deletes directories with everything in them, even while a stranger changes them.
+///
+/// Each step goes from the [FileHandle] of a directory to a name in it, and follows no link. Memory does not grow
+/// with the number of files. Files that disappear meanwhile are skipped. The path of the tree is as for
+/// [FileHandle#of].
+public final class FileTrees {
+    /// Each level takes two descriptors and a part of the stack.
+    private static final int DEEPEST = 256;
+
+    /// Java cannot load classes in a [PrivateRoot]. Naming them here loads them before.
+    static final List<Class<?>> NEEDED_INSIDE = List.of(Visitor.class, Deletion.class, TooDeep.class);
+
+    /// Receives each file of a tree, a directory before its content.
+    public interface Visitor {
+        /// @param path relative to the tree; empty for the tree itself
+        /// @param file open during this call
+        /// @return whether to visit the content of a directory
+        boolean visit(byte[] path, FileHandle file) throws IOException;
+    }
+
+    private static final class TooDeep extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        TooDeep() {
+            super("directories are nested more than %d deep: move or delete the deepest".formatted(DEEPEST));
+        }
+    }
+
+    private FileTrees() {}
+
+    /// @throws IOException also if the tree does not exist, or has more than 256 levels
+    public static void walk(byte[] tree, Visitor visitor) throws IOException {
+        try (FileHandle top = FileHandle.of(tree)) {
+            walk(top, new byte[0], 0, visitor);
+        }
+    }
+
+    private static void walk(FileHandle file, byte[] path, int depth, Visitor visitor) throws IOException {
+        if (!visitor.visit(path, file) || !file.facts().isDirectory()) {
+            return;
+        }
+        if (depth > DEEPEST) {
+            throw new TooDeep();
+        }
+        file.list(name -> {
+            FileHandle inner;
+            try {
+                inner = file.below(name);
+            } catch (KernelException refused) {
+                refused.unless(KernelException.ENOENT);
+                return;
+            }
+            try (inner) {
+                walk(inner, joined(path, name), depth + 1, visitor);
+            }
+        });
+    }
+
+    private static byte[] joined(byte[] path, byte[] name) {
+        if (path.length == 0) {
+            return name;
+        }
+        byte[] joined = Arrays.copyOf(path, path.length + 1 + name.length);
+        joined[path.length] = '/';
+        System.arraycopy(name, 0, joined, path.length + 1, name.length);
+        return joined;
+    }
+
+    /// The size of the regular files in the first 256 levels; zero if the tree does not exist.
+    public static long sizeBytes(Path tree) throws IOException {
+        long[] sum = {0};
+        try {
+            walk(FileHandle.bytes(tree), (path, file) -> {
+                sum[0] = plus(sum[0], file);
+                int depth = 1;
+                for (byte each : path) {
+                    depth += each == '/' ? 1 : 0;
+                }
+                return depth <= DEEPEST;
+            });
+        } catch (KernelException refused) {
+            refused.unless(KernelException.ENOENT);
+        }
+        return sum[0];
+    }
+
+    /// A few sparse files would overflow the sum.
+    private static long plus(long sum, FileHandle file) {
+        return file.facts().isRegular() ? sum + Math.min(file.facts().sizeBytes(), Long.MAX_VALUE - sum) : sum;
+    }
+
+    /// Deletes a file, or a tree of any depth, if it exists.
+    ///
+    /// @return the size of its regular files in bytes
+    /// @throws IOException also if something is mounted inside the tree; its files remain
+    public static long delete(Path tree) throws IOException {
+        return delete(FileHandle.bytes(tree.toAbsolutePath()));
+    }
+
+    /// As [#delete(Path)], for an absolute path that need not be UTF-8.
+    public static long delete(byte[] tree) throws IOException {
+        var deletion = new Deletion();
+        try (FileHandle top = FileHandle.of(tree)) {
+            deletion.bytes = plus(0, top);
+            for (boolean again = top.facts().isDirectory(); again; again = deletion.hasLifted) {
+                deletion.hasLifted = false;
+                deletion.empty(top, top, 0);
+            }
+            top.delete(tree, top.facts().isDirectory());
+        } catch (KernelException refused) {
+            if (refused.error() != KernelException.ENOENT) {
+                throw new IOException(
+                        "cannot delete %s: %s".formatted(new String(tree, UTF_8), refused.getMessage()), refused);
+            }
+        }
+        return deletion.bytes;
+    }
+
+    /// Moves directories that are too deep to the top, where the next round finds them.
+    private static final class Deletion {
+        private long bytes;
+        private boolean hasLifted;
+
+        void empty(FileHandle top, FileHandle directory, int depth) throws IOException {
+            directory.list(name -> {
+                try (FileHandle file = directory.belowInSameMount(name)) {
+                    boolean isDirectory = file.facts().isDirectory();
+                    if (isDirectory && depth == DEEPEST) {
+                        long fresh = ThreadLocalRandom.current().nextLong();
+                        directory.move(name, top, FileHandle.bytes("deep" + fresh));
+                        hasLifted = true;
+                        return;
+                    }
+                    if (isDirectory) {
+                        empty(top, file, depth + 1);
+                    }
+                    directory.delete(name, isDirectory);
+                    bytes = plus(bytes, file);
+                } catch (KernelException refused) {
+                    refused.unless(KernelException.ENOENT);
+                }
+            });
+        }
+    }
+}
