@@ -433,8 +433,14 @@ public final class Containers implements AutoCloseable {
         if (!(container.state() instanceof ContainerState.Running running)) {
             throw TrackedContainers.notRunning(id);
         }
-        var accounts = plan.user().isPresent() ? Accounts.inside(running.pid()) : Accounts.none();
-        return executions.start(id, plan, accounts);
+        if (plan.user().isEmpty()) {
+            return executions.start(id, plan, Optional.empty());
+        }
+        var groups = container.plan().host().security().groups();
+        return executions.start(
+                id,
+                plan,
+                Optional.of(Accounts.inside(running.pid()).resolve(plan.user().get(), groups)));
     }
 
     /// Reads or changes a container's files. The container's root directory is the root of the thread that runs

@@ -2,7 +2,6 @@ package io.panal.containers.lifecycle;
 
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.ContainersSettings;
-import io.panal.containers.plan.IsolationPlan;
 import io.panal.containers.plan.SecurityPlan;
 import io.panal.containers.specification.Capabilities;
 import io.panal.containers.specification.HostFeatures;
@@ -18,10 +17,12 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Starts and tracks the additional processes of all containers.
 final class Executions {
@@ -49,9 +50,9 @@ final class Executions {
         this.host = host;
     }
 
-    Execution start(String container, ExecPlan plan, Accounts accounts) throws IOException {
-        var first = records.specification(container).path("process");
-        var process = process(first, plan, accounts);
+    /// @param user if empty, that of the container's first process
+    Execution start(String container, ExecPlan plan, Optional<Accounts.Identity> user) throws IOException {
+        var process = process(records.specification(container).path("process"), plan, user, host.capabilities());
         var bytes = new byte[32];
         RANDOM.nextBytes(bytes);
         var id = HexFormat.of().formatHex(bytes);
@@ -62,11 +63,7 @@ final class Executions {
         // Added before the process runs, because it may end before the start is answered.
         running.put(id, execution);
         try {
-            var json = process.json();
-            if (plan.privileged() && first.has("apparmorProfile")) {
-                json.put("apparmorProfile", IsolationPlan.UNCONFINED);
-            }
-            execution.start(JsonMapper.shared().writeValueAsBytes(json), plan.terminal());
+            execution.start(JsonMapper.shared().writeValueAsBytes(process), plan.terminal());
             Thread.ofVirtual().name("exec-watch " + id).start(() -> watch(execution));
             return execution;
         } catch (IOException failed) {
@@ -92,26 +89,30 @@ final class Executions {
         }
     }
 
-    private RuntimeProcess process(JsonNode first, ExecPlan plan, Accounts accounts) throws ContainersException {
+    /// The first process with the changes that the plan asks for. All else remains, so that no confinement can be
+    /// forgotten. As in Docker, a privileged process gets more capabilities and nothing else.
+    static ObjectNode process(JsonNode first, ExecPlan plan, Optional<Accounts.Identity> user, long ofHost)
+            throws ContainersException {
         if (plan.arguments().isEmpty()) {
             throw new ContainersException(ContainersException.Reason.INVALID, "No exec command specified");
         }
         var capabilities = plan.privileged()
-                ? Capabilities.of(allowingAll(), host.capabilities())
+                ? Capabilities.of(allowingAll(), ofHost)
                 : strings(first.path("capabilities").path("bounding"));
-        var identity =
-                plan.user().isPresent() ? accounts.resolve(plan.user().get(), List.of()) : identity(first.path("user"));
-        return new RuntimeProcess(
+        var own = new RuntimeProcess(
                 plan.arguments(),
                 RuntimeProcess.environment(
                         "", plan.terminal(), List.of(strings(first.path("env")), plan.environment())),
                 plan.directory().orElse(first.path("cwd").asString("/")),
-                identity,
+                user.orElseGet(() -> identity(first.path("user"))),
                 capabilities,
-                RuntimeProcess.ulimits(first),
+                List.of(),
                 plan.terminal(),
-                first.path("noNewPrivileges").asBoolean(false),
+                false,
                 plan.terminalSize());
+        ObjectNode process = ((ObjectNode) first).deepCopy().without("consoleSize");
+        return process.setAll(
+                own.json().retain("terminal", "consoleSize", "user", "args", "env", "cwd", "capabilities"));
     }
 
     private static SecurityPlan allowingAll() {

@@ -3,7 +3,6 @@ package io.panal.containers.lifecycle;
 import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.Health;
 import io.panal.containers.plan.HealthPlan;
-import io.panal.containers.store.Accounts;
 import io.panal.kernel.time.Deadline;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -13,6 +12,7 @@ import java.nio.file.NoSuchFileException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
@@ -137,7 +137,7 @@ final class HealthChecks implements AutoCloseable {
     private Health.Probe probe(String id, HealthPlan plan) throws InterruptedException {
         var start = Instant.now();
         try {
-            var execution = executions.start(id, ExecPlan.of(plan.command().toArray(String[]::new)), Accounts.none());
+            var execution = executions.start(id, ExecPlan.of(plan.command().toArray(String[]::new)), Optional.empty());
             var printed = new Printed();
             var reader = Thread.ofVirtual().start(() -> printed.read(execution));
             OptionalInt code = execution.await(plan.patience());

@@ -9,11 +9,9 @@ import io.panal.containers.store.ImageConfiguration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -109,20 +107,6 @@ public record RuntimeProcess(
             entry.put("hard", unsigned(limit.hard())).put("soft", unsigned(limit.soft()));
         }
         return process;
-    }
-
-    /// Reads the limits from a process that [#json] wrote.
-    public static List<ContainerLimits.Ulimit> ulimits(JsonNode process) {
-        return process.path("rlimits")
-                .valueStream()
-                .map(entry -> new ContainerLimits.Ulimit(
-                        entry.path("type")
-                                .asString("")
-                                .replaceFirst("RLIMIT_", "")
-                                .toLowerCase(Locale.ROOT),
-                        entry.path("soft").bigIntegerValue().longValue(),
-                        entry.path("hard").bigIntegerValue().longValue()))
-                .toList();
     }
 
     /// The specification represents unlimited as the largest unsigned number.

@@ -30,6 +30,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.json.JsonMapper;
 
 class PlansTest {
     private static final Accounts ACCOUNTS = new Accounts(
@@ -56,15 +57,50 @@ class PlansTest {
                 .isEqualTo(Stream.of(groups.split(" ")).map(Long::parseLong).toList());
     }
 
-    @Test
-    void aFurtherProcessHasTheLimitsOfTheFirst() {
-        List<ContainerLimits.Ulimit> limits = List.of(
-                new ContainerLimits.Ulimit("nofile", 1000, 2000), new ContainerLimits.Ulimit("memlock", -1, -1));
-        var identity = new Accounts.Identity(0, 0, List.of());
-        var first = new RuntimeProcess(
-                List.of("sh"), List.of(), "/", identity, List.of(), limits, false, false, Optional.empty());
+    /// The tests' kernels may have neither AppArmor nor SELinux, so this checks what runc gets.
+    @ParameterizedTest(name = "privileged: {0}")
+    @CsvSource({"false", "true"})
+    void aFurtherProcessHasAllTheConfinementOfTheFirst(boolean privileged) throws Exception {
+        var first = JsonMapper.shared().readTree("""
+                {"args": ["first"], "user": {"uid": 0, "gid": 0}, "consoleSize": {"height": 1, "width": 1},
+                 "apparmorProfile": "panal-default", "selinuxLabel": "label", "noNewPrivileges": true, "oomScoreAdj": 5,
+                 "rlimits": [{"type": "RLIMIT_NOFILE", "soft": 10, "hard": 20}],
+                 "capabilities": {"bounding": ["CAP_KILL"], "effective": ["CAP_KILL"]}}
+                """);
+        var plan = new ExecPlan(
+                List.of("sh"),
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                false,
+                false,
+                privileged,
+                Optional.empty());
 
-        assertThat(RuntimeProcess.ulimits(first.json())).isEqualTo(limits);
+        var further = Executions.process(first, plan, Optional.of(ACCOUNTS.resolve("web", List.of())), 0b11);
+
+        for (String key : List.of("apparmorProfile", "selinuxLabel", "noNewPrivileges", "oomScoreAdj", "rlimits")) {
+            assertThat(further.get(key)).as(key).isEqualTo(first.required(key));
+        }
+        assertThat(further.at("/capabilities/bounding")).hasSize(privileged ? 2 : 1);
+        assertThat(further.at("/capabilities/effective")).isEmpty();
+        assertThat(further.has("consoleSize")).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1000", "01000", "+1000", "1000:1000"})
+    void aNumberIsAlwaysTheId(String wanted) throws Exception {
+        var accounts = new Accounts(wanted.split(":", 2)[0] + ":x:0:0\nweb:x:1000:1000\n", "1000:x:0:\n");
+
+        assertThat(accounts.resolve(wanted, List.of("1000")))
+                .isEqualTo(new Accounts.Identity(1000, 1000, List.of(1000L)));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"-1", "4294967295", "4294967296", "99999999999999999999"})
+    void aNumberThatIsNoIdIsNoNameEither(String wanted) {
+        assertThatThrownBy(() -> new Accounts(wanted + ":x:0:0\n", "").resolve(wanted, List.of()))
+                .hasMessageContaining("must be in range");
     }
 
     @Test

@@ -2,8 +2,16 @@ package io.panal.node.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.panal.containers.lifecycle.FileArchive;
+import io.panal.images.archive.FileNames;
+import io.panal.images.archive.TarEntry;
+import io.panal.images.archive.TarWriter;
+import java.io.ByteArrayOutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -61,5 +69,188 @@ class HostileImageTest extends OnOneEngine {
                 """);
 
         assertThat(copied("create", image)).containsExactly("link", "replaced", "replaced/new");
+    }
+
+    private static String running(String image, String... options) throws Exception {
+        List<String> words = new ArrayList<>(List.of("run", "-d", "--network", "none"));
+        words.addAll(List.of(options));
+        words.addAll(List.of(image, "sleep", "1000"));
+        return must(words.toArray(String[]::new));
+    }
+
+    @Test
+    void aNumberIsTheIdWhateverNamesTheImageHas() throws Exception {
+        String image = image("""
+                RUN mkdir -p /etc && echo 1000:x:0:0::/:/bin/sh >/etc/passwd && echo 1000:x:0: >/etc/group
+                COPY --chown=1000:1000 Dockerfile /copied
+                """);
+        String container = running(image, "--user", "1000:1000");
+
+        assertThat(must("exec", container, "sh", "-c", "echo $(id -u) $(id -g) $(stat -c %u:%g /copied)"))
+                .isEqualTo("1000 1000 1000:1000");
+        assertThat(must("exec", "--user", "1000", container, "id", "-u")).isEqualTo("1000");
+    }
+
+    /// The host and the image both have the file, each with another id for the user.
+    @Test
+    void usersComeFromTheImageAndNeverFromTheHost() throws Exception {
+        Path both = Files.createDirectories(host.directory.resolve("accounts"));
+        Files.writeString(both.resolve("passwd"), "marker:x:666:666\n");
+        String image = image("""
+                RUN mkdir -p /etc %1$s && echo marker:x:7:7 >%1$s/passwd && ln -sf %1$s/passwd /etc/passwd
+                COPY --chown=marker Dockerfile /copied
+                """.formatted(both));
+
+        String container = running(image, "--user", "marker");
+
+        assertThat(entry(container, "/copied").owner().user()).isEqualTo(7);
+        assertThat(must("exec", container, "id", "-u")).isEqualTo("7");
+        assertThat(must("exec", "--user", "marker", container, "id", "-u")).isEqualTo("7");
+    }
+
+    private static TarEntry entry(String container, String path) throws Exception {
+        return host.containers.files(container, () -> FileArchive.entry(Path.of(path), path));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({
+        "mkfifo /etc/passwd",
+        "mknod /etc/passwd c 1 5",
+        "ln -s /proc/kmsg /etc/passwd",
+        "ln -s passwd /etc/passwd"
+    })
+    void onlyARegularFileOfTheContainerNamesUsers(String replace) throws Exception {
+        String container = running("busybox");
+        must("exec", container, "sh", "-c", "rm -f /etc/passwd && " + replace);
+
+        assertThat(host.docker
+                        .run("exec", "--user", "marker", container, "true")
+                        .toString())
+                .contains("unable to find user marker");
+    }
+
+    @Test
+    void aHugeListOfUsersIsRefused() throws Exception {
+        String container = running("busybox");
+        must("exec", container, "dd", "if=/dev/null", "of=/etc/passwd", "bs=1M", "seek=1024");
+
+        assertThat(host.docker
+                        .run("exec", "--user", "marker", container, "true")
+                        .toString())
+                .contains("/etc/passwd is larger than 4 MiB");
+    }
+
+    @Test
+    void aVolumeIsMeasuredAndRemovedWhateverItContains() throws Exception {
+        Path marker = Files.writeString(
+                Files.createDirectories(host.directory.resolve("kept")).resolve("marker"), "x");
+        String fill = """
+                cd /v && ln -s %s link && mkfifo fifo && touch $(printf 'caf\\351') && name=$(printf %%0200d 0)
+                for i in $(seq 30); do mkdir top && { [ ! -e $name ] || mv $name top/; } && mv top $name; done
+                """.formatted(marker.getParent());
+        must("run", "--rm", "--network", "none", "-v", "odd:/v", "busybox", "sh", "-ec", fill);
+        Path data = Path.of(must("volume", "inspect", "-f", "{{.Mountpoint}}", "odd"));
+
+        assertThat(must("system", "df", "-v")).containsPattern("odd\\s+0\\s+0B");
+        must("volume", "rm", "odd");
+
+        assertThat(data.getParent()).doesNotExist();
+        assertThat(marker).exists();
+    }
+
+    @Test
+    void aChangeBelowALinkOfTheImageTellsNothingAboutTheHost() throws Exception {
+        Path ofHost = Files.createDirectories(host.directory.resolve("probed"));
+        Files.createFile(ofHost.resolve("marker"));
+        String container = running(image("RUN ln -s %s /link".formatted(ofHost)));
+        must("exec", container, "sh", "-c", "rm /link && mkdir /link && touch /link/marker");
+
+        assertThat(must("diff", container).lines()).contains("A /link/marker");
+    }
+
+    @Test
+    void theRuntimeNeverSeesALinkInThePlaceOfDev() throws Exception {
+        var archive = new ByteArrayOutputStream();
+        var tar = new TarWriter(archive);
+        tar.add(TarEntry.directory("other", 0755, TarEntry.Owner.ROOT, Instant.EPOCH));
+        tar.add(TarEntry.symbolicLink("dev", TarEntry.Owner.ROOT, Instant.EPOCH, "other"));
+        tar.finish();
+        assertThat(host.docker
+                        .runWith(archive.toByteArray(), "import", "-", "linked")
+                        .code())
+                .isZero();
+
+        assertThat(entry(must("create", "linked", "none"), "/dev").kind()).isEqualTo(TarEntry.Kind.DIRECTORY);
+    }
+
+    @Test
+    void copiesKeepTheCapabilitiesOfPrograms() throws Exception {
+        // `setcap cap_net_raw+ep`, as the kernel stores it.
+        String capabilities = FileNames.text(HexFormat.of().parseHex("0100000200200000" + "00".repeat(12)));
+        var archive = new ByteArrayOutputStream();
+        var tar = new TarWriter(archive);
+        tar.add(TarEntry.file("ping", 0755, TarEntry.Owner.ROOT, Instant.EPOCH, 0)
+                .capableOf(capabilities));
+        tar.finish();
+        assertThat(host.docker
+                        .runWith(archive.toByteArray(), "import", "-", "capable")
+                        .code())
+                .isZero();
+
+        String container = must("create", image("""
+                COPY --from=capable /ping /ping
+                COPY --from=capable /ping /data/
+                VOLUME /data
+                """), "none");
+
+        assertThat(entry(container, "/ping").capabilities()).isEqualTo(capabilities);
+        assertThat(entry(container, "/data/ping").capabilities()).isEqualTo(capabilities);
+    }
+
+    @Test
+    void aBuildFollowsADanglingLinkInsideTheImage() throws Exception {
+        Path missing = host.directory.resolve("missing");
+        String image = image("""
+                RUN ln -s %1$s/one /one && ln -s ../../..%1$s/two /two
+                WORKDIR /one
+                COPY Dockerfile /two/
+                WORKDIR /two/below
+                """.formatted(missing));
+
+        assertThat(must("run", "--rm", "--network", "none", image, "sh", "-c", "pwd -P; ls -d /one/ ../Dockerfile")
+                        .lines())
+                .containsExactlyInAnyOrder(missing + "/two/below", "/one/", "../Dockerfile");
+        assertThat(missing).doesNotExist();
+    }
+
+    @Test
+    void execAndHealthChecksAreAsConfinedAsTheirContainer() throws Exception {
+        String look = "cd /proc/%s; grep -E '^(Cap|NoNewPrivs|Seccomp|Groups)' status; cat limits oom_score_adj cgroup";
+        String container = running(
+                "busybox",
+                "--security-opt",
+                "no-new-privileges",
+                "--cap-drop",
+                "CHOWN",
+                "--ulimit",
+                "nofile=100:200",
+                "--oom-score-adj",
+                "300",
+                "--group-add",
+                "77",
+                "--health-interval",
+                "100ms",
+                "--health-cmd",
+                look.formatted("self"));
+        String first = must("exec", container, "sh", "-c", look.formatted("1"));
+        host.await("healthy", "inspect", "-f", "{{.State.Health.Status}}", container);
+
+        assertThat(first).containsPattern("NoNewPrivs:\\s+1").containsPattern("Groups:.* 77");
+        assertThat(must("exec", container, "sh", "-c", look.formatted("self"))).isEqualTo(first);
+        assertThat(must("exec", "--user", "0", container, "sh", "-c", look.formatted("self")))
+                .isEqualTo(first);
+        assertThat(must("inspect", "-f", "{{(index .State.Health.Log 0).Output}}", container))
+                .isEqualTo(first);
+        must("rm", "-f", container);
     }
 }
