@@ -278,12 +278,13 @@ public final class Machines {
         return runningHost(name).entry(terminal, environment);
     }
 
-    /// The engine's socket of a running machine, for this host's root, who needs no certificate there.
+    /// The root directory of a running machine. Its links lead to this host's files unless they are resolved
+    /// inside it.
     ///
     /// @throws MachineFailure if the machine is not running
-    public Path socket(MachineName name) throws IOException {
+    public Path root(MachineName name) throws IOException {
         var process = runningHost(name).process().orElseThrow(() -> stopped(name));
-        return Path.of("/proc", Long.toString(process), "root/run/panal/docker.sock");
+        return Path.of("/proc", Long.toString(process), "root");
     }
 
     /// @throws MachineFailure if the machine is not running

@@ -1,5 +1,7 @@
 package io.panal.cli.client;
 
+import java.io.IOException;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Path;
 import java.util.Optional;
 
@@ -14,6 +16,11 @@ public record DaemonAddress(String name, Place place, Optional<Tls> tls) {
         record Unix(Path path) implements Place {}
 
         record Tcp(String host, int port) implements Place {}
+
+        /// A socket that no path leads to safely.
+        non-sealed interface Indirect extends Place {
+            SocketChannel connect() throws IOException;
+        }
     }
 
     /// TLS files for trust and authentication; missing files are ignored.

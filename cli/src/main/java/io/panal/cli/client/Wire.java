@@ -9,7 +9,6 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.net.SocketException;
 import java.net.SocketTimeoutException;
-import java.net.StandardProtocolFamily;
 import java.net.UnixDomainSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.channels.Channels;
@@ -27,6 +26,9 @@ record Wire(InputStream in, OutputStream out, AutoCloseable closing) {
 
     static Wire open(DaemonAddress endpoint) throws IOException {
         try {
+            if (endpoint.place() instanceof DaemonAddress.Place.Indirect indirect) {
+                return over(indirect.connect());
+            }
             return endpoint.place() instanceof DaemonAddress.Place.Unix unix
                     ? unix(unix)
                     : tcp((DaemonAddress.Place.Tcp) endpoint.place(), endpoint);
@@ -45,13 +47,10 @@ record Wire(InputStream in, OutputStream out, AutoCloseable closing) {
         if (Files.exists(unix.path()) && !Files.isWritable(unix.path())) {
             throw new AccessDeniedException(unix.path().toString());
         }
-        SocketChannel channel = SocketChannel.open(StandardProtocolFamily.UNIX);
-        try {
-            channel.connect(UnixDomainSocketAddress.of(unix.path()));
-        } catch (IOException unreachable) {
-            channel.close();
-            throw unreachable;
-        }
+        return over(SocketChannel.open(UnixDomainSocketAddress.of(unix.path())));
+    }
+
+    private static Wire over(SocketChannel channel) {
         InputStream in = new BufferedInputStream(Channels.newInputStream(channel), 16_384);
         return new Wire(in, Channels.newOutputStream(channel), channel);
     }

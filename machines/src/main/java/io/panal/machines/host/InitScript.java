@@ -61,6 +61,11 @@ final class InitScript {
                 share_controllers
                 mkdir -p /run/panal /run/lock
                 ln -sfn /run/panal/docker.sock /run/docker.sock
+                # Written at each start, because the program may have been built again.
+                mkdir -p /usr/local/bin
+                rm -f /usr/local/bin/panal.new
+                printf '#!/bin/sh\\nexec "%s" "$@"\\n' "$1" >/usr/local/bin/panal.new &&
+                    chmod 755 /usr/local/bin/panal.new && mv -fT /usr/local/bin/panal.new /usr/local/bin/panal
                 [ -e /var/run ] || ln -s /run /var/run
                 [ -e /root/.profile ] || cp -R /etc/skel/. /root/ 2>/dev/null
 

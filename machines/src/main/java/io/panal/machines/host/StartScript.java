@@ -70,6 +70,8 @@ final class StartScript {
     }
 
     /// A directory created over a whiteout in the overlay is opaque: files of the host never appear in it.
+    ///
+    /// Only the first start changes files in the machine, because later its user's links would lead to this host's.
     private String root() {
         var hidden = MachineMounts.hidden(site.storage()).stream()
                 .map(HostCommand::word)
@@ -77,36 +79,25 @@ final class StartScript {
         return """
                 upper=%1$s
                 root=%2$s
-                if [ ! -e "$upper/.panal" ]; then
+                if [ ! -e "$upper.made" ]; then
                     for path in %3$s; do
                         mkdir -p "$(dirname "$upper/$path")"
                         [ -e "$upper/$path" ] || mknod "$upper/$path" c 0 0
                     done
                 fi
                 mount -t overlay panal -o "lowerdir=/,upperdir=$upper,workdir=%4$s" "$root"
-                if [ ! -e "$upper/.panal" ]; then
+                if [ ! -e "$upper.made" ]; then
                     for path in %3$s; do
                         [ -d "$root/$path" ] || mkdir "$root/$path"
                     done
                     chmod 700 "$root/root"
                     chmod 1777 "$root/var/tmp"
                     %5$s
-                    : >"$root/.panal"
+                    : >"$upper.made"
                 fi
-                mkdir -p "$root/usr/local/bin"
-                printf '#!/bin/sh\\nexec "%%s" "$@"\\n' %6$s >"$root/usr/local/bin/panal"
-                chmod 755 "$root/usr/local/bin/panal"
-                """.formatted(
-                        word(folder.upper()),
-                        word(folder.root()),
-                        hidden,
-                        folder.work(),
-                        docker(),
-                        word(site.daemon().getFirst()));
+                """.formatted(word(folder.upper()), word(folder.root()), hidden, folder.work(), docker());
     }
 
-    /// The machine's command `panal` is written at each start, because the program may have been built again.
-    ///
     /// `docker` is the host's client, or the one that the launcher took from Debian's package, or `panal`.
     private static String docker() {
         if (Stream.of("/usr/local/bin/docker", "/usr/bin/docker", "/bin/docker")

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 /// The serial output of virtual machines' kernels.
 final class Consoles {
     private static final int LINES = 10;
+    private static final int LONGEST_TAIL_BYTES = 64 << 10;
 
     private Consoles() {}
 
@@ -16,10 +17,14 @@ final class Consoles {
         if (!Files.exists(log)) {
             return "  (nothing)";
         }
-        var lines = new String(Files.readAllBytes(log), StandardCharsets.ISO_8859_1)
-                .lines()
-                .filter(line -> !line.isBlank())
-                .toList();
-        return "  " + String.join("\n  ", lines.subList(Math.max(0, lines.size() - LINES), lines.size()));
+        try (var in = Files.newInputStream(log)) {
+            // The machine decides how long its log is.
+            in.skipNBytes(Math.max(0, Files.size(log) - LONGEST_TAIL_BYTES));
+            var lines = new String(in.readNBytes(LONGEST_TAIL_BYTES), StandardCharsets.ISO_8859_1)
+                    .lines()
+                    .filter(line -> !line.isBlank())
+                    .toList();
+            return "  " + String.join("\n  ", lines.subList(Math.max(0, lines.size() - LINES), lines.size()));
+        }
     }
 }

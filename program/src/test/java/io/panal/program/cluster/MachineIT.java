@@ -15,6 +15,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Creating, using and removing machines with `panal machine`.
 class MachineIT {
@@ -31,9 +32,11 @@ class MachineIT {
     }
 
     @Test
-    void stopAndStartKeepAddressDataAndContainers() {
+    void stopAndStartKeepAddressDataAndContainers(@TempDir Path ofHost) throws IOException {
         String address = place.address("solo");
-        place.inside("solo", "echo kept >/root/file").must();
+        Path marker = Files.writeString(ofHost.resolve("marker"), "of the host");
+        place.inside("solo", "echo kept >/root/file && ln -sf %s /usr/local/bin/panal".formatted(marker))
+                .must();
 
         place.machine("stop", "solo").must();
         assertThat(place.machine("status", "solo").must()).isEqualTo("Stopped");
@@ -44,6 +47,8 @@ class MachineIT {
         assertThat(place.machine("status", "solo").must()).isEqualTo("Running");
         assertThat(place.machine("ip", "solo").must()).isEqualTo(address).isEqualTo("192.168.186.100");
         assertThat(place.inside("solo", "cat /root/file").must()).isEqualTo("kept");
+        assertThat(marker).as("a machine's link leads to no file of the host").hasContent("of the host");
+        place.inside("solo", "panal version").must();
         place.docker("solo", "version").must();
     }
 

@@ -4,10 +4,16 @@ import io.panal.cli.client.DaemonAddress;
 import io.panal.cli.client.EngineClient;
 import io.panal.cli.client.HttpConnection;
 import io.panal.http.ApiVersion;
+import io.panal.kernel.system.FileHandle;
+import io.panal.kernel.system.KernelException;
 import io.panal.machines.Machines;
 import io.panal.machines.model.MachineName;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.net.ConnectException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
@@ -30,8 +36,22 @@ public record Engines(Machines machines) {
     ///
     /// @throws IOException if the machine is not running
     public DaemonAddress endpoint(MachineName name) throws IOException {
-        var socket = machines.socket(name);
-        return new DaemonAddress("unix://" + socket, new DaemonAddress.Place.Unix(socket), Optional.empty());
+        Path root = machines.root(name);
+        return new DaemonAddress("unix://" + root + MachineSocket.PATH, new MachineSocket(root), Optional.empty());
+    }
+
+    /// The machine's user may have replaced the socket by a link, which must not lead to an engine of this host.
+    record MachineSocket(Path root) implements DaemonAddress.Place.Indirect {
+        static final String PATH = "/run/panal/docker.sock";
+
+        @Override
+        public SocketChannel connect() throws IOException {
+            try (FileHandle socket = FileHandle.inside(root, PATH)) {
+                return SocketChannel.open(UnixDomainSocketAddress.of(socket.path()));
+            } catch (KernelException missing) {
+                throw new ConnectException(missing.getMessage());
+            }
+        }
     }
 
     <T> T ask(MachineName name, Duration patience, Question<T> question) throws IOException {
