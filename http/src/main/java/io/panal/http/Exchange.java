@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.DefaultFileRegion;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.DefaultHttpContent;
 import io.netty.handler.codec.http.DefaultHttpResponse;
@@ -22,6 +23,7 @@ import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -187,6 +189,25 @@ public final class Exchange {
         }
         announceReuse(head);
         send(head);
+    }
+
+    /// Sends a part of a file, which the kernel copies. Only for connections without TLS.
+    public void respondFile(int status, Path file, long from, long length) throws IOException {
+        // Netty opens the file when it sends it, closes it afterwards, and leaves it out of a response to HEAD.
+        var content = new DefaultFileRegion(file.toFile(), from, length);
+        begin();
+        var head = head(new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status)));
+        head.headers().set(HttpHeaderNames.CONTENT_TYPE, "application/octet-stream");
+        HttpUtil.setContentLength(head, length);
+        announceReuse(head);
+        send(head);
+        send(content);
+        try {
+            channel.writeAndFlush(LastHttpContent.EMPTY_LAST_CONTENT).await();
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while the client was slow");
+        }
     }
 
     /// Sends a JSON response.
