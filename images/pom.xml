@@ -17,6 +17,11 @@
         </dependency>
         <dependency>
             <groupId>io.panal</groupId>
+            <artifactId>panal-kernel</artifactId>
+            <version>${project.version}</version>
+        </dependency>
+        <dependency>
+            <groupId>io.panal</groupId>
             <artifactId>panal-http</artifactId>
             <version>${project.version}</version>
         </dependency>

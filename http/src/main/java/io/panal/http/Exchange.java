@@ -116,11 +116,6 @@ public final class Exchange {
         return channel.remoteAddress() instanceof InetSocketAddress internet ? Optional.of(internet) : Optional.empty();
     }
 
-    /// The server's address that the client used; empty on the unix socket.
-    public Optional<InetSocketAddress> local() {
-        return channel.localAddress() instanceof InetSocketAddress internet ? Optional.of(internet) : Optional.empty();
-    }
-
     /// The request's body. Reading waits for the client, and throws [ClientGoneException] if it disconnects before
     /// the end.
     public InputStream body() {

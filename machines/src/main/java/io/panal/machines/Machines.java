@@ -316,11 +316,6 @@ public final class Machines {
         return storage.folder(name).path();
     }
 
-    /// The log of the machine's first process and its daemon.
-    public Path log(MachineName name) {
-        return storage.folder(name).log();
-    }
-
     private MachineState state(Machine machine) throws IOException {
         boolean runs = hosts.of(machine).isRunning();
         boolean isBusy = !machine.complete() && Exclusive.isHeld(locks.own(machine.name()));

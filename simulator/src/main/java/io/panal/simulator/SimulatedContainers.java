@@ -94,11 +94,6 @@ final class SimulatedContainers {
         return Collections.unmodifiableSet(toldToStop);
     }
 
-    /// Whether anything of the task exists, in any state.
-    boolean has(Id<Task> task) {
-        return containers.containsKey(task);
-    }
-
     /// The machine loses its power.
     void losePower() {
         kernel = NetworkOrders.NONE;

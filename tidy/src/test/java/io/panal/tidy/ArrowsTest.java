@@ -26,7 +26,7 @@ class ArrowsTest {
             machines   | core kernel
             compose    | core
             http       | core kernel
-            images     | core http
+            images     | core kernel http
             network    | core kernel
             containers | core images kernel containerd
             consensus  | core kernel

@@ -24,11 +24,6 @@ public final class RefusedException extends IOException {
         return status;
     }
 
-    /// The daemon's message.
-    public String reason() {
-        return reason;
-    }
-
     /// The refusals on which commands decide. The Engine API has no code for them, only Docker's words, and this is
     /// the one place that reads these.
     public enum Kind {

@@ -270,4 +270,14 @@ public final class Arguments {
             return null;
         }
     }
+
+    /// The values `name=value` of an option, in their order; a name alone has an empty value.
+    public Map<String, String> pairs(String flag) {
+        var pairs = new LinkedHashMap<String, String>();
+        for (String pair : all(flag)) {
+            String[] parts = pair.split("=", 2);
+            pairs.put(parts[0], parts.length == 1 ? "" : parts[1]);
+        }
+        return pairs;
+    }
 }

@@ -22,11 +22,6 @@ public final class CommandLine {
         this.lookup = lookup;
     }
 
-    /// The usage line and options of the program itself.
-    public CommandUsage root() {
-        return root;
-    }
-
     /// The options before the command; its operands are the command's words.
     public Arguments globals(List<String> words) throws CommandFailure {
         return Arguments.read(root, words);
@@ -48,14 +43,9 @@ public final class CommandLine {
 
     private int run(Subcommand command, List<String> words, Session session) throws CommandFailure, IOException {
         // Avoid a switch over types here: the first one takes as long as the rest of a short command.
-        if (command instanceof Subcommand.Leaf leaf) {
-            return leaf(leaf, words, session);
-        }
-        if (command instanceof Subcommand.Group group) {
-            return group(group, words, session);
-        }
-        session.out().flush();
-        return ((Subcommand.Outside) command).program().run(words);
+        return command instanceof Subcommand.Leaf leaf
+                ? leaf(leaf, words, session)
+                : group((Subcommand.Group) command, words, session);
     }
 
     private static int leaf(Subcommand.Leaf leaf, List<String> words, Session session)
@@ -208,7 +198,6 @@ public final class CommandLine {
         switch (meant(words).orElse(null)) {
             case Subcommand.Group group -> found.addAll(group.names());
             case Subcommand.Leaf leaf -> leaf.usage().flags().forEach(flag -> found.add("--" + flag.name()));
-            case Subcommand.Outside _ -> {}
             case null -> {}
         }
         return found;

@@ -42,19 +42,10 @@ public sealed interface Subcommand {
         }
     }
 
-    /// A command that parses its own arguments.
-    record Outside(String name, String summary, Program program) implements Subcommand {}
-
     /// Finds a command by its name or alias.
     @FunctionalInterface
     interface Lookup {
         Optional<Subcommand> find(String name);
-    }
-
-    /// @return the program's exit code
-    @FunctionalInterface
-    interface Program {
-        int run(List<String> arguments);
     }
 
     /// A command's action.

@@ -49,7 +49,7 @@ final class NetworkCreate implements Subcommand.Action {
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         JsonObject addresses = JsonObject.empty()
                 .put("Driver", arguments.text("ipam-driver", "default"))
-                .put("Options", map(arguments.all("ipam-opt")))
+                .put("Options", arguments.pairs("ipam-opt"))
                 .put("Config", ranges(arguments));
         JsonObject request = JsonObject.empty()
                 .put("Name", arguments.operand(0))
@@ -63,8 +63,8 @@ final class NetworkCreate implements Subcommand.Action {
                 .put(
                         "ConfigFrom",
                         arguments.has("config-from") ? Map.of("Network", arguments.text("config-from")) : null)
-                .put("Options", map(arguments.all("opt")))
-                .put("Labels", map(arguments.all("label")));
+                .put("Options", arguments.pairs("opt"))
+                .put("Labels", arguments.pairs("label"));
         if (arguments.has("ipv4")) {
             request.put("EnableIPv4", arguments.isOn("ipv4"));
         }
@@ -81,15 +81,6 @@ final class NetworkCreate implements Subcommand.Action {
         }
         session.out().println(created.text("Id"));
         return 0;
-    }
-
-    private static Map<String, String> map(List<String> pairs) {
-        var map = new LinkedHashMap<String, String>();
-        for (String pair : pairs) {
-            int equals = pair.indexOf('=');
-            map.put(equals < 0 ? pair : pair.substring(0, equals), equals < 0 ? "" : pair.substring(equals + 1));
-        }
-        return map;
     }
 
     /// Ranges, gateways and auxiliary addresses belong to the subnet that contains them.
@@ -109,7 +100,7 @@ final class NetworkCreate implements Subcommand.Action {
             holder("gateway", gateway, configurations).getValue().put("Gateway", gateway);
         }
         Map<String, Map<String, String>> kept = new LinkedHashMap<>();
-        for (Map.Entry<String, String> named : map(arguments.all("aux-address")).entrySet()) {
+        for (Map.Entry<String, String> named : arguments.pairs("aux-address").entrySet()) {
             String subnet =
                     holder("aux-address", named.getValue(), configurations).getKey();
             kept.computeIfAbsent(subnet, _ -> new LinkedHashMap<>()).put(named.getKey(), named.getValue());

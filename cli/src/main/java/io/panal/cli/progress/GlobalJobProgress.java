@@ -4,8 +4,8 @@ import io.panal.cli.json.JsonObject;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// A global job: counts completed tasks on the nodes that existed when it began.
 final class GlobalJobProgress implements ServiceProgress {
@@ -50,18 +50,8 @@ final class GlobalJobProgress implements ServiceProgress {
     }
 
     private Map<String, JsonObject> byNode(List<JsonObject> tasks) {
-        var byNode = new TreeMap<String, JsonObject>();
-        for (JsonObject task : tasks) {
-            String node = task.text("NodeID");
-            if (!isOurs(task) || !States.isKnown(task) || !nodes.contains(node)) {
-                continue;
-            }
-            JsonObject other = byNode.get(node);
-            if (other == null || States.actual(task) < States.actual(other)) {
-                byNode.put(node, task);
-            }
-        }
-        return byNode;
+        Stream<JsonObject> ours = tasks.stream().filter(task -> isOurs(task) && nodes.contains(task.text("NodeID")));
+        return States.chosen(ours, task -> task.text("NodeID"), States.BY_STATE);
     }
 
     private void overall(int completed) {

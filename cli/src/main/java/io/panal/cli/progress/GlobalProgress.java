@@ -5,7 +5,6 @@ import io.panal.cli.shown.Text;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 
 /// A line for each node with a task.
 final class GlobalProgress implements ServiceProgress {
@@ -19,7 +18,7 @@ final class GlobalProgress implements ServiceProgress {
 
     @Override
     public boolean update(JsonObject service, List<JsonObject> tasks, Set<String> activeNodes, boolean rollback) {
-        Map<String, JsonObject> byNode = byNode(tasks);
+        Map<String, JsonObject> byNode = States.chosen(tasks.stream(), task -> task.text("NodeID"), States.BY_WISH);
         int nodes = byNode.size();
         if (!started) {
             if (nodes == 0) {
@@ -48,19 +47,5 @@ final class GlobalProgress implements ServiceProgress {
             done = running == nodes;
         }
         return running == nodes;
-    }
-
-    private static Map<String, JsonObject> byNode(List<JsonObject> tasks) {
-        var byNode = new TreeMap<String, JsonObject>();
-        for (JsonObject task : tasks) {
-            if (!States.isKnown(task)) {
-                continue;
-            }
-            JsonObject other = byNode.get(task.text("NodeID"));
-            if (other == null || States.isBefore(task, other)) {
-                byNode.put(task.text("NodeID"), task);
-            }
-        }
-        return byNode;
     }
 }

@@ -4,7 +4,7 @@ import io.panal.cli.json.JsonObject;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// A replicated job: its completed and active tasks, and a line for each.
 final class JobProgress implements ServiceProgress {
@@ -45,17 +45,9 @@ final class JobProgress implements ServiceProgress {
     }
 
     private Map<Long, JsonObject> bySlot(List<JsonObject> tasks) {
-        var bySlot = new TreeMap<Long, JsonObject>();
-        for (JsonObject task : tasks) {
-            if (!States.isKnown(task) || !task.has("JobIteration") || task.number("JobIteration.Index") != iteration) {
-                continue;
-            }
-            JsonObject other = bySlot.get(task.number("Slot"));
-            if (other == null || States.actual(task) < States.actual(other)) {
-                bySlot.put(task.number("Slot"), task);
-            }
-        }
-        return bySlot;
+        Stream<JsonObject> ours = tasks.stream()
+                .filter(task -> task.has("JobIteration") && task.number("JobIteration.Index") == iteration);
+        return States.chosen(ours, task -> task.number("Slot"), States.BY_STATE);
     }
 
     private void overall(int active, int completed) {

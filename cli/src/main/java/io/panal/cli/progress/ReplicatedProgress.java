@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// A line for each slot. Slots are numbered without gaps, in the order in which they appeared.
 final class ReplicatedProgress implements ServiceProgress {
@@ -50,17 +50,8 @@ final class ReplicatedProgress implements ServiceProgress {
     }
 
     private static Map<Long, JsonObject> bySlot(List<JsonObject> tasks, Set<String> activeNodes) {
-        var bySlot = new TreeMap<Long, JsonObject>();
-        for (JsonObject task : tasks) {
-            String node = task.text("NodeID");
-            if (!States.isKnown(task) || (!node.isEmpty() && !activeNodes.contains(node))) {
-                continue;
-            }
-            JsonObject other = bySlot.get(task.number("Slot"));
-            if (other == null || States.isBefore(task, other)) {
-                bySlot.put(task.number("Slot"), task);
-            }
-        }
-        return bySlot;
+        Stream<JsonObject> reachable = tasks.stream()
+                .filter(task -> task.text("NodeID").isEmpty() || activeNodes.contains(task.text("NodeID")));
+        return States.chosen(reachable, task -> task.number("Slot"), States.BY_WISH);
     }
 }

@@ -2,11 +2,24 @@ package io.panal.cli.progress;
 
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.shown.Text;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.function.BinaryOperator;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// A task's states in their order.
 final class States {
     static final int RUNNING = 9;
     static final int COMPLETE = 10;
+
+    /// Prefers the task with the lower state.
+    static final Comparator<JsonObject> BY_STATE = Comparator.comparingInt(States::actual);
+    /// Prefers the task with the lower desired state, then the one with the lower state.
+    static final Comparator<JsonObject> BY_WISH =
+            Comparator.comparingInt(States::wanted).thenComparing(BY_STATE);
 
     private static final int LONGEST = 9;
     private static final int LONGEST_ERROR = 75;
@@ -49,12 +62,6 @@ final class States {
         return wanted(task) <= RUNNING && actual(task) == RUNNING;
     }
 
-    /// Chooses one of two tasks in the same slot: the one with the lower desired state, then the one with the lower
-    /// state.
-    static boolean isBefore(JsonObject task, JsonObject other) {
-        return wanted(task) != wanted(other) ? wanted(task) < wanted(other) : actual(task) < actual(other);
-    }
-
     /// Shows a task on its line: its error, or its state with a bar.
     static void show(Display display, String name, JsonObject task, boolean endedToo) {
         String error = task.text("Status.Err");
@@ -71,5 +78,14 @@ final class States {
     static void overall(Display display, int running, long wanted, boolean rollback) {
         String start = rollback ? "rolling back update: " : "";
         display.line("overall progress", start + running + " out of " + wanted + " tasks");
+    }
+
+    /// One task for each place, ordered by the places.
+    ///
+    /// @param first the order in which the tasks of one place are preferred
+    static <P extends Comparable<P>> Map<P, JsonObject> chosen(
+            Stream<JsonObject> tasks, Function<JsonObject, P> place, Comparator<JsonObject> first) {
+        return tasks.filter(States::isKnown)
+                .collect(Collectors.toMap(place, task -> task, BinaryOperator.minBy(first), TreeMap::new));
     }
 }

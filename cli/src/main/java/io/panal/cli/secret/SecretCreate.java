@@ -11,8 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Base64;
-import java.util.LinkedHashMap;
-import java.util.Map;
 
 /// `secret create` and `config create`.
 record SecretCreate(FileKind kind) implements Subcommand.Action {
@@ -33,7 +31,7 @@ record SecretCreate(FileKind kind) implements Subcommand.Action {
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         boolean driver = arguments.has("driver");
         JsonObject request =
-                JsonObject.empty().put("Name", arguments.operand(0)).put("Labels", labels(arguments));
+                JsonObject.empty().put("Name", arguments.operand(0)).put("Labels", arguments.pairs("label"));
         if (driver && arguments.operands().size() > 1) {
             throw CommandFailure.because("when using secret driver secret data must be empty");
         }
@@ -57,15 +55,6 @@ record SecretCreate(FileKind kind) implements Subcommand.Action {
                         .post(kind.path() + "/create", request.map())
                         .text("ID"));
         return 0;
-    }
-
-    private static Map<String, String> labels(Arguments arguments) {
-        var labels = new LinkedHashMap<String, String>();
-        for (String label : arguments.all("label")) {
-            int equals = label.indexOf('=');
-            labels.put(equals < 0 ? label : label.substring(0, equals), equals < 0 ? "" : label.substring(equals + 1));
-        }
-        return labels;
     }
 
     private byte[] content(String file, Session session) throws CommandFailure, IOException {

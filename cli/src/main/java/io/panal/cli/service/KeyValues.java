@@ -1,10 +1,7 @@
 package io.panal.cli.service;
 
 import io.panal.cli.command.CommandFailure;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
+import io.panal.cli.command.OptionFiles;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -68,7 +65,7 @@ final class KeyValues {
 
     private static List<String> file(String path, Variables environment) throws CommandFailure {
         List<String> pairs = new ArrayList<>();
-        for (String line : lines(path)) {
+        for (String line : OptionFiles.read(path).lines().toList()) {
             String text = line.stripLeading();
             if (text.isEmpty() || text.startsWith("#")) {
                 continue;
@@ -84,15 +81,5 @@ final class KeyValues {
             }
         }
         return pairs;
-    }
-
-    private static List<String> lines(String path) throws CommandFailure {
-        try {
-            return Files.readAllLines(Path.of(path));
-        } catch (NoSuchFileException _) {
-            throw CommandFailure.because("open " + path + ": no such file or directory");
-        } catch (IOException unreadable) {
-            throw CommandFailure.because("open " + path + ": " + unreadable.getMessage());
-        }
     }
 }

@@ -6,6 +6,7 @@ import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.Session;
 import io.panal.cli.shown.FrameReader;
+import io.panal.cli.shown.LabelColumn;
 import io.panal.cli.shown.NameLookups;
 import io.panal.cli.shown.Text;
 import java.io.IOException;
@@ -48,7 +49,7 @@ public final class LogPrefixes {
         if (node == null || service == null || task == null) {
             throw CommandFailure.because("missing node id in details: " + line.strip());
         }
-        String extra = arguments.isOn("details") ? FrameReader.shown(details) + " " : "";
+        String extra = arguments.isOn("details") ? LabelColumn.shown(details) + " " : "";
         return time + origin(node, service, task) + "    | " + extra + rest.substring(blank + 1);
     }
 

@@ -2,7 +2,9 @@ package io.panal.cli.service;
 
 import io.panal.cli.client.EngineClient;
 import io.panal.cli.client.RequestPath;
+import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Subcommand;
+import io.panal.cli.host.ObjectRemove;
 import io.panal.cli.json.JsonObject;
 import java.io.IOException;
 import java.util.List;
@@ -10,6 +12,14 @@ import java.util.Optional;
 
 /// The commands behind `service`.
 public final class ServiceCommands {
+    private static final CommandUsage REMOVE = new CommandUsage(
+            "panal service rm",
+            "SERVICE [SERVICE...]",
+            "Remove one or more services",
+            List.of("panal service rm", "panal service remove"),
+            "",
+            CommandUsage.Arity.SOME);
+
     private static final List<String> NAMES =
             List.of("create", "inspect", "logs", "ls", "ps", "rm", "rollback", "scale", "update", "why");
 
@@ -27,7 +37,7 @@ public final class ServiceCommands {
                     case "logs" -> ServiceLogs.command();
                     case "ls", "list" -> ServiceList.command();
                     case "ps" -> ServicePs.command();
-                    case "rm", "remove" -> ServiceRemove.command();
+                    case "rm", "remove" -> ObjectRemove.command(REMOVE, "/services/");
                     case "rollback" -> ServiceRollback.command();
                     case "scale" -> ServiceScale.command();
                     case "update" -> ServiceUpdate.command();

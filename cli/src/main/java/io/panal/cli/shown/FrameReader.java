@@ -88,12 +88,4 @@ public final class FrameReader {
     private static String decoded(String text) {
         return URLDecoder.decode(text, StandardCharsets.UTF_8);
     }
-
-    /// Details in their printed format: `a=b,c=d`, ordered by name.
-    public static String shown(Map<String, String> details) {
-        var out = new StringBuilder();
-        details.forEach((name, value) ->
-                out.append(out.isEmpty() ? "" : ",").append(name).append('=').append(value));
-        return out.toString();
-    }
 }

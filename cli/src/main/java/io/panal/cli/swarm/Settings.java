@@ -4,6 +4,7 @@ import io.panal.cli.client.EngineClient;
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandFailure;
+import io.panal.cli.command.OptionFiles;
 import io.panal.cli.json.JsonObject;
 import io.panal.core.text.Durations;
 import java.io.IOException;

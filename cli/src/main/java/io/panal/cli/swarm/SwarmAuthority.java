@@ -3,6 +3,7 @@ package io.panal.cli.swarm;
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
+import io.panal.cli.command.OptionFiles;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;

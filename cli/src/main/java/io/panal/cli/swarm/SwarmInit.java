@@ -8,6 +8,7 @@ import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.Json;
 import io.panal.cli.json.JsonObject;
+import io.panal.core.manager.allocator.Subnet;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -76,7 +77,9 @@ final class SwarmInit implements Subcommand.Action {
         List<String> pools = new ArrayList<>();
         for (String value : arguments.all("default-addr-pool")) {
             for (String pool : value.split(",", -1)) {
-                pools.add(Pool.canonical(pool)
+                pools.add(Subnet.parse(pool.strip())
+                        .filter(_ -> pool.contains("/"))
+                        .map(Subnet::toString)
                         .orElseThrow(() -> arguments.invalid(
                                 "default-addr-pool", value, "invalid string being converted to CIDR: " + pool)));
             }

@@ -3,6 +3,7 @@ package io.panal.cli.system;
 import io.panal.cli.Cli;
 import io.panal.cli.client.EngineClient;
 import io.panal.cli.json.JsonObject;
+import io.panal.core.text.Architectures;
 
 /// The client's information, with docker's names.
 final class ClientFacts {
@@ -21,12 +22,6 @@ final class ClientFacts {
 
     /// The processor architecture in Go's naming.
     static String architecture() {
-        String name = System.getProperty("os.arch");
-        return switch (name) {
-            case "x86_64" -> "amd64";
-            case "aarch64" -> "arm64";
-            case null -> "";
-            default -> name;
-        };
+        return Architectures.inGo(System.getProperty("os.arch", ""));
     }
 }

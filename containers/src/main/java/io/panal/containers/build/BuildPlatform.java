@@ -1,11 +1,12 @@
 package io.panal.containers.build;
 
+import io.panal.core.text.Architectures;
 import java.util.Map;
 import java.util.TreeMap;
 
 /// The platform that images can be built for, which is this host's.
 final class BuildPlatform {
-    private static final String ARCHITECTURE = System.getProperty("os.arch").equals("aarch64") ? "arm64" : "amd64";
+    private static final String ARCHITECTURE = Architectures.inGo(System.getProperty("os.arch", ""));
     private static final String OWN = "linux/" + ARCHITECTURE;
 
     private BuildPlatform() {}

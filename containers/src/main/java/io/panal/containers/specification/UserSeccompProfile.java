@@ -2,6 +2,7 @@ package io.panal.containers.specification;
 
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.ContainersException.Reason;
+import io.panal.core.text.Architectures;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -16,7 +17,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// (`includes`, `excludes`), and architectures with their compatible ones (`archMap`). Source: the profiles of
 /// github.com/moby/profiles.
 final class UserSeccompProfile {
-    private static final String MACHINE = System.getProperty("os.arch").equals("aarch64") ? "arm64" : "amd64";
+    private static final String MACHINE = Architectures.inGo(System.getProperty("os.arch", ""));
 
     /// The values that the rules' conditions are compared with.
     ///

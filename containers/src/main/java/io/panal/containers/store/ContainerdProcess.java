@@ -3,6 +3,7 @@ package io.panal.containers.store;
 import io.grpc.Status;
 import io.panal.containers.plan.ContainersException;
 import io.panal.core.Patience;
+import io.panal.kernel.system.CommandLines;
 import io.panal.kernel.system.Priority;
 import io.panal.kernel.system.ProcessActivity;
 import java.io.IOException;
@@ -163,12 +164,7 @@ public final class ContainerdProcess implements AutoCloseable {
 
     /// The kernel may have given the pid to another process in the meantime.
     private boolean isOurs(ProcessHandle candidate) {
-        try {
-            return Files.readString(Path.of("/proc", Long.toString(candidate.pid()), "cmdline"))
-                    .contains(configuration().toString());
-        } catch (IOException _) {
-            return false;
-        }
+        return CommandLines.of(candidate).contains(configuration().toString());
     }
 
     private ProcessHandle launch() throws IOException {

@@ -1,8 +1,7 @@
 package io.panal.containers.store;
 
-import java.io.IOException;
+import io.panal.kernel.system.CommandLines;
 import java.lang.System.Logger.Level;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -33,7 +32,7 @@ public final class OrphanedShims {
     }
 
     private static Optional<String> container(ProcessHandle process, Path socket) {
-        var words = words(process);
+        var words = List.of(CommandLines.of(process).split("\0"));
         boolean ours = words.stream().anyMatch(word -> word.endsWith(PROGRAM))
                 && after(words, "-address").equals(Optional.of(socket.toString()))
                 && after(words, "-namespace").equals(Optional.of(Containerd.NAMESPACE));
@@ -43,15 +42,5 @@ public final class OrphanedShims {
     private static Optional<String> after(List<String> words, String option) {
         int at = words.indexOf(option);
         return at < 0 || at + 1 >= words.size() ? Optional.empty() : Optional.of(words.get(at + 1));
-    }
-
-    private static List<String> words(ProcessHandle process) {
-        try {
-            var line = Files.readString(Path.of("/proc", Long.toString(process.pid()), "cmdline"));
-            return List.of(line.split("\0"));
-        } catch (IOException _) {
-            // The process has ended in the meantime.
-            return List.of();
-        }
     }
 }

@@ -101,10 +101,6 @@ record LocalTask(
                 .told(now, TaskState.STARTING, "starting", "", 0);
     }
 
-    boolean isWantedAtMost(TaskState state) {
-        return order.filter(wanted -> wanted.desired().compareTo(state) <= 0).isPresent();
-    }
-
     boolean isOver() {
         return status.filter(last -> last.state().isTerminal()).isPresent();
     }

@@ -1,6 +1,7 @@
 package io.panal.core.api;
 
 import io.panal.core.agent.TaskTemplate;
+import io.panal.core.manager.scheduler.Constraint;
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.PortConfig;
 import io.panal.core.model.ServiceSpec;
@@ -24,8 +25,6 @@ public final class ServiceRules {
             "(?:(?:[a-zA-Z0-9]|[a-zA-Z0-9][a-zA-Z0-9.-]*[a-zA-Z0-9]|\\[[0-9a-fA-F:]+\\])(?::[0-9]+)?/)?"
                     + "[a-z0-9]+(?:(?:\\.|_|__|-+)[a-z0-9]+)*(?:/[a-z0-9]+(?:(?:\\.|_|__|-+)[a-z0-9]+)*)*"
                     + "(?::\\w[\\w.-]{0,127})?(?:@[A-Za-z][A-Za-z0-9]*(?:[-_+.][A-Za-z][A-Za-z0-9]*)*:[0-9a-fA-F]{32,})?");
-    private static final Pattern CONSTRAINT_KEY = Pattern.compile("(?i)[a-z_][a-z0-9\\-_.]+");
-    private static final Pattern CONSTRAINT_VALUE = Pattern.compile("(?i)[a-z0-9:\\-_\\s.*()?+\\[\\]\\\\^$|/]+");
     private static final long LEAST_CPU = 1_000_000;
     private static final long LEAST_MEMORY = 4L << 20;
     private static final int MOST_SWAPPINESS = 100;
@@ -124,17 +123,10 @@ public final class ServiceRules {
 
     /// swarmkit's parser for constraints returns a plain error, for which Docker's status is 500.
     private static void checkConstraint(String constraint) {
-        int at = constraint.indexOf("==") >= 0 ? constraint.indexOf("==") : constraint.indexOf("!=");
-        if (at < 0) {
-            throw unknown("constraint expected one operator from ==, !=");
-        }
-        String key = constraint.substring(0, at).strip();
-        String value = constraint.substring(at + 2).strip();
-        if (!CONSTRAINT_KEY.matcher(key).matches()) {
-            throw unknown("key '%s' is invalid".formatted(key));
-        }
-        if (!CONSTRAINT_VALUE.matcher(value).matches()) {
-            throw unknown("value '%s' is invalid".formatted(value));
+        try {
+            var _ = Constraint.parse(constraint);
+        } catch (Constraint.Malformed malformed) {
+            throw unknown(String.valueOf(malformed.getMessage()));
         }
     }
 

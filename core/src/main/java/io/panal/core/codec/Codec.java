@@ -183,15 +183,6 @@ public final class Codec {
         return names.isEmpty() ? "it" : names;
     }
 
-    /// @throws Malformed if the bytes do not contain a list of such records
-    public <T> List<T> readList(byte[] bytes, Class<T> element) {
-        try {
-            return mapper.readValue(bytes, mapper.getTypeFactory().constructCollectionType(List.class, element));
-        } catch (JacksonException malformed) {
-            throw new Malformed(malformed);
-        }
-    }
-
     /// Converts a value to a JSON tree, which the caller may change.
     public JsonNode tree(Object value) {
         return mapper.valueToTree(value);

@@ -108,7 +108,7 @@ class CodecTest {
             for (char half : List.of(Character.MIN_HIGH_SURROGATE, Character.MIN_LOW_SURROGATE)) {
                 byte[] stored = Codec.BINARY.write(List.of(form.formatted(half)));
 
-                assertThat(Codec.BINARY.readList(stored, String.class)).containsExactly(form.formatted("\uFFFD"));
+                assertThat(Codec.BINARY.read(stored, String[].class)).containsExactly(form.formatted("\uFFFD"));
             }
         }
     }

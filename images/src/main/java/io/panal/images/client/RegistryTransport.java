@@ -1,5 +1,6 @@
 package io.panal.images.client;
 
+import io.panal.kernel.crypto.TlsContexts;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -35,7 +36,8 @@ final class RegistryTransport implements AutoCloseable {
     private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
     private final Proxies proxies;
     // The client is created only when needed: it starts a thread and reads all public authorities.
-    private final Lazy<SSLContext> trusting = new Lazy<>(TrustingTls::context);
+    private final Lazy<SSLContext> trusting =
+            new Lazy<>(() -> TlsContexts.of(Optional.empty(), TlsContexts.trustingAnyone()));
     private final Lazy<HttpClient> checked = new Lazy<>(() -> builder().build());
     private final Lazy<HttpClient> unchecked =
             new Lazy<>(() -> builder().sslContext(trusting.value()).build());

@@ -9,7 +9,6 @@ import io.panal.images.reference.InvalidReferenceException;
 import io.panal.images.reference.Reference;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.InterruptedIOException;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
@@ -135,17 +134,8 @@ public final class Repository {
                 if (isFinal || attempt == PUSHES) {
                     throw failure;
                 }
-                pause(attempt);
+                Pauses.sleep(PAUSE.multipliedBy(attempt));
             }
-        }
-    }
-
-    private static void pause(int attempt) throws InterruptedIOException {
-        try {
-            Thread.sleep(PAUSE.multipliedBy(attempt));
-        } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("context canceled");
         }
     }
 

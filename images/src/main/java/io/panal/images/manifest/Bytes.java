@@ -1,7 +1,5 @@
 package io.panal.images.manifest;
 
-import java.io.ByteArrayInputStream;
-import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -18,11 +16,6 @@ public final class Bytes {
         return new Bytes(content.clone());
     }
 
-    /// The text in UTF-8.
-    public static Bytes of(String text) {
-        return new Bytes(text.getBytes(StandardCharsets.UTF_8));
-    }
-
     public int length() {
         return content.length;
     }
@@ -30,10 +23,6 @@ public final class Bytes {
     /// A copy of the content.
     public byte[] toArray() {
         return content.clone();
-    }
-
-    public InputStream open() {
-        return new ByteArrayInputStream(content);
     }
 
     /// The content as UTF-8.

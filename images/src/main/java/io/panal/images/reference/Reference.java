@@ -121,6 +121,11 @@ public record Reference(String domain, String path, Optional<String> tag, Option
         return new Reference(domain, path, Optional.empty(), Optional.empty());
     }
 
+    /// The name in a host's store: by digest if there is one, otherwise by tag.
+    public String storeName() {
+        return name() + (digest.isPresent() ? "@" : ":") + selector();
+    }
+
     /// The full form, `docker.io/library/nginx:1.27`.
     @Override
     public String toString() {

@@ -115,7 +115,7 @@ final class Blobs {
                 Map.of("Location", "/v2/" + name + "/blobs/" + digest, "Docker-Content-Digest", digest.toString()));
     }
 
-    private static Digest digest(String text) throws RegistryFailure {
+    static Digest digest(String text) throws RegistryFailure {
         try {
             return Digest.parse(text);
         } catch (InvalidReferenceException wrong) {

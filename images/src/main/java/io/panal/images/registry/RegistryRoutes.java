@@ -8,7 +8,6 @@ import io.panal.images.client.OwnRegistry;
 import io.panal.images.manifest.Manifest;
 import io.panal.images.manifest.MediaType;
 import io.panal.images.reference.Digest;
-import io.panal.images.reference.InvalidReferenceException;
 import io.panal.images.reference.Reference;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -173,7 +172,7 @@ final class RegistryRoutes implements Handler {
         if (isTag && !Reference.isTag(selector)) {
             throw new RegistryFailure(RegistryFailure.Code.TAG_INVALID, selector);
         }
-        Digest digest = isTag ? Digest.of(bytes) : digest(selector);
+        Digest digest = isTag ? Digest.of(bytes) : Blobs.digest(selector);
         if (!digest.matches(digest.hasher().digest(bytes))) {
             throw new RegistryFailure(RegistryFailure.Code.DIGEST_INVALID, selector);
         }
@@ -202,7 +201,7 @@ final class RegistryRoutes implements Handler {
         switch (exchange.method()) {
             case "GET" -> blobs.progress(exchange, name, id);
             case "PATCH" -> blobs.append(exchange, name, id);
-            case "PUT" -> blobs.commit(exchange, name, id, digest(exchange.parameter("digest")));
+            case "PUT" -> blobs.commit(exchange, name, id, Blobs.digest(exchange.parameter("digest")));
             case "DELETE" -> {
                 storage.uploads().cancel(id);
                 exchange.answer(204, Map.of());
@@ -212,7 +211,7 @@ final class RegistryRoutes implements Handler {
     }
 
     private void blob(RegistryExchange exchange, String name, String text) throws IOException, RegistryFailure {
-        Digest digest = digest(text);
+        Digest digest = Blobs.digest(text);
         switch (exchange.method()) {
             case "GET", "HEAD" -> blobs.read(exchange, name, digest);
             case "DELETE" -> {
@@ -225,7 +224,7 @@ final class RegistryRoutes implements Handler {
 
     private void referrers(RegistryExchange exchange, String name, String text) throws IOException, RegistryFailure {
         only(exchange, "GET");
-        Digest subject = digest(text);
+        Digest subject = Blobs.digest(text);
         String wanted = exchange.parameter("artifactType");
         List<Map<String, Object>> descriptors = storage.listReferrers(name, subject).stream()
                 .filter(one -> wanted.isEmpty() || one.artifactType().equals(wanted))
@@ -274,14 +273,6 @@ final class RegistryRoutes implements Handler {
             throw new RegistryFailure(RegistryFailure.Code.PAGINATION_NUMBER_INVALID, asked);
         }
         return Math.min(available, Integer.parseInt(asked));
-    }
-
-    private static Digest digest(String text) throws RegistryFailure {
-        try {
-            return Digest.parse(text);
-        } catch (InvalidReferenceException wrong) {
-            throw new RegistryFailure(RegistryFailure.Code.DIGEST_INVALID, text);
-        }
     }
 
     private static void only(RegistryExchange exchange, String... methods) throws RegistryFailure {

@@ -1,5 +1,6 @@
 package io.panal.images.transfer;
 
+import io.panal.images.client.Pauses;
 import io.panal.images.client.RegistryException;
 import io.panal.images.manifest.Descriptor;
 import io.panal.images.transfer.ContentSink.Writer;
@@ -37,7 +38,7 @@ final class Fetch {
                 if (pause.isEmpty()) {
                     throw broken.why;
                 }
-                pause(pause.get());
+                Pauses.sleep(pause.get());
             }
         }
     }
@@ -110,14 +111,5 @@ final class Fetch {
 
     private IOException wrong() {
         return RegistryException.refused("filesystem layer verification failed for digest " + blob.digest());
-    }
-
-    private static void pause(Duration pause) throws InterruptedIOException {
-        try {
-            Thread.sleep(pause);
-        } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("context canceled");
-        }
     }
 }

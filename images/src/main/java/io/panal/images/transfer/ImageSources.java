@@ -1,12 +1,12 @@
 package io.panal.images.transfer;
 
 import io.panal.images.client.Access;
+import io.panal.images.client.Pauses;
 import io.panal.images.client.RegistryClient;
 import io.panal.images.client.RegistryException;
 import io.panal.images.client.Repository;
 import io.panal.images.manifest.Manifest;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 
@@ -64,12 +64,7 @@ record ImageSources(RegistryClient client, Puller.Order order) {
                     throw busy;
                 }
             }
-            try {
-                Thread.sleep(PAUSE);
-            } catch (InterruptedException stopped) {
-                Thread.currentThread().interrupt();
-                throw new InterruptedIOException("context canceled");
-            }
+            Pauses.sleep(PAUSE);
         }
     }
 }

@@ -67,12 +67,7 @@ public final class Netlink implements Closeable {
         return namespace.enter(() -> open(SOCKETS));
     }
 
-    /// Opens a socket for IPsec of a namespace.
-    public static Netlink xfrm(NetworkNamespace namespace) throws IOException {
-        return namespace.enter(Netlink::xfrmHere);
-    }
-
-    /// As [#xfrm], in the calling thread's namespace.
+    /// Opens a socket for IPsec in the calling thread's namespace.
     public static Netlink xfrmHere() throws IOException {
         return open(XFRM);
     }

@@ -1,21 +1,18 @@
 package io.panal.machines.host;
 
+import io.panal.kernel.time.Deadline;
+import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 
 /// The pause between two checks of something that the kernel does not announce.
 public final class Pause {
     private static final Duration BRIEF = Duration.ofMillis(5);
-    private static final Duration SHORT = Duration.ofMillis(25);
 
     private Pause() {}
 
     static void briefly() throws InterruptedIOException {
         pause(BRIEF);
-    }
-
-    static void shortly() throws InterruptedIOException {
-        pause(SHORT);
     }
 
     /// For checks over a network.
@@ -28,5 +25,22 @@ public final class Pause {
             failure.initCause(interrupted);
             throw failure;
         }
+    }
+
+    /// Something that is checked again and again.
+    public interface Condition {
+        boolean holds() throws IOException;
+    }
+
+    /// @return whether the condition held in time
+    public static boolean until(Condition condition, Duration patience, Duration between) throws IOException {
+        Deadline deadline = Deadline.after(patience);
+        while (!condition.holds()) {
+            if (deadline.isOver()) {
+                return false;
+            }
+            pause(between);
+        }
+        return true;
     }
 }

@@ -30,13 +30,6 @@ public final class Requirements {
 
     private Requirements() {}
 
-    /// The missing Debian packages.
-    ///
-    /// @return empty if nothing is missing
-    public static List<String> missingPackages() {
-        return missingPackages(PROGRAMS);
-    }
-
     private static List<String> missingPackages(Map<String, String> programs) {
         var packages = new TreeSet<String>();
         programs.forEach((program, debianPackage) -> {

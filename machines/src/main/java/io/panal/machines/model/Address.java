@@ -1,5 +1,7 @@
 package io.panal.machines.model;
 
+import io.panal.core.model.Ipv4Addresses;
+
 /// An IPv4 address.
 ///
 /// @param bits the 32 bits, in the low half
@@ -12,16 +14,9 @@ public record Address(long bits) implements Comparable<Address> {
 
     /// Reads dotted decimal notation.
     public static Address parse(String text) throws MachineFailure {
-        var parts = text.split("\\.", -1);
-        if (parts.length != 4) {
+        long bits = Ipv4Addresses.number(text);
+        if (bits == Ipv4Addresses.NOTHING || text.contains("/")) {
             throw new MachineFailure("invalid IP address: " + text);
-        }
-        long bits = 0;
-        for (var part : parts) {
-            if (!part.matches("\\d{1,3}") || Integer.parseInt(part) > 255) {
-                throw new MachineFailure("invalid IP address: " + text);
-            }
-            bits = (bits << 8) | Integer.parseInt(part);
         }
         return new Address(bits);
     }

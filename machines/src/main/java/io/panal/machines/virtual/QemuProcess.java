@@ -34,14 +34,7 @@ public record QemuProcess(Folder folder) {
     }
 
     boolean awaitEnd(Duration patience) throws IOException {
-        var deadline = System.nanoTime() + patience.toNanos();
-        while (find().isPresent()) {
-            if (System.nanoTime() > deadline) {
-                return false;
-            }
-            Pause.pause(ASK_AGAIN);
-        }
-        return true;
+        return Pause.until(() -> find().isEmpty(), patience, ASK_AGAIN);
     }
 
     /// Kills the process; does nothing if there is none.

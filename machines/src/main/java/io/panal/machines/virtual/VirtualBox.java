@@ -148,14 +148,7 @@ public record VirtualBox(MachineSite site, Driver.Virtual driver, MachineIdentit
 
     @Override
     public boolean awaitEnd(Duration patience) throws IOException {
-        var deadline = System.nanoTime() + patience.toNanos();
-        while (isRunning()) {
-            if (System.nanoTime() > deadline) {
-                return false;
-            }
-            Pause.pause(ASK_AGAIN);
-        }
-        return true;
+        return Pause.until(() -> !isRunning(), patience, ASK_AGAIN);
     }
 
     @Override

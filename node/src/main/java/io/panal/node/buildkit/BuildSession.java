@@ -21,6 +21,7 @@ import io.panal.buildkit.ssh.SSHGrpc;
 import io.panal.buildkit.upload.UploadGrpc;
 import io.panal.images.client.RegistryCredentials;
 import io.panal.images.reference.Reference;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.URLEncoder;
@@ -145,7 +146,7 @@ final class BuildSession {
     /// Sends a file to the client.
     void send(int output, Writing file) throws IOException, InterruptedException {
         try (var call = new BlockingStream<>(withHeaders(output(output)), FileSendGrpc.getDiffCopyMethod())) {
-            try (OutputStream out = new SentBytes(call)) {
+            try (OutputStream out = new BufferedOutputStream(new SentBytes(call), SentBytes.PIECE_BYTES)) {
                 file.to(out);
             }
             call.finish();

@@ -8,11 +8,9 @@ import java.io.OutputStream;
 
 /// Sends a file's bytes to the client in pieces.
 final class SentBytes extends OutputStream {
-    private static final int PIECE_BYTES = 1 << 16;
+    static final int PIECE_BYTES = 1 << 16;
 
     private final BlockingStream<BytesMessage, BytesMessage> client;
-    private final byte[] piece = new byte[PIECE_BYTES];
-    private int filled;
 
     SentBytes(BlockingStream<BytesMessage, BytesMessage> client) {
         this.client = client;
@@ -25,35 +23,15 @@ final class SentBytes extends OutputStream {
 
     @Override
     public void write(byte[] bytes, int start, int length) throws IOException {
-        int done = 0;
-        while (done < length) {
-            if (filled == piece.length) {
-                send();
-            }
-            int count = Math.min(length - done, piece.length - filled);
-            System.arraycopy(bytes, start + done, piece, filled, count);
-            filled += count;
-            done += count;
-        }
-    }
-
-    private void send() throws IOException {
-        BytesMessage message = BytesMessage.newBuilder()
-                .setData(ByteString.copyFrom(piece, 0, filled))
-                .build();
-        filled = 0;
         try {
-            client.write(message);
+            for (int done = 0; done < length; done += PIECE_BYTES) {
+                client.write(BytesMessage.newBuilder()
+                        .setData(ByteString.copyFrom(bytes, start + done, Math.min(length - done, PIECE_BYTES)))
+                        .build());
+            }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the client has left");
-        }
-    }
-
-    @Override
-    public void close() throws IOException {
-        if (filled > 0) {
-            send();
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.panal.node.host;
 
+import io.panal.core.text.Architectures;
 import io.panal.kernel.system.CgroupLimits;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -26,11 +27,7 @@ public record HostFacts(
 
     /// Go's and OCI's name: amd64 or arm64.
     public static String architecture() {
-        return switch (machine()) {
-            case "x86_64" -> "amd64";
-            case "aarch64" -> "arm64";
-            case String other -> other;
-        };
+        return Architectures.inGo(machine());
     }
 
     public static boolean isCgroupUnified() {

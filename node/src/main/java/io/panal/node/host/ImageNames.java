@@ -17,14 +17,6 @@ public final class ImageNames {
         this.store = store;
     }
 
-    /// Returns the name in the store: by digest if the reference has one, otherwise by tag.
-    public static String stored(Reference name) {
-        Reference whole = name.taggedByDefault();
-        return whole.digest()
-                .map(digest -> whole.name() + "@" + digest)
-                .orElseGet(() -> whole.name() + ":" + whole.selector());
-    }
-
     /// @throws ContainersException with Docker's message for `create`
     public StoredImage require(String text) throws ContainersException {
         return find(text).orElseThrow(() -> ContainersException.missing("No such image: " + familiar(text)));
@@ -78,7 +70,7 @@ public final class ImageNames {
 
     private static Optional<String> storedName(String text) {
         try {
-            return Optional.of(stored(Reference.parse(text)));
+            return Optional.of(Reference.parse(text).storeName());
         } catch (InvalidReferenceException noName) {
             return Optional.empty();
         }

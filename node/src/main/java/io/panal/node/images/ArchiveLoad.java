@@ -123,7 +123,7 @@ public final class ArchiveLoad {
     private List<String> names(String id, List<Reference> tags) throws IOException {
         List<String> names = new ArrayList<>();
         for (Reference tag : tags) {
-            String name = LocalImages.storeName(tag);
+            String name = tag.storeName();
             Optional<StoredImage> before = store.find(name);
             boolean same =
                     before.isPresent() && before.get().configuration().id().equals(id);

@@ -77,11 +77,6 @@ public final class LocalImages implements TaskWork.ImageSource {
         return store;
     }
 
-    /// Resolves a name to a digest in its registry.
-    public Puller.Resolved resolve(Reference name, RegistryCredentials credentials) throws IOException {
-        return puller.resolve(new Puller.Order(name, credentials));
-    }
-
     /// Returns all tags of a name's repository.
     public List<String> tags(Puller.Order order) throws IOException {
         return puller.tags(order);
@@ -155,16 +150,8 @@ public final class LocalImages implements TaskWork.ImageSource {
             String former = image.digest().substring(image.digest().indexOf(':') + 1);
             store.tag(image.names().getFirst(), ImageStore.UNNAMED + former);
             byte[] configuration = image.configuration().source().getBytes(StandardCharsets.UTF_8);
-            return making.compose(packed, configuration, List.of(storeName(name)));
+            return making.compose(packed, configuration, List.of(name.storeName()));
         }
-    }
-
-    /// Returns the name in the store: by digest if the reference has one, otherwise by tag.
-    public static String storeName(Reference name) {
-        Reference tagged = name.taggedByDefault();
-        return tagged.digest()
-                .map(digest -> tagged.name() + "@" + digest)
-                .orElseGet(() -> tagged.name() + ":" + tagged.selector());
     }
 
     /// Provides a task's image like dockerd: a stored digest is not requested again; a tag is, and the stored
@@ -177,7 +164,7 @@ public final class LocalImages implements TaskWork.ImageSource {
         } catch (InvalidReferenceException invalid) {
             throw new IOException(invalid.getMessage(), invalid);
         }
-        String key = storeName(name);
+        String key = name.storeName();
         if (name.digest().isPresent() && isHere(name.digest().get(), key)) {
             return key;
         }

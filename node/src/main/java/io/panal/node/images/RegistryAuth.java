@@ -20,15 +20,19 @@ public final class RegistryAuth {
         try {
             byte[] json = Base64.getUrlDecoder()
                     .decode(text.replace('+', '-').replace('/', '_').strip());
-            JsonNode tree = Codec.JSON.parse(json);
-            return RegistryCredentials.of(
-                    field(tree, "username"),
-                    field(tree, "password"),
-                    field(tree, "identitytoken"),
-                    field(tree, "registrytoken"));
+            return of(Codec.JSON.parse(json));
         } catch (IllegalArgumentException | Codec.Malformed invalid) {
             throw new IOException("invalid X-Registry-Auth header: " + invalid.getMessage(), invalid);
         }
+    }
+
+    /// Reads the same fields from the body of a login.
+    public static RegistryCredentials of(JsonNode tree) {
+        return RegistryCredentials.of(
+                field(tree, "username"),
+                field(tree, "password"),
+                field(tree, "identitytoken"),
+                field(tree, "registrytoken"));
     }
 
     private static String field(JsonNode tree, String name) {

@@ -69,7 +69,7 @@ final class StoreSink implements ContentSink {
 
     @Override
     public Optional<Digest> current(Reference name) throws IOException {
-        Optional<StoredImage> stored = store.find(LocalImages.storeName(name));
+        Optional<StoredImage> stored = store.find(name.storeName());
         return stored.isEmpty()
                 ? Optional.empty()
                 : Optional.of(digest(stored.get().digest()));
@@ -101,7 +101,7 @@ final class StoreSink implements ContentSink {
         try {
             Reference name = image.name();
             List<String> names = new ArrayList<>();
-            names.add(LocalImages.storeName(name));
+            names.add(name.storeName());
             String pinned = name.name() + "@" + image.target().digest();
             if (!names.contains(pinned)) {
                 names.add(pinned);

@@ -8,6 +8,7 @@ import io.panal.core.store.Batch;
 import io.panal.core.store.Change;
 import io.panal.core.store.Snapshot;
 import io.panal.core.store.View;
+import io.panal.kernel.time.Deadline;
 import java.io.IOException;
 import java.io.InputStream;
 import java.time.Duration;
@@ -16,8 +17,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.locks.Condition;
-import java.util.concurrent.locks.ReentrantLock;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.exc.JacksonIOException;
@@ -25,8 +24,7 @@ import tools.jackson.core.exc.JacksonIOException;
 /// This manager's copy of the cluster's state; notifies watchers of changes.
 public final class ClusterState implements ReplicatedState {
     private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
-    private final ReentrantLock lock = new ReentrantLock();
-    private final Condition advanced = lock.newCondition();
+    private final ChangeSignal advanced = new ChangeSignal();
     private volatile View view = View.EMPTY;
     private volatile Optional<Proposed> proposed = Optional.empty();
 
@@ -53,16 +51,12 @@ public final class ClusterState implements ReplicatedState {
     ///
     /// @return whether it has, in time
     public boolean await(long version, Duration patience) throws InterruptedException {
-        long left = patience.toNanos();
-        lock.lock();
-        try {
-            while (view.version() < version && left > 0) {
-                left = advanced.awaitNanos(left);
-            }
-            return view.version() >= version;
-        } finally {
-            lock.unlock();
+        Deadline deadline = Deadline.after(patience);
+        long seen = advanced.count();
+        while (view.version() < version && advanced.await(seen, deadline.left())) {
+            seen = advanced.count();
         }
+        return view.version() >= version;
     }
 
     /// Encodes a batch that this manager proposes, and keeps one of only tasks, so that it need not decode it.
@@ -121,12 +115,7 @@ public final class ClusterState implements ReplicatedState {
     }
 
     private void advance(View next) {
-        lock.lock();
-        try {
-            view = next;
-            advanced.signalAll();
-        } finally {
-            lock.unlock();
-        }
+        view = next;
+        advanced.signal();
     }
 }

@@ -6,6 +6,7 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.sharing.LeaderWord;
 import io.panal.core.sharing.NodeWord;
+import io.panal.images.client.Pauses;
 import io.panal.images.client.RegistryException;
 import io.panal.images.manifest.Descriptor;
 import io.panal.images.manifest.Manifest;
@@ -64,7 +65,7 @@ public final class SharedOrigin implements Origin, AutoCloseable {
                 throw stopped;
             } catch (IOException failure) {
                 Duration pause = again(unsized, failures, failure).orElseThrow(() -> failure);
-                pause(pause);
+                Pauses.sleep(pause);
             }
         }
     }
@@ -85,14 +86,6 @@ public final class SharedOrigin implements Origin, AutoCloseable {
                 throw RegistryException.refused("manifest verification failed for digest " + selector);
             }
             return Manifest.parse(bytes, "");
-        }
-    }
-
-    private static void pause(Duration pause) throws InterruptedIOException {
-        try {
-            Thread.sleep(pause);
-        } catch (InterruptedException _) {
-            throw interrupted();
         }
     }
 

@@ -6,11 +6,11 @@ import io.panal.images.client.RegistryClient;
 import io.panal.images.mirror.PublicImages;
 import io.panal.images.mirror.Room;
 import io.panal.images.registry.RegistryServer;
+import io.panal.kernel.system.CommandLines;
 import io.panal.kernel.system.ProcessActivity;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,7 +59,7 @@ record RegistryProcess(LabSite site) {
     boolean start() throws CommandFailure, IOException {
         Optional<ProcessHandle> running = process();
         if (running.isPresent()
-                && commandLine(running.get()).endsWith(line(words()))
+                && CommandLines.of(running.get()).endsWith(line(words()))
                 && awaitListening(running.get())) {
             return false;
         }
@@ -136,7 +136,7 @@ record RegistryProcess(LabSite site) {
         String end = line(List.of("", directory()));
         try (Stream<ProcessHandle> all = ProcessHandle.allProcesses()) {
             return all.filter(process -> {
-                        String line = commandLine(process);
+                        String line = CommandLines.of(process);
                         return line.contains(start) && line.endsWith(end);
                     })
                     .findFirst();
@@ -146,15 +146,5 @@ record RegistryProcess(LabSite site) {
     /// In the kernel's format for command lines.
     private static String line(List<String> words) {
         return String.join("\0", words) + "\0";
-    }
-
-    private static String commandLine(ProcessHandle process) {
-        try {
-            return Files.readString(
-                    Path.of("/proc", Long.toString(process.pid()), "cmdline"), StandardCharsets.ISO_8859_1);
-        } catch (IOException _) {
-            // It has ended in the meantime.
-            return "";
-        }
     }
 }

@@ -2,8 +2,8 @@ package io.panal.core.manager.scheduler;
 
 import io.panal.core.model.Node;
 import io.panal.core.model.TaskSpec;
+import io.panal.core.text.Architectures;
 import java.util.List;
-import java.util.Locale;
 import java.util.stream.Stream;
 
 /// Checks the properties of a node that do not depend on its other tasks.
@@ -57,19 +57,10 @@ public final class Filters {
 
     private static boolean fits(TaskSpec.Platform wanted, TaskSpec.Platform own) {
         return fits(wanted.os(), own.os())
-                && fits(architecture(wanted.architecture()), architecture(own.architecture()));
+                && fits(Architectures.inGo(wanted.architecture()), Architectures.inGo(own.architecture()));
     }
 
     private static boolean fits(String wanted, String own) {
         return wanted.isEmpty() || wanted.equalsIgnoreCase(own);
-    }
-
-    /// Converts the kernel's names of architectures to those that images use.
-    private static String architecture(String name) {
-        return switch (name.toLowerCase(Locale.ROOT)) {
-            case "x86_64" -> "amd64";
-            case "aarch64" -> "arm64";
-            case String other -> other;
-        };
     }
 }

@@ -206,7 +206,7 @@ public final class BuildCalls {
         steps.accept("Successfully built %s\n"
                 .formatted(id.replaceFirst("^sha256:", "").substring(0, 12)));
         for (Reference tag : tags) {
-            store.tag(known, ImageNames.stored(tag));
+            store.tag(known, tag.storeName());
             events.publishLocal("image", "tag", id, Map.of("name", tag.familiar()), Instant.now());
             steps.accept("Successfully tagged %s\n".formatted(tag.familiar()));
         }

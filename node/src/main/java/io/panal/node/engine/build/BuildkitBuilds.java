@@ -72,7 +72,7 @@ public final class BuildkitBuilds implements Builds {
         String id = image.configuration().id();
         events.publishLocal("image", "create", id, Map.of("name", id), Instant.now());
         for (Reference tag : tags) {
-            store.tag(known, ImageNames.stored(tag));
+            store.tag(known, tag.storeName());
             events.publishLocal(
                     "image", "tag", image.configuration().id(), Map.of("name", tag.familiar()), Instant.now());
         }

@@ -19,7 +19,6 @@ import io.panal.node.engine.formats.UploadedArchive;
 import io.panal.node.engine.formats.UploadedArchives;
 import io.panal.node.host.ContainerServices;
 import io.panal.node.host.EventFeed;
-import io.panal.node.host.ImageNames;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -52,7 +51,7 @@ public final class CommitCalls {
             return List.of(unnamed());
         }
         Reference name = RegistryCalls.reference(tag.isEmpty() ? repository : repository + ":" + tag);
-        return List.of(ImageNames.stored(name));
+        return List.of(name.storeName());
     }
 
     /// Returns a name for an image that its user did not name.

@@ -243,7 +243,7 @@ public final class ImageCalls {
         String tag = call.query().text("tag");
         Reference target = RegistryCalls.reference(
                 tag.isEmpty() ? call.query().text("repo") : call.query().text("repo") + ":" + tag);
-        store.tag(image.names().getFirst(), ImageNames.stored(target));
+        store.tag(image.names().getFirst(), target.storeName());
         publish("tag", image.configuration().id(), target.familiar());
         JsonBodies.empty(call, 201);
     }
@@ -252,7 +252,7 @@ public final class ImageCalls {
         ImageParameters.Push asked = call.read(ImageParameters.Push.class);
         String said = call.name("name");
         Reference name = RegistryCalls.reference(asked.tag().isEmpty() ? said : said + ":" + asked.tag());
-        Optional<StoredImage> image = store.find(ImageNames.stored(name));
+        Optional<StoredImage> image = store.find(name.storeName());
         if (image.isPresent()) {
             RequestedPlatforms.require(
                     image.get(), name.familiar(), asked.platform().stream().toList());
@@ -315,7 +315,7 @@ public final class ImageCalls {
             long _ = delete(shown, isPruning ? parents(shown) : List.of(), deleted);
         } else {
             Reference name = RegistryCalls.reference(asked);
-            untag(image, ImageNames.stored(name), deleted);
+            untag(image, name.storeName(), deleted);
             for (String rest : digestsLeft(shown.names(), name)) {
                 untag(image, rest, deleted);
             }
@@ -336,9 +336,8 @@ public final class ImageCalls {
 
     /// The image's digest names in a repository, if its last tag there is removed.
     private static List<String> digestsLeft(List<String> names, Reference gone) {
-        List<String> others = names.stream()
-                .filter(name -> !name.equals(ImageNames.stored(gone)))
-                .toList();
+        List<String> others =
+                names.stream().filter(name -> !name.equals(gone.storeName())).toList();
         boolean hasTag = others.stream().anyMatch(name -> name.startsWith(gone.name() + ":"));
         return gone.digest().isPresent() || hasTag
                 ? List.of()

@@ -1,6 +1,5 @@
 package io.panal.node.engine.images;
 
-import io.panal.core.codec.Codec;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
@@ -13,9 +12,8 @@ import io.panal.images.reference.Reference;
 import io.panal.images.transfer.Puller;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.engine.formats.Refusals;
+import io.panal.node.images.RegistryAuth;
 import java.io.IOException;
-import java.util.Base64;
-import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -73,7 +71,7 @@ public final class RegistryCalls {
         String host = server.replaceFirst("^https?://", "").replaceFirst("/.*$", "");
         boolean hub = host.isEmpty() || host.equals("index." + Reference.DEFAULT_DOMAIN);
         try {
-            registries.ping(hub ? "registry-1." + Reference.DEFAULT_DOMAIN : host, credentials(body));
+            registries.ping(hub ? "registry-1." + Reference.DEFAULT_DOMAIN : host, RegistryAuth.of(body));
         } catch (RegistryException failure) {
             throw Refusals.of(failure);
         }
@@ -99,23 +97,10 @@ public final class RegistryCalls {
 
     /// Reads the text of `X-Registry-Auth`.
     public static RegistryCredentials credentials(String header) {
-        if (header.isBlank()) {
-            return RegistryCredentials.anonymous();
-        }
         try {
-            byte[] json = Base64.getUrlDecoder()
-                    .decode(header.strip().replace('+', '-').replace('/', '_'));
-            return credentials(Codec.JSON.parse(json));
-        } catch (IllegalArgumentException | Codec.Malformed unreadable) {
+            return RegistryAuth.read(header.strip());
+        } catch (IOException unreadable) {
             return RegistryCredentials.anonymous();
         }
-    }
-
-    private static RegistryCredentials credentials(JsonNode body) {
-        return RegistryCredentials.of(
-                body.path("username").asString(""),
-                body.path("password").asString(""),
-                body.path("identitytoken").asString(""),
-                body.path("registrytoken").asString(""));
     }
 }

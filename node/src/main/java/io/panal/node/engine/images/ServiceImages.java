@@ -28,7 +28,7 @@ public final class ServiceImages {
     /// that was built or loaded here, no registry knows it.
     Optional<Puller.Resolved> resolve(Reference name) throws IOException {
         Optional<StoredImage> here =
-                swarm.copy().isEmpty() ? Optional.empty() : images.store().find(LocalImages.storeName(name));
+                swarm.copy().isEmpty() ? Optional.empty() : images.store().find(name.storeName());
         if (here.isEmpty()) {
             return Optional.empty();
         }
