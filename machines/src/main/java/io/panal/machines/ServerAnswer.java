@@ -1,6 +1,7 @@
 package io.panal.machines;
 
 import io.panal.core.Patience;
+import io.panal.kernel.system.SocketFailure;
 import io.panal.machines.host.Pause;
 import io.panal.machines.model.Machine;
 import io.panal.machines.model.MachineFailure;
@@ -54,7 +55,7 @@ record ServerAnswer(Server server) implements MachineHost.Answer {
 
     /// Whether the connection failed; a host that accepted it may just be slow.
     private static boolean isCutOff(IOException failure) {
-        return failure instanceof SocketException || "Connect timed out".equals(failure.getMessage());
+        return failure instanceof SocketException || SocketFailure.of(failure) == SocketFailure.UNANSWERED;
     }
 
     private MachineFailure unreachable(IOException cause) {

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 
 /// Whether the standard streams are connected to a terminal.
 public final class StandardStreams {
@@ -73,6 +74,18 @@ public final class StandardStreams {
                     .waitFor();
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /// Runs a program with this process's streams.
+    ///
+    /// @return its exit code
+    public static int handTo(List<String> command) throws CommandFailure, IOException {
+        try {
+            return new ProcessBuilder(command).inheritIO().start().waitFor();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw CommandFailure.exiting(130, "interrupted");
         }
     }
 }

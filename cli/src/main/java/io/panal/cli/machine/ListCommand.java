@@ -10,11 +10,11 @@ import io.panal.cli.template.GoTemplate;
 import io.panal.cli.template.Row;
 import io.panal.machines.Machines;
 import io.panal.machines.Workers;
-import io.panal.machines.model.Machine;
 import io.panal.machines.model.MachineListing;
 import io.panal.machines.model.MachineName;
 import io.panal.machines.model.MachineState;
 import io.panal.machines.model.ReportedEngine;
+import io.panal.machines.store.Records;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -155,7 +155,11 @@ final class ListCommand implements Subcommand.Action {
         row.put("URL", url);
         row.put("SwarmOptions", Map.of());
         row.put("Swarm", role(listing));
-        row.put("EngineOptions", listing.machine().map(ListCommand::engine).orElse(Map.of()));
+        row.put(
+                "EngineOptions",
+                listing.machine()
+                        .map(machine -> Records.engine(machine.plan().engine()))
+                        .orElse(Map.of()));
         row.put("Error", listing.error().replace("\n", " "));
         row.put(
                 "DockerVersion",
@@ -167,16 +171,5 @@ final class ListCommand implements Subcommand.Action {
     /// docker-machine printed the name of a classic Swarm here; Panal prints the machine's role in its swarm.
     static String role(MachineListing listing) {
         return listing.engine().map(ReportedEngine::swarmRole).orElse("");
-    }
-
-    private static Map<String, Object> engine(Machine machine) {
-        var engine = machine.plan().engine();
-        return Map.of(
-                "ArbitraryFlags", engine.flags(),
-                "Env", engine.environment(),
-                "InsecureRegistry", engine.insecureRegistries(),
-                "Labels", engine.labels(),
-                "RegistryMirror", engine.registryMirrors(),
-                "StorageDriver", engine.storageDriver());
     }
 }

@@ -52,11 +52,6 @@ final class ShellCommand implements Subcommand.Action {
                         ? List.of("/bin/sh", "-c", LOGIN)
                         : List.of("/bin/sh", "-c", RUN, "ssh", String.join(" ", words)));
         session.out().flush();
-        try {
-            return new ProcessBuilder(command).inheritIO().start().waitFor();
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw CommandFailure.exiting(130, "interrupted");
-        }
+        return StandardStreams.handTo(command);
     }
 }

@@ -16,14 +16,7 @@ final class Bodies {
         if (request.body().isBlank()) {
             throw new ApiRefusal(400, "got EOF while reading request body");
         }
-        SyntaxErrors.of(request.body()).ifPresent(wrong -> {
-            throw new ApiRefusal(400, wrong);
-        });
-        try {
-            return Shape.fit(Codec.JSON.parse(request.body().getBytes(StandardCharsets.UTF_8)), type);
-        } catch (Codec.Malformed malformed) {
-            throw new ApiRefusal(400, String.valueOf(malformed.getMessage()));
-        }
+        return object(request.body(), type, "");
     }
 
     /// Converts a JSON tree to a record.
@@ -45,5 +38,17 @@ final class Bodies {
                             .formatted(kind, text, text));
         }
         return Long.parseLong(text);
+    }
+
+    /// @param prefix begins the message about a syntax error
+    static ObjectNode object(String text, Class<? extends Record> type, String prefix) {
+        SyntaxErrors.of(text).ifPresent(wrong -> {
+            throw new ApiRefusal(400, prefix + wrong);
+        });
+        try {
+            return Shape.fit(Codec.JSON.parse(text.getBytes(StandardCharsets.UTF_8)), type);
+        } catch (Codec.Malformed malformed) {
+            throw new ApiRefusal(400, String.valueOf(malformed.getMessage()));
+        }
     }
 }

@@ -4,7 +4,6 @@ import io.panal.core.codec.Codec;
 import io.panal.core.host.CreateContainer;
 import io.panal.core.host.CreateNetwork;
 import io.panal.core.host.HostConfig;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
@@ -67,16 +66,6 @@ public final class HostRequests {
     }
 
     private static ObjectNode fit(String text, Class<? extends Record> type) {
-        if (text.isBlank()) {
-            return JsonNodeFactory.instance.objectNode();
-        }
-        SyntaxErrors.of(text).ifPresent(wrong -> {
-            throw new ApiRefusal(400, "invalid JSON: " + wrong);
-        });
-        try {
-            return Shape.fit(Codec.JSON.parse(text.getBytes(StandardCharsets.UTF_8)), type);
-        } catch (Codec.Malformed malformed) {
-            throw new ApiRefusal(400, String.valueOf(malformed.getMessage()));
-        }
+        return text.isBlank() ? JsonNodeFactory.instance.objectNode() : Bodies.object(text, type, "invalid JSON: ");
     }
 }

@@ -11,6 +11,8 @@ import java.util.stream.Stream;
 public enum SocketFailure {
     /// The host answered that nothing listens at the port.
     REFUSED("connection refused"),
+    /// The host did not answer the attempt to connect.
+    UNANSWERED("connect timed out"),
     ADDRESS_IN_USE("address already in use"),
     /// This host does not have the address.
     NO_SUCH_ADDRESS("assign requested address"),

@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /// Control groups by their path relative to the root, in each hierarchy of version 1 and in version 2.
-final class CgroupPaths {
+public final class CgroupPaths {
     private static final Path MOUNT = Path.of("/sys/fs/cgroup");
 
     private CgroupPaths() {}
@@ -42,7 +42,7 @@ final class CgroupPaths {
                 .formatted(flag, controller, controller, flag));
     }
 
-    private static boolean hasController(String name) throws IOException {
+    public static boolean hasController(String name) throws IOException {
         var unified = MOUNT.resolve("cgroup.controllers");
         return Files.exists(unified)
                 ? List.of(Files.readString(unified).strip().split(" ", -1)).contains(name)

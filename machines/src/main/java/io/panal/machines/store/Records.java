@@ -47,7 +47,8 @@ public final class Records {
                 machine.name().text());
     }
 
-    private static Map<String, Object> engine(EngineOptions engine) {
+    /// The options under docker-machine's names.
+    public static Map<String, Object> engine(EngineOptions engine) {
         return object(
                 "ArbitraryFlags", engine.flags(),
                 "Env", engine.environment(),

@@ -1,6 +1,7 @@
 package io.panal.program.lab;
 
 import io.panal.cli.command.CommandFailure;
+import io.panal.machines.host.CgroupPaths;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,7 +30,7 @@ final class HostCheck {
                             .formatted(CGROUP, CGROUP));
         }
         for (String controller : CONTROLLERS) {
-            if (hasGroups && !hasController(controller)) {
+            if (hasGroups && !CgroupPaths.hasController(controller)) {
                 lacks.add("the cgroup controller %s: enable it (kernel command line: cgroup_enable=%s)"
                         .formatted(controller, controller));
             }
@@ -44,12 +45,5 @@ final class HostCheck {
         if (!lacks.isEmpty()) {
             throw CommandFailure.because("this host does not have\n  " + String.join("\n  ", lacks));
         }
-    }
-
-    private static boolean hasController(String controller) throws IOException {
-        Path unified = CGROUP.resolve("cgroup.controllers");
-        return Files.exists(unified)
-                ? List.of(Files.readString(unified).strip().split(" ", -1)).contains(controller)
-                : Files.isDirectory(CGROUP.resolve(controller));
     }
 }

@@ -36,11 +36,6 @@ record ExecuteInSession(Playground playground) implements Subcommand.Action {
         // arguments.
         command.addAll(words.size() == 1 ? List.of("/bin/sh", "-c", words.getFirst()) : words);
         session.out().flush();
-        try {
-            return new ProcessBuilder(command).inheritIO().start().waitFor();
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            throw CommandFailure.exiting(130, "interrupted");
-        }
+        return StandardStreams.handTo(command);
     }
 }

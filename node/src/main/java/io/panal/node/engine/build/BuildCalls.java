@@ -20,7 +20,6 @@ import io.panal.node.engine.formats.ProgressLines;
 import io.panal.node.engine.formats.PruneFilters;
 import io.panal.node.engine.formats.UploadedArchive;
 import io.panal.node.engine.formats.UploadedArchives;
-import io.panal.node.engine.images.CommitCalls;
 import io.panal.node.engine.images.RegistryCalls;
 import io.panal.node.host.BuildOptions;
 import io.panal.node.host.BuildRuns;
@@ -197,17 +196,11 @@ public final class BuildCalls {
     private void finish(StoredImage image, List<Reference> tags, ProgressLines lines, Consumer<String> steps)
             throws IOException {
         String id = image.configuration().id();
-        String known = image.lastingName();
-        if (tags.isEmpty() && image.names().stream().allMatch(name -> name.startsWith(ImageStore.BUILD_STEP))) {
-            store.tag(known, CommitCalls.unnamed());
-        }
-        events.publishLocal("image", "create", id, Map.of("name", id), Instant.now());
+        new BuildkitBuilds(host, images, uploads).name(image, tags);
         lines.aside(JsonBodies.object().put("ID", id));
         steps.accept("Successfully built %s\n"
                 .formatted(id.replaceFirst("^sha256:", "").substring(0, 12)));
         for (Reference tag : tags) {
-            store.tag(known, tag.storeName());
-            events.publishLocal("image", "tag", id, Map.of("name", tag.familiar()), Instant.now());
             steps.accept("Successfully tagged %s\n".formatted(tag.familiar()));
         }
     }
