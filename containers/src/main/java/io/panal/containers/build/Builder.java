@@ -34,6 +34,7 @@ public final class Builder {
             AddedArchives.class,
             FileSet.Placed.class,
             FileSet.Slice.class,
+            // An instance, so that the class also loads those that it needs.
             Accounts.none().getClass(),
             BuildException.class);
 

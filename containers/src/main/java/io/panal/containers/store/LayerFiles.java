@@ -8,10 +8,10 @@ import io.panal.kernel.system.HostMounts;
 import io.panal.kernel.system.PrivateRoot;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 /// Finds the directories of an image's layers, and its users.
@@ -21,33 +21,34 @@ public final class LayerFiles {
 
     private final Containerd containerd;
     /// By name of the image's topmost snapshot, whose content never changes.
-    private final Map<String, Accounts> accounts = new ConcurrentHashMap<>();
+    private final Map<String, Accounts> accounts = new HashMap<>();
 
     public LayerFiles(Containerd containerd) {
         this.containerd = containerd;
     }
 
-    /// The users and groups of an image.
+    /// The users and groups of an image. Tasks that start together read them once.
     ///
     /// @param snapshot the image's topmost; empty for an image without layers
-    public Accounts accounts(String snapshot) throws IOException {
+    public synchronized Accounts accounts(String snapshot) throws IOException {
         // This also loads the class, which is not possible under the image's root.
         Accounts none = Accounts.none();
-        var known = snapshot.isEmpty() ? none : accounts.get(snapshot);
-        if (known == null) {
-            var layers = layers(snapshot);
-            // Only the reading thread sees the mount, so any directory serves as its target.
-            Path top = layers.getFirst();
-            known = PrivateRoot.after(
-                    () -> HostMounts.mountLayers(layers, top), top, () -> Accounts.under(Path.of("/")));
-            if (accounts.size() >= KEPT_IMAGES) {
-                accounts.clear();
-            }
-            if (known.passwd().length() + known.group().length() <= KEPT_LENGTH) {
-                accounts.put(snapshot, known);
-            }
+        Accounts known = snapshot.isEmpty() ? none : accounts.get(snapshot);
+        if (known != null) {
+            return known;
         }
-        return known;
+        List<Path> layers = layers(snapshot);
+        // Only the reading thread sees the mount, so any directory serves as its target.
+        Path top = layers.getFirst();
+        Accounts read =
+                PrivateRoot.after(() -> HostMounts.mountLayers(layers, top), top, () -> Accounts.under(Path.of("/")));
+        if (accounts.size() >= KEPT_IMAGES) {
+            accounts.clear();
+        }
+        if (read.passwd().length() + read.group().length() <= KEPT_LENGTH) {
+            accounts.put(snapshot, read);
+        }
+        return read;
     }
 
     /// The directories of an image's layers, topmost first.
