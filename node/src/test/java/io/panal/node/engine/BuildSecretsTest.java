@@ -66,12 +66,10 @@ class BuildSecretsTest {
         StringBuffer told = new StringBuffer();
         Path agent = directory.resolve("agent");
         StoredImage image;
-        Path secrets;
         try (EngineHost host = new EngineHost(new NoSwarm(), (_, _, _) -> {});
                 ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             socket.bind(UnixDomainSocketAddress.of(agent));
             ContainerServices parts = host.services;
-            secrets = BuildRuns.secrets(parts);
             var runs = new BuildRuns(parts, "none", HostRequests.part(JsonBodies.object(), HostConfig.class));
             image = Builder.run(
                     build(agent),
@@ -84,6 +82,7 @@ class BuildSecretsTest {
                             runs,
                             directory),
                     new ClassicSteps(told::append));
+            assertThat(BuildRuns.secrets(parts)).isEmptyDirectory();
         }
 
         assertThat(told.toString())
@@ -92,6 +91,5 @@ class BuildSecretsTest {
         assertThat(image.configuration().source())
                 .contains("cat /run/secrets/key")
                 .doesNotContain("hidden\"", "=hidden ");
-        assertThat(secrets).isEmptyDirectory();
     }
 }
