@@ -48,8 +48,7 @@ class StrangersFilesTest {
                         "ControlGroups",
                         "SecurityPlan", // the host's /dev and /sys
                         "MemberFiles", // the log
-                        "RegistryStorage",
-                        "Disk", // names that the registry has checked
+                        "RegistryStorage", // names that the registry has checked
                         "RootDirectory", // Debian's signed packages
                         "PageFiles",
                         "CourseFolder"); // the administrator's pages

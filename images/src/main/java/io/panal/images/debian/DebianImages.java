@@ -10,6 +10,7 @@ import io.panal.images.manifest.Platform;
 import io.panal.images.reference.Digest;
 import io.panal.images.reference.Reference;
 import io.panal.images.transfer.Pusher;
+import io.panal.kernel.system.FileTrees;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
@@ -125,10 +126,10 @@ public final class DebianImages {
             Map<String, String> labels = labels(recipe, main(recipe, archives));
             Map<String, Object> config = config(recipe, archives, Instant.ofEpochSecond(newest));
             writer.finish(layer.get(), config, labels);
-            RootDirectory.remove(made);
+            FileTrees.delete(made);
             Files.move(draft.resolve("layout"), made, StandardCopyOption.ATOMIC_MOVE);
         } finally {
-            RootDirectory.remove(draft);
+            FileTrees.delete(draft);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.panal.images.debian;
 
+import io.panal.kernel.system.FileTrees;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -115,7 +116,7 @@ sealed interface PackageStep {
             HostProgram.of("cp", "-a", home.toString(), at.toString()).run();
             // Omits Java's sources, and modules that only jlink needs.
             Files.deleteIfExists(at.resolve("lib/src.zip"));
-            RootDirectory.remove(at.resolve("jmods"));
+            FileTrees.delete(at.resolve("jmods"));
             return;
         }
         HostProgram.of(

@@ -1,6 +1,7 @@
 package io.panal.images.debian;
 
 import io.panal.images.debian.Packages.Archive;
+import io.panal.kernel.system.FileTrees;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
@@ -11,7 +12,6 @@ import java.nio.file.Path;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -77,7 +77,7 @@ final class RootDirectory {
             HostProgram.of("ldconfig", "-r", root.toString()).run();
         }
         for (String unwanted : UNWANTED) {
-            remove(root.resolve(unwanted));
+            FileTrees.delete(root.resolve(unwanted));
         }
         keepCopyrightsOnly();
     }
@@ -127,17 +127,6 @@ final class RootDirectory {
                 if (!isDirectory && !file.endsWith("copyright")) {
                     Files.delete(file);
                 }
-            }
-        }
-    }
-
-    static void remove(Path directory) throws IOException {
-        if (!Files.exists(directory, LinkOption.NOFOLLOW_LINKS)) {
-            return;
-        }
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
             }
         }
     }

@@ -3,6 +3,7 @@ package io.panal.images.registry;
 import io.panal.http.ClientLimits;
 import io.panal.http.HttpServer;
 import io.panal.images.client.OwnRegistry;
+import io.panal.kernel.system.FileTrees;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
@@ -70,7 +71,7 @@ public final class RegistryServer implements AutoCloseable {
 
     /// Deletes a directory that no server uses.
     public static void delete(Path directory) throws IOException {
-        Disk.remove(directory);
+        FileTrees.delete(directory);
     }
 
     /// The first address on which it listened.

@@ -5,6 +5,7 @@ import io.panal.images.manifest.Manifest;
 import io.panal.images.reference.Digest;
 import io.panal.images.reference.InvalidReferenceException;
 import io.panal.images.reference.Reference;
+import io.panal.kernel.system.FileTrees;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -39,7 +40,7 @@ final class RegistryStorage {
 
     /// Opens or creates a directory. Deletes old drafts; uploads can continue.
     static RegistryStorage open(Path root, Content content) throws IOException {
-        Disk.remove(root.resolve("drafts"));
+        FileTrees.delete(root.resolve("drafts"));
         for (String part : List.of("drafts", "uploads", "repositories")) {
             Files.createDirectories(root.resolve(part));
         }

@@ -10,6 +10,7 @@ import io.panal.images.layout.OciLayout;
 import io.panal.images.manifest.Descriptor;
 import io.panal.images.reference.Reference;
 import io.panal.images.registry.RegistryServer;
+import io.panal.kernel.system.FileTrees;
 import java.io.InputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -45,7 +46,7 @@ class DebianImagesTest {
     @AfterAll
     static void removeRoots() throws Exception {
         for (Path root : ROOTS) {
-            RootDirectory.remove(root);
+            FileTrees.delete(root);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.panal.images.debian;
 
+import io.panal.kernel.system.FileTrees;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -40,7 +41,7 @@ public final class DebianTool {
             Recipe.Run none = new Recipe.Run(List.of(), List.of(), Map.of(), List.of(), List.of(), "");
             Recipe recipe = new Recipe(name, name, List.of(), LEFT_OUT, List.of(), none);
             Path draft = PLACE.resolve(name + ".draft");
-            RootDirectory.remove(draft);
+            FileTrees.delete(draft);
             RootDirectory.unpack(new Packages(PLACE.resolve("packages")).fetch(recipe, _ -> {}), draft);
             Files.move(draft, root);
         }
