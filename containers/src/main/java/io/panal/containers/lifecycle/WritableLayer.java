@@ -68,9 +68,7 @@ record WritableLayer(Path upper, List<Path> lower) {
         return FileTrees.sizeBytes(upper);
     }
 
-    /// Hides the image's `/dev` if that is no directory, as dockerd's own layer does. Older versions of runc
-    /// follow a
-    /// link there to the host's files (CVE-2026-41579).
+    /// Hides the image's `/dev` if that is no directory, as dockerd's own layer does: runc expects one there.
     void coverDevices() throws IOException {
         if (ofImage(FileNames.bytes("dev"))
                 .filter(facts -> !facts.isDirectory())

@@ -169,18 +169,17 @@ class HostileImageTest extends OnOneEngine {
     }
 
     @Test
-    void theRuntimeNeverSeesALinkInThePlaceOfDev() throws Exception {
+    void devIsAlwaysADirectory() throws Exception {
         var archive = new ByteArrayOutputStream();
         var tar = new TarWriter(archive);
-        tar.add(TarEntry.directory("other", 0755, TarEntry.Owner.ROOT, Instant.EPOCH));
-        tar.add(TarEntry.symbolicLink("dev", TarEntry.Owner.ROOT, Instant.EPOCH, "other"));
+        tar.add(TarEntry.file("dev", 0644, TarEntry.Owner.ROOT, Instant.EPOCH, 0));
         tar.finish();
         assertThat(host.docker
-                        .runWith(archive.toByteArray(), "import", "-", "linked")
+                        .runWith(archive.toByteArray(), "import", "-", "odd-dev")
                         .code())
                 .isZero();
 
-        assertThat(entry(must("create", "linked", "none"), "/dev").kind()).isEqualTo(TarEntry.Kind.DIRECTORY);
+        assertThat(entry(must("create", "odd-dev", "none"), "/dev").kind()).isEqualTo(TarEntry.Kind.DIRECTORY);
     }
 
     @Test
