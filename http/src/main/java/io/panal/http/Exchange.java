@@ -220,8 +220,7 @@ public final class Exchange {
         respondJson(status, ErrorBody.of(message));
     }
 
-    /// Begins a response whose length is unknown, or was given to [#answerHeader]. `flush` sends buffered data
-    /// at once.
+    /// Begins a response of unknown length. `flush` sends buffered data at once.
     ///
     /// The response ends when the handler returns, not when the stream is closed: a handler that fails closes its
     /// streams too, and the client must not mistake a part for the whole.
@@ -232,7 +231,7 @@ public final class Exchange {
         head.headers().set(HttpHeaderNames.CONTENT_TYPE, contentType);
         if (request.protocolVersion().equals(HttpVersion.HTTP_1_0)) {
             reusable = false;
-        } else if (!HttpUtil.isContentLengthSet(head)) {
+        } else {
             HttpUtil.setTransferEncodingChunked(head, true);
         }
         announceReuse(head);

@@ -49,6 +49,9 @@ public final class HttpServer implements Closeable {
     private static final Logger LOG = System.getLogger(HttpServer.class.getName());
     private static final int PROBE_SECONDS = 15;
 
+    /// Of a request's body. Each piece wakes the reader, and Netty's default is 8 KiB.
+    private static final int PIECE_BYTES = 64 << 10;
+
     private final Handler handler;
     private final ClientLimits limits;
     private final Map<String, String> fixedHeaders;
@@ -199,6 +202,7 @@ public final class HttpServer implements Closeable {
                 listener.connections().register(channel, listener.tls().isPresent());
         var connection = new Connection(this::start, listener.limits(), fixedHeaders, entry);
         var decoding = new HttpDecoderConfig()
+                .setMaxChunkSize(PIECE_BYTES)
                 .setMaxInitialLineLength(limits.lineBytes())
                 .setMaxHeaderSize(limits.headerBytes());
         channel.pipeline().addLast(new HeadWatch(connection), new RequestCodec(decoding, entry), connection);

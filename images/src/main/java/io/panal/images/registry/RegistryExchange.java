@@ -2,18 +2,13 @@ package io.panal.images.registry;
 
 import io.panal.core.api.Query;
 import io.panal.http.Exchange;
-import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 
 /// One request and its answer, in the forms that the registry's routes need.
 record RegistryExchange(Exchange http) {
-    private static final int CHUNK = 64 << 10;
-
     String method() {
         return http.method();
     }
@@ -48,21 +43,7 @@ record RegistryExchange(Exchange http) {
 
     /// Answers with a part of a file; for HEAD only with its length.
     void answerFile(int status, Map<String, String> headers, Path file, long from, long length) throws IOException {
-        try (InputStream content = Files.newInputStream(file)) {
-            content.skipNBytes(from);
-            headers.forEach(http::answerHeader);
-            http.answerHeader("Content-Length", Long.toString(length));
-            OutputStream out = http.stream(status, "application/octet-stream");
-            long left = method().equals("HEAD") ? 0 : length;
-            byte[] chunk = new byte[(int) Math.min(CHUNK, left)];
-            while (left > 0) {
-                int count = content.read(chunk, 0, (int) Math.min(chunk.length, left));
-                if (count < 0) {
-                    throw new EOFException(file + " has become shorter");
-                }
-                out.write(chunk, 0, count);
-                left -= count;
-            }
-        }
+        headers.forEach(http::answerHeader);
+        http.respondFile(status, file, from, length);
     }
 }
