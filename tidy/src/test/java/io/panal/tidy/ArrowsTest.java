@@ -54,6 +54,26 @@ class ArrowsTest {
                 .check(isGenerated ? Code.read(List.of(module), "classes") : Code.MAIN);
     }
 
+    /// Most tests run commands in their own process, which has every jar.
+    @Test
+    void theLauncherGivesCommandsEachModuleThatTheyUse() {
+        String path = Sources.lines(Sources.ROOT.resolve("panal")).stream()
+                .filter(line -> line.strip().startsWith("cli_path="))
+                .findFirst()
+                .orElseThrow();
+        var used = Code.MAIN.stream()
+                .filter(type -> path.contains(
+                        "/panal-%s.jar".formatted(type.getPackageName().split("\\.")[2])))
+                .filter(type -> !type.getPackageName().startsWith("io.panal.program"))
+                .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
+                .map(dependency -> dependency.getTargetClass().getPackageName())
+                .filter(name -> name.startsWith("io.panal."))
+                .map(name -> "/panal-%s.jar".formatted(name.split("\\.")[2]))
+                .collect(Collectors.toSet());
+
+        assertThat(path).contains(used);
+    }
+
     @Test
     void thisHostsContainersKnowNoHttp() {
         noClasses()
