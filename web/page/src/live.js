@@ -55,6 +55,8 @@ export function openLive(scope) {
     /** What the teacher said last to all. @type {import('@preact/signals').Signal<string>} */
     const message = signal('');
     const ended = signal(false);
+    /** The server does not know the link's token. */
+    const refused = signal(false);
 
     /** @param {Picture} next */
     function show(next) {
@@ -94,12 +96,13 @@ export function openLive(scope) {
             await ask('GET', scope);
         } catch (refusal) {
             if (refusal instanceof Refusal && refusal.status === 404) end();
+            if (refusal instanceof Refusal && refusal.status === 401) refused.value = true;
         }
     }
 
     // A session speaks each second; a cluster that stands still says nothing.
     const isSession = scope.startsWith('/api/sessions/');
-    const more = isSession ? { quietMs: QUIET_MS, onFailed: lookWhy } : {};
+    const more = isSession ? { quietMs: QUIET_MS, onFailed: lookWhy } : { onFailed: lookWhy };
     const connection = connect(scope + '/live', hear, more);
     return {
         scope,
@@ -110,6 +113,7 @@ export function openLive(scope) {
         history,
         message,
         ended,
+        refused,
         connected: connection.connected,
         close: connection.close,
     };

@@ -4,10 +4,11 @@ import { signal } from '@preact/signals';
 // The link's token stays in this origin's storage, and leaves the address bar. A cookie would go to all ports of the host.
 const given = new URL(location.href).searchParams.get('token');
 if (given) {
-    localStorage.setItem('panal.token', given);
+    // Each tab keeps the link that opened it; a new tab takes the last one.
+    for (const storage of [sessionStorage, localStorage]) storage.setItem('panal.token', given);
     history.replaceState(null, '', location.pathname);
 }
-const token = () => encodeURIComponent(localStorage.getItem('panal.token') ?? '');
+const token = () => encodeURIComponent(sessionStorage.getItem('panal.token') ?? localStorage.getItem('panal.token') ?? '');
 
 /** The header that says who asks. */
 export const authorization = () => ({ Authorization: 'Bearer ' + token() });

@@ -3,7 +3,8 @@ import { Button } from '../parts/Button.js';
 import { html } from '../parts/html.js';
 import { say } from '../words.js';
 
-export function NoRight() {
+/** @param {{ title?: string, what?: string }} given */
+export function NoRight({ title = say('home.noRight'), what = say('home.noRightWhat') }) {
     /** @param {SubmitEvent & { currentTarget: HTMLFormElement }} event */
     function enter(event) {
         event.preventDefault();
@@ -12,8 +13,8 @@ export function NoRight() {
         location.assign('/?token=' + encodeURIComponent(token));
     }
     return html`<form class="no-right card" onSubmit=${enter}>
-        <h1>${say('home.noRight')}</h1>
-        <p class="soft">${say('home.noRightWhat')}</p>
+        <h1>${title}</h1>
+        <p class="soft">${what}</p>
         <label class="field"><span>${say('home.token')}</span><input class="input mono" name="token" required autocomplete="off" /></label>
         <${Button} type="submit" kind="main" label=${say('home.enter')} />
     </form>`;

@@ -2,6 +2,7 @@
 import './words.js';
 import { useSignal } from '@preact/signals';
 import { useEffect, useMemo } from 'preact/hooks';
+import { NoRight } from '../home/NoRight.js';
 import { openLive } from '../live.js';
 import { html } from '../parts/html.js';
 import { Cell } from '../parts/Icon.js';
@@ -18,10 +19,14 @@ export function Cluster() {
     const about = useSignal(/** @type {{ name: string, readOnly: boolean } | null} */ (null));
     useEffect(() => live.close, [live]);
     useEffect(() => {
-        attempt(() => ask('GET', SCOPE)).then((answer) => (about.value = answer ?? null));
-    }, []);
+        // The header says why, if the connection fails.
+        if (live.connected.value) attempt(() => ask('GET', SCOPE)).then((answer) => (about.value = answer ?? null));
+    }, [live.connected.value]);
     const name = about.value?.name ?? '';
     document.title = (name || say('picture.cluster')) + ' · Panal';
+    if (live.refused.value) {
+        return html`<main class="home"><${NoRight} title=${say('picture.noToken')} what=${say('picture.noTokenWhat')} /></main>`;
+    }
     return html`<div class="cluster">
         <header class="top">
             <span class="top-home"><${Cell} /></span>

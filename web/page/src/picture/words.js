@@ -29,6 +29,8 @@ addWords({
     'picture.node.manager': ['Manager', 'Manager'],
     'picture.node.worker': ['Worker', 'Worker'],
     'picture.node.down': ['Does not answer', 'No responde'],
+    'picture.noToken': ['You need the link', 'Necesitas el enlace'],
+    'picture.noTokenWhat': ['Open the link that panal dashboard printed, or paste it here. On 127.0.0.1 it changes with each start.', 'Abre el enlace que mostró panal dashboard, o pégalo aquí. En 127.0.0.1 cambia con cada arranque.'],
     'picture.node.unreachable': ['Cut off from the managers', 'Sin contacto con los managers'],
     'picture.node.drain': ['Drained', 'Vaciada'],
     'picture.node.pause': ['Accepts no new tasks', 'No acepta tareas nuevas'],

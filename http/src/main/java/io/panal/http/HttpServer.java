@@ -16,6 +16,7 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.unix.DomainSocketAddress;
 import io.netty.handler.codec.http.HttpDecoderConfig;
 import io.netty.handler.ssl.SslContext;
+import io.netty.util.NetUtil;
 import io.netty.util.concurrent.GlobalEventExecutor;
 import io.panal.kernel.system.SystemdSockets;
 import java.io.Closeable;
@@ -155,7 +156,9 @@ public final class HttpServer implements Closeable {
 
     private SocketAddress bind(Class<? extends ServerChannel> kind, SocketAddress address, Listener listener)
             throws IOException {
-        Channel channel = bound(bootstrap(listener).channel(kind).bind(address), address.toString());
+        String shown =
+                address instanceof InetSocketAddress tcp ? NetUtil.toSocketAddressString(tcp) : address.toString();
+        Channel channel = bound(bootstrap(listener).channel(kind).bind(address), shown);
         open.add(channel);
         return channel.localAddress();
     }

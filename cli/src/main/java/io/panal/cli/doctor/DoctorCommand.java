@@ -66,6 +66,11 @@ public final class DoctorCommand implements Subcommand.Action {
         } else {
             print(session, checks);
         }
+        if (!isHere) {
+            session.err()
+                    .println(
+                            "The host's disk, programs and kernel were not checked: run panal doctor on the node itself.");
+        }
         return checks.values().stream().allMatch(List::isEmpty) ? 0 : 1;
     }
 

@@ -93,6 +93,6 @@ final class HostChecks {
                         new Finding(
                                 "runc %s lets a hostile image or container escape to this host (%s), unless your distribution has added the fixes without naming them"
                                         .formatted(version.group(1), String.join(", ", open)),
-                                "install runc 1.2.8, 1.3.3, 1.4.0 or a later one of these series; until then, run only images that you trust"));
+                                "install runc 1.2.8, 1.3.3, 1.4.0 or a later one of these series: from your distribution, or as /usr/local/sbin/runc from runc's releases; until then, run only images that you trust"));
     }
 }

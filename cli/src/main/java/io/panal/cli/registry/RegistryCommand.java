@@ -20,7 +20,7 @@ public final class RegistryCommand implements Subcommand.Action {
             "[status|stop|rm]",
             "Open a registry at 127.0.0.1:5000 of every node",
             "",
-            new CommandUsage.Arity(0, 1, false));
+            new CommandUsage.Arity(0, 2, false));
     /// A label of the swarm with the id of the node that stores the images.
     private static final String LABEL = "panal.registry";
 
@@ -33,6 +33,12 @@ public final class RegistryCommand implements Subcommand.Action {
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         String word = arguments.operands().isEmpty() ? "" : arguments.operands().getFirst();
+        if (arguments.operands().size() > 1) {
+            throw CommandFailure.because(
+                    word.equals("rm")
+                            ? "panal registry rm takes no name: it deletes all of the registry's images, and cannot delete a single one"
+                            : "panal registry %s takes no argument".formatted(word));
+        }
         return switch (word) {
             case "" -> open(session);
             case "status" -> status(session);
@@ -70,8 +76,7 @@ public final class RegistryCommand implements Subcommand.Action {
     }
 
     /// Whether the node that stores the images is missing, not ready or no manager. Another node then takes over
-    /// with an empty
-    /// registry.
+    /// with an empty registry.
     private static boolean isGone(EngineClient engine, String keeper) throws IOException {
         return engine.list("/nodes").stream()
                 .noneMatch(node -> node.text("ID").equals(keeper)

@@ -119,6 +119,8 @@ class RegistryCommandTest {
     @Test
     void imagesAreDeletedOnTheNodeThatKeepsThem() {
         keeper = "b2";
+        assertThat(run("rm", "app")).isEqualTo(1);
+        assertThat(printed()).contains("cannot delete a single one");
         assertThat(run("rm")).isZero();
         assertThat(printed()).contains("Node host-b2 stores the registry's images. Run this command there");
         assertThat(asked).containsExactly("DELETE /panal/registry");

@@ -79,8 +79,10 @@ class RecordsTest {
             overwrite(bad.getLast(), ContainerRecords.EXTENSION, content);
         }
         var lacking = host.containers.create(Host.plan("true"));
-        ObjectNode record = JsonMapper.shared().valueToTree(new ContainerRecords.Kept(lacking.plan(), lacking.image()));
-        record.withObjectProperty("plan").remove("details");
+        ObjectNode record = (ObjectNode) JsonMapper.shared()
+                .readTree(ContainerRecords.JSON.writeValueAsBytes(
+                        new ContainerRecords.Kept(lacking.plan(), lacking.image())));
+        record.withObjectProperty("plan").remove("origin");
         overwrite(lacking.id(), ContainerRecords.EXTENSION, record.toString());
         bad.add(lacking.id());
         // containerd lists by id, so this one ends the list before any other.

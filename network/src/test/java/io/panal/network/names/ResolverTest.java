@@ -50,12 +50,15 @@ class ResolverTest {
         Socket client = new Socket(Resolver.ADDRESS, task.tcpPort());
         clients.add(client);
         client.setSoTimeout(PATIENCE_MILLIS);
-        client.getOutputStream()
-                .write(ByteBuffer.allocate(2 + QUERY.length)
-                        .putShort((short) QUERY.length)
-                        .put(QUERY)
-                        .array());
+        client.getOutputStream().write(framed());
         return client.getInputStream();
+    }
+
+    private static byte[] framed() {
+        return ByteBuffer.allocate(2 + QUERY.length)
+                .putShort((short) QUERY.length)
+                .put(QUERY)
+                .array();
     }
 
     @Test
@@ -82,6 +85,8 @@ class ResolverTest {
         assertThat(isAnswered(early)).isTrue();
         List<Socket> hostile = new ArrayList<>();
         for (int task = 0; hostile.size() <= fitting; task++) {
+            // The resolver closes a connection that stays silent.
+            clients.getFirst().getOutputStream().write(framed());
             int port = task("hostile-" + task).tcpPort();
             for (int i = 0; i < 64; i++) {
                 hostile.add(new Socket(Resolver.ADDRESS, port));

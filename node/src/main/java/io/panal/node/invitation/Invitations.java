@@ -60,8 +60,8 @@ public final class Invitations implements Closeable {
 
     /// @throws HttpRefusal if no invitation is possible, with what to do
     public Invitation open(Request request) throws IOException {
-        OwnPackage.Build _ = own.build();
         Ticket ticket = issuer.ticket(request.role());
+        OwnPackage.Build _ = own.build();
         String host = ticket.manager().substring(0, ticket.manager().lastIndexOf(':'));
         lock.lock();
         try {

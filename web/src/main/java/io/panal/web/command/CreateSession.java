@@ -53,7 +53,10 @@ record CreateSession(Playground playground) implements Subcommand.Action {
 
     private SessionTemplate template(String text) throws IOException {
         Path file = Path.of(text);
-        return text.matches(".*\\.ya?ml") || Files.exists(file)
+        if (text.matches(".*\\.ya?ml") && !Files.exists(file)) {
+            throw new IOException("the template's file %s does not exist".formatted(text));
+        }
+        return Files.exists(file)
                 ? Templates.parse(Files.readString(file))
                 : playground.templates().named(text);
     }
