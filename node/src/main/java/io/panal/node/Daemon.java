@@ -217,7 +217,10 @@ public final class Daemon {
                     attachments,
                     shared,
                     events,
-                    () -> removeSwarm(opened, networks),
+                    () -> {
+                        shared.swarmLeft();
+                        removeSwarm(opened, networks);
+                    },
                     this::stopAfterFailure));
             swarm.set(Optional.of(node));
             try (SwarmRegistry registry = new SwarmRegistry(

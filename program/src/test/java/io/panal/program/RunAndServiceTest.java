@@ -41,7 +41,7 @@ class RunAndServiceTest {
             --memory 64m | --limit-memory 64m | plain | limit 67108864
             --cpus 0.5 | --limit-cpu 0.5 | plain | limit 50000
             --pids-limit 77 | --limit-pids 77 | plain | limit 77
-            --ulimit nofile=111:222 | | plain | open files 111 222
+            --ulimit msgqueue=111:222 | | plain | msgqueue size 111 222
             --oom-score-adj 300 | | plain | score 300
             --shm-size 1m | --label 'io.panal.host={"ShmSize":1048576}' | plain | size=1024k
             --cap-drop ALL --cap-add NET_RAW | | plain | CapEff: 0000000000002000

@@ -18,7 +18,10 @@ public record Accounts(String passwd, String group) {
     /// The user and groups of a process.
     public record Identity(long uid, long gid, List<Long> groups) {}
 
-    private static final long LARGEST_FILE_BYTES = 4 << 20;
+    private static final long LARGEST_FILE_BYTES = 1 << 20;
+
+    /// Linux allows no more (`NGROUPS_MAX`).
+    private static final int MOST_GROUPS = 65_536;
 
     /// The kernel takes the next number for "no change", which would leave the process to root.
     private static final long LARGEST_ID = 0xfffffffeL;
@@ -29,7 +32,8 @@ public record Accounts(String passwd, String group) {
 
     private record User(String name, long uid, long gid) {}
 
-    private record Group(String name, long gid, List<String> members) {}
+    /// @param members names, each between commas
+    private record Group(String name, long gid, String members) {}
 
     /// Resolves `user[:group]`, names or numbers, as Docker does. A number is always the id, whatever names
     /// the files contain. Unless a group is given, the groups that have the user as a member are added.
@@ -50,7 +54,8 @@ public record Accounts(String passwd, String group) {
         var groups = new TreeSet<Long>();
         long gid = user.map(User::gid).orElse(0L);
         if (groupPart.isEmpty()) {
-            user.ifPresent(known -> groups().filter(candidate -> candidate.members.contains(known.name))
+            user.ifPresent(known -> groups().filter(candidate -> candidate.members.contains("," + known.name + ","))
+                    .limit(MOST_GROUPS + 1L)
                     .forEach(candidate -> groups.add(candidate.gid)));
         } else {
             gid = gid(groupPart);
@@ -59,6 +64,9 @@ public record Accounts(String passwd, String group) {
         groups.add(gid);
         for (var name : additional) {
             groups.add(gid(name));
+        }
+        if (groups.size() > MOST_GROUPS) {
+            throw invalid("user %s is in more than %d groups".formatted(userPart, MOST_GROUPS));
         }
         return new Identity(uid, gid, List.copyOf(groups));
     }
@@ -94,13 +102,14 @@ public record Accounts(String passwd, String group) {
                 .map(fields -> new Group(
                         fields.getFirst(),
                         Long.parseLong(fields.get(2)),
-                        fields.size() > 3 ? List.of(fields.get(3).split(",")) : List.of()));
+                        fields.size() > 3 ? "," + fields.get(3) + "," : ""));
     }
 
     /// Lines with at least so many fields. All fields from the third to that one must be numbers.
+    /// A stranger's line may have millions of fields, so it is never split into all of them.
     private static Stream<List<String>> entries(String text, int fields) {
         return text.lines()
-                .map(line -> List.of(line.strip().split(":", -1)))
+                .map(line -> List.of(line.strip().split(":", 5)))
                 .filter(entry -> entry.size() >= fields)
                 .filter(entry -> entry.subList(2, fields).stream().allMatch(Accounts::isNumber));
     }
@@ -132,7 +141,7 @@ public record Accounts(String passwd, String group) {
                 return "";
             }
             if (file.facts().sizeBytes() > LARGEST_FILE_BYTES) {
-                throw invalid("cannot look up users: %s is larger than 4 MiB".formatted(path));
+                throw invalid("cannot look up users: %s is larger than 1 MiB".formatted(path));
             }
             try (var content = file.content()) {
                 return new String(content.readAllBytes(), StandardCharsets.UTF_8);

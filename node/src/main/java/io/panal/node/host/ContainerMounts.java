@@ -32,6 +32,9 @@ final class ContainerMounts {
     private static final ContainerSpec.Mount.BindOptions USUAL =
             new ContainerSpec.Mount.BindOptions("", false, false, false, false);
 
+    /// Each costs a directory and a write to the disk, for each container.
+    private static final int MOST_IMAGE_VOLUMES = 256;
+
     private final ContainerVolumes volumes;
     private final ContainerLookup lookup;
     private final ImageNames images;
@@ -46,6 +49,10 @@ final class ContainerMounts {
     /// @param prepared by the daemon; they replace mounts of the request at the same place
     List<MountPlan> of(ContainerDetails details, List<MountPlan> prepared, ImageConfiguration image)
             throws IOException {
+        if (image.volumes().size() > MOST_IMAGE_VOLUMES) {
+            throw ContainersException.invalid("the image asks for %d volumes, and may ask for at most %d"
+                    .formatted(image.volumes().size(), MOST_IMAGE_VOLUMES));
+        }
         Map<String, MountPlan> mounts = new LinkedHashMap<>();
         HostConfig.Files files = details.hostConfig().files();
         for (String bind : files.binds()) {
@@ -131,8 +138,8 @@ final class ContainerMounts {
         if (!target.startsWith("/")) {
             return Optional.of("invalid mount path: '%s' mount path must be absolute".formatted(target));
         }
-        if (target.indexOf(0) >= 0) {
-            return Optional.of("invalid mount path: it contains a zero byte");
+        if (target.indexOf(0) >= 0 || target.length() >= 4096) {
+            return Optional.of("invalid mount path: it contains a zero byte, or has more than 4095 characters");
         }
         return place(target).equals("/")
                 ? Optional.of("invalid specification: destination can't be '/'")

@@ -20,14 +20,15 @@ import java.io.InterruptedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /// This host's part of the swarm's own registry: its port, and the images if this is the registry's node.
 public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, AutoCloseable {
@@ -39,6 +40,9 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
     private final SharedImages sharing;
     private final Containers containers;
     private final Path directory;
+    /// An empty file that tells the next daemon [Target#exists].
+    private final Path marker;
+
     private final int port;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
@@ -46,13 +50,18 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
     private final ReentrantLock files = new ReentrantLock();
 
     private final Thread worker;
-    private volatile Target target = new Target(Optional.empty(), false);
-    private volatile Result result = new Result(target, "");
+    private volatile Target target;
+    private volatile Result result;
     private volatile Optional<RegistryServer> server = Optional.empty();
     private volatile Optional<RegistryPort> clientPort = Optional.empty();
 
     /// @param isHere whether this node keeps the registry's images
-    private record Target(Optional<Id<Node>> keeper, boolean isHere) {}
+    /// @param exists whether the swarm had a registry when a leader last said so, also to an earlier daemon
+    private record Target(Optional<Id<Node>> keeper, boolean isHere, boolean exists) {
+        Target closed() {
+            return new Target(Optional.empty(), false, exists);
+        }
+    }
 
     /// The result of applying a target.
     ///
@@ -76,15 +85,27 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
         this.containers = containers;
         this.directory = directory;
         this.port = port;
+        this.marker = directory.resolveSibling(directory.getFileName() + "-exists");
+        this.target = new Target(Optional.empty(), false, Files.exists(marker));
+        this.result = new Result(target, "");
         this.worker = Thread.ofVirtual().name("registry").start(this::run);
         sharing.setRegistry(this);
     }
 
     @Override
     public void keptBy(Optional<Id<Node>> keeper, boolean isHere) {
+        change(_ -> new Target(keeper, isHere, keeper.isPresent()));
+    }
+
+    @Override
+    public void suspend() {
+        change(Target::closed);
+    }
+
+    private void change(UnaryOperator<Target> change) {
         lock.lock();
         try {
-            target = new Target(keeper, isHere);
+            target = change.apply(target);
             changed.signalAll();
         } finally {
             lock.unlock();
@@ -106,19 +127,21 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
         }
     }
 
-    /// Any user can take the port while the daemon is down, and must not thereby choose what this node runs.
+    /// Any user can take the port while the daemon is down, and must not thereby choose what this node runs,
+    /// not even before the leader has spoken.
     @Override
     public void check(String host) throws IOException {
         if (isAt(host) && clientPort.isEmpty()) {
             throw RegistryException.refused(
-                    "the swarm's registry is not open on this node: `panal registry status` says why");
+                    target.keeper().isEmpty()
+                            ? "the swarm's registry opens on this node once a leader answers: `docker info` shows the node's state"
+                            : "the swarm's registry is not open on this node: `panal registry status` says why");
         }
     }
 
     private boolean isAt(String host) {
         int own = clientPort.map(RegistryPort::port).orElse(port);
-        return target.keeper().isPresent()
-                && List.of("127.0.0.1:" + own, "localhost:" + own).contains(host);
+        return target.exists() && host.matches("(?i)(127\\.0\\.0\\.1|localhost):0*" + own);
     }
 
     private void run() {
@@ -135,7 +158,7 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
                 }
             }
         } catch (InterruptedException _) {
-            String _ = apply(new Target(Optional.empty(), false));
+            String _ = apply(target.closed());
         }
     }
 
@@ -159,6 +182,11 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
     /// @return the problem as a sentence for the user; empty if there is none
     private String apply(Target next) {
         try {
+            if (next.exists() && !Files.exists(marker)) {
+                Files.createFile(marker);
+            } else if (!next.exists()) {
+                Files.deleteIfExists(marker);
+            }
             if (!next.isHere() && server.isPresent()) {
                 RegistryServer ending = server.get();
                 server = Optional.empty();

@@ -69,6 +69,9 @@ public final class SharedImages implements AutoCloseable {
         /// @param isHere whether that is this node
         void keptBy(Optional<Id<Node>> keeper, boolean isHere);
 
+        /// The node is out of its swarm for now, as while its daemon starts or ends. Must not block.
+        void suspend();
+
         /// The registry's server on this host; empty if another node keeps it.
         Optional<RegistryServer> server();
     }
@@ -136,6 +139,11 @@ public final class SharedImages implements AutoCloseable {
             membership.flatMap(Membership::server).ifPresent(SharedImages::close);
             membership = Optional.empty();
         });
+        registry.ifPresent(Registry::suspend);
+    }
+
+    /// Call this when the node has left the swarm for good.
+    public void swarmLeft() {
         registry.ifPresent(part -> part.keptBy(Optional.empty(), false));
     }
 

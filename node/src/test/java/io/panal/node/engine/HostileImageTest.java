@@ -13,6 +13,8 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -137,7 +139,40 @@ class HostileImageTest extends OnOneEngine {
         assertThat(host.docker
                         .run("exec", "--user", "marker", container, "true")
                         .toString())
-                .contains("/etc/passwd is larger than 4 MiB");
+                .contains("/etc/passwd is larger than 1 MiB");
+    }
+
+    @Test
+    void aUserInMoreGroupsThanLinuxAllowsIsRefused() throws Exception {
+        String container = running("busybox");
+        must("exec", container, "sh", "-c", "echo a:x:5:5 >/etc/passwd; seq 70000 | sed 's/.*/g::&:a/' >/etc/group");
+
+        assertThat(host.docker.run("exec", "--user", "a", container, "true").toString())
+                .contains("user a is in more than 65536 groups");
+    }
+
+    @Test
+    void anImageWithHundredsOfVolumesGetsNone() throws Exception {
+        String image = image(
+                "VOLUME" + IntStream.range(0, 257).mapToObj(" /v%d"::formatted).collect(Collectors.joining()));
+        String before = must("volume", "ls", "-q");
+
+        assertThat(host.docker.run("create", image).toString()).contains("may ask for at most 256");
+        assertThat(must("volume", "ls", "-q")).isEqualTo(before);
+    }
+
+    @Test
+    void topRefusesCommandLinesThatWouldFillTheMemory() throws Exception {
+        String container = running("busybox");
+        must("exec", container, "sh", "-c", """
+                long=$(printf %0100000d 0)
+                for i in $(seq 30); do sh -c "touch /began$i; sleep 1000; true" $long >/dev/null 2>&1 & done
+                until [ $(ls / | grep -c began) = 30 ]; do sleep 0.1; done
+                """);
+
+        assertThat(host.docker.run("top", container, "-efww").toString()).contains("exceeds 2 MiB");
+        assertThat(must("top", container, "-eo", "pid,comm").lines()).hasSizeGreaterThan(30);
+        must("rm", "-f", container);
     }
 
     @Test
@@ -232,7 +267,7 @@ class HostileImageTest extends OnOneEngine {
                 "--cap-drop",
                 "CHOWN",
                 "--ulimit",
-                "nofile=100:200",
+                "msgqueue=100:200",
                 "--oom-score-adj",
                 "300",
                 "--group-add",

@@ -174,6 +174,16 @@ class SwarmRegistryTest {
                                 .problem())
                         .isEmpty();
                 assertThat(registry.port()).isEqualTo(port);
+                sharing.close();
+            }
+            try (SwarmRegistry next =
+                    new SwarmRegistry(sharing, keeper.containers, keeper.directory.resolve("second"), port)) {
+                assertThatThrownBy(() -> next.check("LOCALHOST:" + port))
+                        .as("the next daemon, before a leader has spoken")
+                        .hasMessageContaining("once a leader answers");
+
+                sharing.swarmLeft();
+                next.check("localhost:" + port);
             }
         }
     }

@@ -5,6 +5,7 @@ import io.panal.containers.lifecycle.FileChange;
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.ContainersException;
+import io.panal.core.codec.Codec;
 import io.panal.http.Call;
 import io.panal.http.Exchange;
 import io.panal.http.HttpRefusal;
@@ -14,7 +15,9 @@ import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.host.ContainerLookup;
 import io.panal.node.host.ContainerServices;
 import io.panal.node.host.ContainerWatch;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -27,14 +30,18 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /// `top` and `stats`: the processes and resource usage of containers.
 public final class StatisticsCalls {
     private static final Duration BETWEEN = Duration.ofSeconds(1);
+    private static final int TOP_BYTES = 2 << 20;
+    private static final int TOP_LINE_BYTES = 128 << 10;
     private static final int WITH_SYSTEM = 52;
     private static final long TICKS_PER_SECOND = 100;
     /// Go's zero time.
@@ -77,43 +84,61 @@ public final class StatisticsCalls {
         List<String> command = new ArrayList<>(List.of("ps"));
         String asked = call.query().text("ps_args");
         command.addAll(Arrays.asList((asked.isEmpty() ? "-ef" : asked).strip().split("\\s+")));
-        List<String> lines = run(command);
-        String[] titles = lines.getFirst().strip().split("\\s+");
-        int pid = Arrays.asList(titles).indexOf("PID");
-        if (pid < 0) {
-            throw new HttpRefusal(400, "Couldn't find PID field in ps output");
-        }
-        List<Integer> own = containers.pids(container.id());
-        ObjectNode node = JsonBodies.object();
-        ArrayNode processes = node.putArray("Processes");
-        for (String line : lines.subList(1, lines.size())) {
-            String[] fields = line.strip().split("\\s+", titles.length);
-            if (fields.length > pid && fields[pid].matches("[0-9]+") && own.contains(Integer.parseInt(fields[pid]))) {
-                ArrayNode process = processes.addArray();
-                Arrays.asList(fields).forEach(process::add);
-            }
-        }
-        ArrayNode header = node.putArray("Titles");
-        Arrays.asList(titles).forEach(header::add);
-        watch.publishLater(container, "top", Map.of(), Instant.now());
-        JsonBodies.json(call, 200, node);
-    }
-
-    private static List<String> run(List<String> command) throws IOException {
+        Set<String> own =
+                containers.pids(container.id()).stream().map(String::valueOf).collect(Collectors.toSet());
         Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
-        process.getOutputStream().close();
-        List<String> lines = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
-                .lines()
-                .toList();
-        try {
-            if (process.waitFor() != 0 || lines.isEmpty()) {
-                throw new HttpRefusal(500, "error running ps: " + String.join(" ", lines));
+        try (InputStream output = process.getInputStream()) {
+            process.getOutputStream().close();
+            String first = line(output).orElse("");
+            List<String> titles = List.of(first.strip().split("\\s+"));
+            ObjectNode node = JsonBodies.object();
+            node.set("Processes", processes(output, titles, own));
+            node.set("Titles", Codec.JSON.tree(titles));
+            if (process.waitFor() != 0 || first.isEmpty()) {
+                throw new HttpRefusal(500, "error running ps: " + first);
             }
+            if (!titles.contains("PID")) {
+                throw new HttpRefusal(400, "Couldn't find PID field in ps output");
+            }
+            watch.publishLater(container, "top", Map.of(), Instant.now());
+            JsonBodies.json(call, 200, node);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the client has left");
+        } finally {
+            process.destroy();
         }
-        return lines;
+    }
+
+    /// The rows of these processes. Containers choose their command lines, so only a bounded part is kept.
+    private static ArrayNode processes(InputStream output, List<String> titles, Set<String> pids) throws IOException {
+        ArrayNode processes = JsonBodies.object().putArray("Processes");
+        int pid = titles.indexOf("PID");
+        long bytes = 0;
+        for (Optional<String> line = line(output); line.isPresent(); line = line(output)) {
+            String[] fields = line.get().strip().split("\\s+", titles.size());
+            if (pid >= 0 && fields.length > pid && pids.contains(fields[pid])) {
+                bytes += line.get().length();
+                if (bytes > TOP_BYTES) {
+                    throw new HttpRefusal(
+                            500, "the list of processes exceeds 2 MiB: leave out their arguments, with -o pid,comm");
+                }
+                processes.add(Codec.JSON.tree(fields));
+            }
+        }
+        return processes;
+    }
+
+    /// The next line's first 128 KiB; empty at the end.
+    private static Optional<String> line(InputStream output) throws IOException {
+        var line = new ByteArrayOutputStream();
+        int next;
+        while ((next = output.read()) >= 0 && next != '\n') {
+            if (line.size() < TOP_LINE_BYTES) {
+                line.write(next);
+            }
+        }
+        return next < 0 && line.size() == 0 ? Optional.empty() : Optional.of(line.toString(StandardCharsets.UTF_8));
     }
 
     private void stats(Call call) throws IOException {
