@@ -3,7 +3,6 @@ package io.panal.node.sharing;
 import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.NodeName;
 import io.panal.core.sharing.LeaderWord;
-import io.panal.core.sharing.Sharing;
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
 import java.io.DataOutputStream;
