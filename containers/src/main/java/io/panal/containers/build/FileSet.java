@@ -27,6 +27,7 @@ final class FileSet implements AutoCloseable {
     private final FileChannel channel;
     private final TreeMap<String, Placed> files = new TreeMap<>();
 
+    /// @param entry shares its name with the set's key, and its owner with the file before, to save memory
     /// @param offset of the file's content in the archive
     record Placed(TarEntry entry, long offset) {}
 
@@ -38,12 +39,13 @@ final class FileSet implements AutoCloseable {
         FileSet set = new FileSet(FileChannel.open(archive));
         try (InputStream in = new BufferedInputStream(Channels.newInputStream(FileChannel.open(archive)), 1 << 16)) {
             TarReader tar = new TarReader(in);
-            var budget = new ListBudget();
+            var budget = new ListBudget(Runtime.getRuntime().maxMemory() / 3);
+            TarEntry.Owner owner = TarEntry.Owner.ROOT;
             for (Optional<TarEntry> next = tar.next(); next.isPresent(); next = tar.next()) {
-                String path = clean(next.get().name());
-                budget.spend(
-                        path, next.get().name(), next.get().link(), next.get().capabilities());
-                set.files.put(path, new Placed(next.get(), tar.position()));
+                owner = owner.equals(next.get().owner()) ? owner : next.get().owner();
+                TarEntry entry = next.get().called(clean(next.get().name())).ownedBy(owner);
+                budget.spend(entry.name(), entry.link(), entry.capabilities());
+                set.files.put(entry.name(), new Placed(entry, tar.position()));
             }
         } catch (IOException | RuntimeException failed) {
             set.close();

@@ -2,12 +2,21 @@ package io.panal.images.archive;
 
 import java.io.IOException;
 
-/// Limits a list of a stranger's files to a quarter of the heap, so that the request fails and not the daemon.
+/// Limits a list of a stranger's files to a part of the heap, so that the request fails and not the daemon.
 public final class ListBudget {
     /// The objects around the texts of one file.
     private static final int ENTRY_BYTES = 200;
 
-    private long leftBytes = Runtime.getRuntime().maxMemory() / 4;
+    private long leftBytes;
+
+    /// A quarter of the heap.
+    public ListBudget() {
+        this(Runtime.getRuntime().maxMemory() / 4);
+    }
+
+    public ListBudget(long bytes) {
+        this.leftBytes = bytes;
+    }
 
     /// Counts one file.
     ///

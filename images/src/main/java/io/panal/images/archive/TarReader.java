@@ -12,6 +12,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /// Reads an archive from its beginning to its end.
 ///
@@ -22,12 +23,17 @@ public final class TarReader {
     static final String ATTRIBUTE = "SCHILY.xattr.";
     static final String CAPABILITIES = ATTRIBUTE + "security.capability";
 
-    private static final int LARGEST_HEADER_BYTES = 1 << 20;
+    /// For all extended headers and long names before one file together.
+    private static final int LARGEST_HEADERS_BYTES = 1 << 20;
+
+    private static final Set<String> USED_KEYS =
+            Set.of("path", "linkpath", "size", "uid", "gid", "mtime", CAPABILITIES);
 
     private final InputStream in;
     private long left;
     private long padding;
     private long position;
+    private long headersBytes;
 
     public TarReader(InputStream in) {
         this.in = in;
@@ -36,6 +42,7 @@ public final class TarReader {
     /// The next file. Skips the rest of the previous file's content.
     public Optional<TarEntry> next() throws IOException {
         Map<String, String> extended = new HashMap<>();
+        headersBytes = 0;
         while (true) {
             pass();
             byte[] block = in.readNBytes(BLOCK);
@@ -124,9 +131,10 @@ public final class TarReader {
     }
 
     private byte[] header() throws IOException {
-        if (left > LARGEST_HEADER_BYTES) {
+        if (left > LARGEST_HEADERS_BYTES - headersBytes) {
             throw new IOException("archive/tar: header field too long");
         }
+        headersBytes += left;
         return content().readAllBytes();
     }
 
@@ -135,7 +143,7 @@ public final class TarReader {
         while (end < bytes.length && bytes[end] != 0) {
             end++;
         }
-        return FileNames.text(Arrays.copyOf(bytes, end));
+        return end == 0 ? "" : FileNames.text(Arrays.copyOf(bytes, end));
     }
 
     private static String field(byte[] block, int start, int length) {
@@ -174,7 +182,9 @@ public final class TarReader {
             if (pair.length == 2 && pair[1].indexOf('\0') >= 0 && !pair[0].startsWith(ATTRIBUTE)) {
                 throw new IOException("archive/tar: invalid tar header");
             }
-            records.put(pair[0], pair.length == 2 ? pair[1] : "");
+            if (USED_KEYS.contains(pair[0])) {
+                records.put(pair[0], pair.length == 2 ? pair[1] : "");
+            }
             at += length;
         }
         return records;
@@ -192,6 +202,7 @@ public final class TarReader {
         if (kind != TarEntry.Kind.FILE) {
             pass();
         }
+        var device = new TarEntry.Device((int) number(block, 329, 8), (int) number(block, 337, 8));
         return new TarEntry(
                 name,
                 kind,
@@ -202,7 +213,7 @@ public final class TarReader {
                 modified(extended, number(block, 136, 12)),
                 left,
                 extended.getOrDefault("linkpath", field(block, 157, 100)),
-                new TarEntry.Device((int) number(block, 329, 8), (int) number(block, 337, 8)),
+                device.equals(TarEntry.Device.NONE) ? TarEntry.Device.NONE : device,
                 extended.getOrDefault(CAPABILITIES, ""));
     }
 

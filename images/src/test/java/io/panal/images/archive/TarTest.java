@@ -121,4 +121,24 @@ class TarTest {
 
         assertThatThrownBy(() -> new TarReader(noise).next()).hasMessageContaining("invalid tar header");
     }
+
+    @Test
+    void theHeadersBeforeOneFileShareOneLimit() throws IOException {
+        var entry = TarEntry.directory("a".repeat(600_000) + "/", 0755, TarEntry.Owner.ROOT, AT);
+        var bytes = new ByteArrayOutputStream();
+        var tar = new TarWriter(bytes);
+        tar.add(entry, InputStream.nullInputStream());
+        tar.add(entry, InputStream.nullInputStream());
+        tar.finish();
+        byte[] two = bytes.toByteArray();
+        var first = new TarReader(new ByteArrayInputStream(two));
+        assertThat(first.next()).contains(entry);
+        var chained = new ByteArrayOutputStream();
+        chained.write(two, 0, (int) first.position() - TarReader.BLOCK);
+        chained.writeBytes(two);
+
+        assertThat(first.next()).contains(entry);
+        assertThatThrownBy(() -> read(new ByteArrayInputStream(chained.toByteArray())))
+                .hasMessageContaining("header field too long");
+    }
 }
