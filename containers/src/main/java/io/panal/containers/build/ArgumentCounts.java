@@ -33,7 +33,7 @@ final class ArgumentCounts {
                 var _ = Healthchecks.of(read);
             }
             case "ONBUILD" -> {
-                Instruction later = Dockerfile.instruction(read.place(), read.rest(), read.documents());
+                Instruction later = Dockerfile.instruction(read.place(), read.rest(), read.documents(), read.budget());
                 if (Set.of("FROM", "MAINTAINER").contains(later.word())) {
                     throw new BuildException("%s isn't allowed as an ONBUILD trigger".formatted(later.word()));
                 }

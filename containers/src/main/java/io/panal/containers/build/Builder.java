@@ -38,7 +38,7 @@ public final class Builder {
             Accounts.none().getClass(),
             BuildException.class);
 
-    private static final int LARGEST_TEXT_BYTES = 16 << 20;
+    private static final int LARGEST_TEXT_BYTES = 1 << 20;
 
     private final Build build;
     private final Build.Surroundings here;
@@ -137,7 +137,8 @@ public final class Builder {
     private static Optional<String> text(FileSet files, String name) throws IOException {
         Optional<FileSet.Placed> file = files.find(name);
         if (file.isPresent() && files.size(file.get()) > LARGEST_TEXT_BYTES) {
-            throw new BuildException("%s is too large: %d bytes".formatted(name, files.size(file.get())));
+            throw new BuildException(
+                    "%s is too large: %d bytes, and the limit is 1 MiB".formatted(name, files.size(file.get())));
         }
         return file.isEmpty()
                 ? Optional.empty()

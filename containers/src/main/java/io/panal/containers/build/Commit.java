@@ -10,7 +10,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.Set;
 
 /// Creates an image from a container or from an archive, without a Dockerfile.
@@ -35,7 +34,7 @@ public record Commit(String comment, String author, List<String> changes, List<S
     public StoredImage of(Containers containers, Container container) throws IOException {
         // The image's name may belong to another image now.
         StoredImage image = containers.images().describe(container.image());
-        ImageDraft draft = ImageDraft.of(Optional.of(image));
+        ImageDraft draft = ImageDraft.of(containers.images(), image);
         take(draft, container);
         change(draft, String.join(" ", container.plan().process().command().orElse(List.of())));
         try (var making = containers.images().begin()) {
@@ -49,7 +48,7 @@ public record Commit(String comment, String author, List<String> changes, List<S
     ///
     /// @param architecture of the files, in Go's form: `amd64`
     public StoredImage of(Containers containers, Path archive, String architecture) throws IOException {
-        ImageDraft draft = ImageDraft.of(Optional.empty());
+        ImageDraft draft = ImageDraft.scratch();
         draft.architecture(architecture);
         change(draft, "");
         try (var making = containers.images().begin()) {
@@ -59,12 +58,13 @@ public record Commit(String comment, String author, List<String> changes, List<S
 
     private void change(ImageDraft draft, String by) throws BuildException {
         Metadata metadata = new Metadata();
+        var budget = new TextBudget();
         for (String change : changes) {
             String word = change.strip().split("\\s+", 2)[0];
             if (!CHANGES.contains(word.toUpperCase(Locale.ROOT))) {
                 throw new BuildException(word + " is not a valid change command");
             }
-            String _ = metadata.apply(Dockerfile.instruction(change), draft, draft.environment());
+            String _ = metadata.apply(Dockerfile.instruction(change, budget), draft, draft.environment());
         }
         if (!author.isEmpty()) {
             draft.author(author);

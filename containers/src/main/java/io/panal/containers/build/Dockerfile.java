@@ -47,9 +47,11 @@ final class Dockerfile {
     private final Directives directives;
     private final List<Instruction> instructions = new ArrayList<>();
     private final List<Integer> gaps = new ArrayList<>();
+    private final TextBudget budget;
     private int at;
 
-    private Dockerfile(List<String> lines, Directives directives) {
+    private Dockerfile(List<String> lines, Directives directives, TextBudget budget) {
+        this.budget = budget;
         this.lines = lines;
         this.directives = directives;
     }
@@ -62,8 +64,10 @@ final class Dockerfile {
     }
 
     static Read read(String text) throws BuildException {
+        var budget = new TextBudget();
+        budget.spend(text.chars().filter(each -> each == '\n').count(), text.length());
         List<String> lines = List.of(text.replaceFirst("^\ufeff", "").split("\r?\n", -1));
-        Dockerfile file = new Dockerfile(lines, Directives.of(lines));
+        Dockerfile file = new Dockerfile(lines, Directives.of(lines), budget);
         while (file.at < lines.size()) {
             file.next();
         }
@@ -100,7 +104,7 @@ final class Dockerfile {
         String text = open.toString().strip();
         if (!text.isEmpty()) {
             List<Document> documents = documents(text, first);
-            instructions.add(instruction(new Place(first, at, directives.escape()), text, documents));
+            instructions.add(instruction(new Place(first, at, directives.escape()), text, documents, budget));
         }
     }
 
@@ -126,22 +130,38 @@ final class Dockerfile {
 
     /// Reads an instruction that is not from a Dockerfile.
     static Instruction instruction(String text) throws BuildException {
-        return instruction(Place.NONE, text, List.of());
+        return instruction(text, new TextBudget());
+    }
+
+    /// As [#instruction(String)], for one of several.
+    static Instruction instruction(String text, TextBudget budget) throws BuildException {
+        return instruction(Place.NONE, text, List.of(), budget);
     }
 
     /// @param text the instruction on one line
-    static Instruction instruction(Place place, String text, List<Document> documents) throws BuildException {
+    static Instruction instruction(Place place, String text, List<Document> documents, TextBudget budget)
+            throws BuildException {
+        budget.spend(4, 0);
         String[] parts = text.split("\\s+", 2);
         String word = parts[0].toUpperCase(Locale.ROOT);
         Instruction bare = new Instruction(
-                place, text, word, Map.of(), parts.length == 2 ? parts[1].strip() : "", Optional.empty(), documents);
+                place,
+                text,
+                word,
+                Map.of(),
+                parts.length == 2 ? parts[1].strip() : "",
+                Optional.empty(),
+                documents,
+                budget);
         if (!WORDS.contains(word)) {
             throw bare.refuse("unknown instruction: " + parts[0] + Suggestions.of(word, WORDS));
         }
         try {
             Flags flags = Flags.of(word, bare.rest(), place.escape());
             Optional<List<String>> list = LISTS.contains(word) ? list(flags.rest()) : Optional.empty();
-            Instruction read = new Instruction(place, text, word, flags.values(), flags.rest(), list, documents);
+            budget.spend(list.map(List::size).orElse(0), 0);
+            Instruction read =
+                    new Instruction(place, text, word, flags.values(), flags.rest(), list, documents, budget);
             ArgumentCounts.check(read);
             return read;
         } catch (BuildException wrong) {

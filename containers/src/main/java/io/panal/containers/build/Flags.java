@@ -56,7 +56,8 @@ record Flags(Map<String, List<String>> values, String rest) {
         String rest = text;
         while (rest.startsWith("--")) {
             int end = end(rest, escape);
-            String flag = WordSplitter.fill(rest.substring(0, end).replace("$", escape + "$"), Map.of(), escape);
+            String flag = WordSplitter.fill(
+                    rest.substring(0, end).replace("$", escape + "$"), Map.of(), escape, new TextBudget());
             rest = rest.substring(end).stripLeading();
             if (flag.equals("--")) {
                 break;

@@ -22,9 +22,12 @@ final class Globs {
 
         static Exclusions of(List<String> lines) throws BuildException {
             List<Rule> rules = new ArrayList<>();
+            var budget = new TextBudget();
             for (String line : lines) {
                 String pattern = line.strip();
                 if (!pattern.isEmpty() && !pattern.startsWith("#")) {
+                    // A pattern keeps an object for each character.
+                    budget.spend(4, 8L * pattern.length());
                     boolean back = pattern.startsWith("!");
                     String cleaned = FileSet.clean(back ? pattern.substring(1).strip() : pattern);
                     rules.add(new Rule(Glob.path(cleaned), !back));

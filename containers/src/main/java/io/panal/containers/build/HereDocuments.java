@@ -36,7 +36,7 @@ final class HereDocuments {
         if (!named.matches()) {
             return Optional.empty();
         }
-        String name = WordSplitter.fill(named.group(2), Map.of(), '\\');
+        String name = WordSplitter.fill(named.group(2), Map.of(), '\\', new TextBudget());
         return name.isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Named(

@@ -1,14 +1,14 @@
 package io.panal.containers.build;
 
+import io.panal.containers.plan.ContainersException;
+import io.panal.containers.store.ImageStore;
 import io.panal.containers.store.StoredImage;
 import io.panal.images.manifest.ConfigurationDocument;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -25,14 +25,15 @@ final class ImageDraft {
         this.document = document;
     }
 
-    /// @param image provides the initial configuration; empty for `FROM scratch`
-    static ImageDraft of(Optional<StoredImage> image) {
-        if (image.isPresent()
-                && ConfigurationDocument.read(
-                                image.get().configuration().source().getBytes(StandardCharsets.UTF_8))
-                        instanceof ObjectNode known) {
-            return new ImageDraft(known);
-        }
+    /// Begins with an image's configuration.
+    static ImageDraft of(ImageStore store, StoredImage image) throws ContainersException {
+        return ConfigurationDocument.read(store.source(image)) instanceof ObjectNode known
+                ? new ImageDraft(known)
+                : scratch();
+    }
+
+    /// Begins as `FROM scratch` does.
+    static ImageDraft scratch() {
         ObjectNode document = JsonNodeFactory.instance.objectNode();
         document.put("architecture", BuildPlatform.architecture());
         document.put("os", "linux");

@@ -13,6 +13,7 @@ import java.util.Optional;
 /// @param rest the text after the flags
 /// @param list the rest as a list of words, if it is in JSON form
 /// @param documents here-documents, in the order of their names
+/// @param budget the same for all instructions of a build
 record Instruction(
         Place place,
         String text,
@@ -20,7 +21,8 @@ record Instruction(
         Map<String, List<String>> flags,
         String rest,
         Optional<List<String>> list,
-        List<Document> documents) {
+        List<Document> documents,
+        TextBudget budget) {
     /// @param first its first line; the first of the Dockerfile is 1, and zero means that it is not from a
     ///     Dockerfile
     /// @param last its last line, including here-documents
@@ -55,11 +57,11 @@ record Instruction(
 
     /// Splits the arguments into words.
     List<String> split(Map<String, String> variables) throws BuildException {
-        return WordSplitter.split(rest, variables, place.escape());
+        return WordSplitter.split(rest, variables, place.escape(), budget);
     }
 
     /// Replaces variables in a part of the instruction.
     String fill(String part, Map<String, String> variables) throws BuildException {
-        return WordSplitter.fill(part, variables, place.escape());
+        return WordSplitter.fill(part, variables, place.escape(), budget);
     }
 }

@@ -71,7 +71,7 @@ final class Metadata {
             case "EXPOSE" -> {
                 List<String> ports = instruction.split(variables);
                 for (String port : ports) {
-                    expose(port, draft);
+                    expose(port, draft, instruction.budget());
                 }
                 yield "EXPOSE " + String.join(" ", ports);
             }
@@ -97,14 +97,14 @@ final class Metadata {
         };
     }
 
-    private static void expose(String port, ImageDraft draft) throws BuildException {
+    private static void expose(String port, ImageDraft draft, TextBudget budget) throws BuildException {
         String[] parts = port.split("/", 2);
         String[] ends = parts[0].split("-", 2);
         if (!parts[0].matches("[0-9]{1,5}(-[0-9]{1,5})?")) {
             throw new BuildException("invalid containerPort: " + port);
         }
         for (int each = Integer.parseInt(ends[0]); each <= Integer.parseInt(ends[ends.length - 1]); each++) {
-            draft.member("ExposedPorts", each + "/" + (parts.length == 2 ? parts[1] : "tcp"));
+            draft.member("ExposedPorts", budget.spend(each + "/" + (parts.length == 2 ? parts[1] : "tcp")));
         }
     }
 

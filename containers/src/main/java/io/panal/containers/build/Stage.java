@@ -25,7 +25,7 @@ final class Stage {
     private final Metadata metadata = new Metadata();
     private final StageCommands commands;
     private Optional<StoredImage> image = Optional.empty();
-    private ImageDraft draft = ImageDraft.of(Optional.empty());
+    private ImageDraft draft = ImageDraft.scratch();
     private List<String> settings = new ArrayList<>();
     private int number;
     private int place;
@@ -123,9 +123,10 @@ final class Stage {
                     ? other
                     : part.base();
             image = Optional.of(builder.here().bases().image(name));
-            draft = ImageDraft.of(image);
+            draft = ImageDraft.of(builder.here().containers().images(), image.orElseThrow());
         }
         note(" ---> " + image.map(Builder::brief).orElse(""));
+        part.from().budget().spend(draft.document());
         List<String> triggers = draft.takeTriggers();
         if (!triggers.isEmpty()) {
             // This text distinguishes the next step from the same step on the image with its triggers.
@@ -133,7 +134,7 @@ final class Stage {
             note("# Executing %d build trigger%s".formatted(triggers.size(), triggers.size() == 1 ? "" : "s"));
         }
         for (String trigger : triggers) {
-            follow(Dockerfile.instruction(trigger));
+            follow(Dockerfile.instruction(trigger, part.from().budget()));
         }
     }
 
@@ -163,7 +164,7 @@ final class Stage {
     /// @param by the text that `docker history` shows
     /// @param empty whether the step changed no files
     private void note(String by, boolean empty) throws BuildException {
-        draft.step(by, history().comment(), empty, now());
+        draft.step(part.from().budget().spend(by), history().comment(), empty, now());
     }
 
     private Map<String, String> variables() {
@@ -239,7 +240,7 @@ final class Stage {
             }
         }
         image = made;
-        draft = ImageDraft.of(image);
+        draft = ImageDraft.of(builder.here().containers().images(), image.orElseThrow());
         settings = new ArrayList<>();
         note(" ---> " + Builder.brief(made.get()));
     }

@@ -85,7 +85,7 @@ final class StageCopies implements AutoCloseable {
                 if (each.name().equals(document.get().name())) {
                     String text = each.fills()
                             ? WordSplitter.document(
-                                    each.text(), variables, instruction.place().escape())
+                                    each.text(), variables, instruction.place().escape(), instruction.budget())
                             : each.text();
                     gathering.add(each.name(), text);
                 }

@@ -12,10 +12,6 @@ import java.util.Optional;
 /// Source: the Dockerfile reference, "Environment replacement".
 final class WordSplitter {
     private static final char END = '\0';
-    /// Limits the length of all replaced variables in one text. If each variable contained another one twice, a
-    /// few dozen would fill any memory.
-    private static final int MOST_FILLED = 1 << 20;
-
     private static final String SPECIAL = "@*#?-$!0";
 
     private final String text;
@@ -23,29 +19,33 @@ final class WordSplitter {
     private final char escape;
     /// Whether to interpret quotes.
     private final boolean quotes;
+    private final TextBudget budget;
     private int at;
-    private int filled;
 
-    private WordSplitter(String text, Map<String, String> variables, char escape, boolean quotes) {
+    private WordSplitter(String text, Map<String, String> variables, char escape, boolean quotes, TextBudget budget) {
         this.text = text;
         this.variables = variables;
         this.escape = escape;
         this.quotes = quotes;
+        this.budget = budget;
     }
 
     /// Splits a text into words.
-    static List<String> split(String text, Map<String, String> variables, char escape) throws BuildException {
-        return new WordSplitter(text, variables, escape, true).words();
+    static List<String> split(String text, Map<String, String> variables, char escape, TextBudget budget)
+            throws BuildException {
+        return new WordSplitter(text, variables, escape, true, budget).words();
     }
 
     /// Reads a text as one word.
-    static String fill(String text, Map<String, String> variables, char escape) throws BuildException {
-        return new WordSplitter(text, variables, escape, true).word(END, false, false);
+    static String fill(String text, Map<String, String> variables, char escape, TextBudget budget)
+            throws BuildException {
+        return new WordSplitter(text, variables, escape, true, budget).word(END, false, false);
     }
 
     /// Replaces variables in a text but keeps its quotes, as in a here-document.
-    static String document(String text, Map<String, String> variables, char escape) throws BuildException {
-        return new WordSplitter(text, variables, escape, false).word(END, false, false);
+    static String document(String text, Map<String, String> variables, char escape, TextBudget budget)
+            throws BuildException {
+        return new WordSplitter(text, variables, escape, false, budget).word(END, false, false);
     }
 
     private List<String> words() throws BuildException {
@@ -57,6 +57,7 @@ final class WordSplitter {
             if (at == text.length()) {
                 return words;
             }
+            budget.spend(1, 0);
             words.add(word(END, true, false));
         }
     }
@@ -85,7 +86,7 @@ final class WordSplitter {
             } else if (quotes && next == '"') {
                 quoted(word);
             } else if (next == '$') {
-                word.append(bounded(variable()));
+                word.append(budget.spend(variable()));
             } else if (next == escape && at < text.length()) {
                 word.append(raw ? String.valueOf(next) : "").append(text.charAt(at++));
             } else {
@@ -120,7 +121,7 @@ final class WordSplitter {
             }
             char next = text.charAt(at++);
             if (next == '$') {
-                word.append(bounded(variable()));
+                word.append(budget.spend(variable()));
             } else if (next == escape && (peek() == '"' || peek() == '$' || peek() == escape)) {
                 word.append(text.charAt(at++));
             } else {
@@ -128,19 +129,6 @@ final class WordSplitter {
             }
         }
         at++;
-    }
-
-    private String bounded(String value) throws BuildException {
-        filled += value.length();
-        if (filled > MOST_FILLED) {
-            throw tooLong();
-        }
-        return value;
-    }
-
-    private static BuildException tooLong() {
-        return new BuildException(
-                "the values of variables are too long: more than %d characters".formatted(MOST_FILLED));
     }
 
     private String variable() throws BuildException {
@@ -211,9 +199,7 @@ final class WordSplitter {
         at += all ? 1 : 0;
         Glob pattern = Glob.text(word('/', false, true));
         String replacement = word('}', false, true);
-        if (all && (long) pattern.count(value) * replacement.length() > MOST_FILLED) {
-            throw tooLong();
-        }
+        budget.spend(0, all ? (long) pattern.count(value) * replacement.length() : 0);
         return pattern.replaced(value, replacement, all);
     }
 

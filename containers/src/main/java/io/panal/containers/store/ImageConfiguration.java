@@ -11,7 +11,7 @@ import java.util.Optional;
 /// @param layers digests of the uncompressed layers, lowest first
 /// @param volumes paths for which containers get a volume
 /// @param ports `port/protocol`
-/// @param source the original JSON
+/// @param steps the length of its history, which only [ImageStore#source] has
 public record ImageConfiguration(
         String id,
         String architecture,
@@ -23,7 +23,7 @@ public record ImageConfiguration(
         List<String> volumes,
         Map<String, String> labels,
         Optional<HealthPlan> health,
-        String source) {
+        int steps) {
     /// Defaults for a container's process.
     public record ImageProcess(
             List<String> entrypoint,

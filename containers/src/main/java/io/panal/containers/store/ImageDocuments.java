@@ -3,9 +3,11 @@ package io.panal.containers.store;
 import io.panal.containers.plan.HealthPlan;
 import io.panal.core.Hashes;
 import io.panal.images.manifest.ConfigurationDocument;
+import io.panal.images.manifest.LimitedJson;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -13,7 +15,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /// Reads an image's manifest and configuration, in the formats of OCI and Docker.
 ///
@@ -25,13 +26,15 @@ public final class ImageDocuments {
     /// The manifest of one platform.
     record Manifest(Blob configuration, List<Blob> layers) {}
 
+    static final int LARGEST_BYTES = io.panal.images.manifest.Manifest.LARGEST_BYTES;
+
     private static final String OCI_MANIFEST = "application/vnd.oci.image.manifest.v1+json";
 
     private ImageDocuments() {}
 
     /// @return empty if the document is an index, which has no configuration
     static Optional<Manifest> manifest(byte[] json) {
-        var tree = JsonMapper.shared().readTree(json);
+        var tree = tree(json);
         if (!tree.has("config")) {
             return Optional.empty();
         }
@@ -44,17 +47,20 @@ public final class ImageDocuments {
 
     /// The media type in a manifest; OCI's if the manifest has none.
     static String mediaType(byte[] json) {
-        return JsonMapper.shared().readTree(json).path("mediaType").asString(OCI_MANIFEST);
+        return tree(json).path("mediaType").asString(OCI_MANIFEST);
     }
 
     /// The manifests in an index.
     static List<Blob> indexed(byte[] json) {
-        return JsonMapper.shared()
-                .readTree(json)
+        return tree(json)
                 .path("manifests")
                 .valueStream()
                 .map(ImageDocuments::blob)
                 .toList();
+    }
+
+    private static JsonNode tree(byte[] json) {
+        return LimitedJson.read("the manifest", json, LARGEST_BYTES);
     }
 
     private static Blob blob(JsonNode node) {
@@ -81,7 +87,31 @@ public final class ImageDocuments {
                 config.path("Volumes").propertyStream().map(Map.Entry::getKey).toList(),
                 texts(config.path("Labels")),
                 health(config.path("Healthcheck")),
-                new String(json, StandardCharsets.UTF_8));
+                tree.path("history").size());
+    }
+
+    /// Estimates the memory that the store, and a list of images with their parents, need for an image.
+    static long memoryBytes(Manifest manifest, ImageConfiguration image, String mediaType) {
+        var process = image.process();
+        var blobs = Stream.concat(Stream.of(manifest.configuration()), manifest.layers().stream());
+        Stream<Collection<String>> texts = Stream.of(
+                List.of(mediaType, image.architecture(), image.operatingSystem(), image.created()),
+                List.of(process.directory(), process.user(), process.stopSignal()),
+                blobs.flatMap(blob -> Stream.of(blob.mediaType(), blob.digest()))
+                        .toList(),
+                image.layers(),
+                process.entrypoint(),
+                process.command(),
+                process.environment(),
+                image.ports(),
+                image.volumes(),
+                image.labels().keySet(),
+                image.labels().values(),
+                image.health().map(HealthPlan::test).orElse(List.of()));
+        return 128L * image.steps()
+                + texts.flatMap(Collection::stream)
+                        .mapToLong(text -> 48 + 2L * text.length())
+                        .sum();
     }
 
     private static ImageConfiguration.ImageProcess process(JsonNode config) {

@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.zip.GZIPOutputStream;
+import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -102,6 +103,25 @@ public final class ImageImport implements AutoCloseable {
     /// @param manifestDigest of the platform's manifest; equal to `root` without an index
     public StoredImage complete(List<String> names, String root, String mediaType, String manifestDigest)
             throws ContainersException {
+        try {
+            prepare(root, manifestDigest);
+        } catch (JacksonException wrong) {
+            throw ContainersException.invalid("invalid image: " + wrong.getOriginalMessage());
+        }
+        // An image that the store has no memory for must not get a name.
+        var _ = store.describe(root);
+        var target = Descriptor.newBuilder()
+                .setMediaType(mediaType)
+                .setDigest(root)
+                .setSize(store.sizeOf(root))
+                .build();
+        for (var name : names) {
+            store.name(name, target);
+        }
+        return store.describe(root);
+    }
+
+    private void prepare(String root, String manifestDigest) throws ContainersException {
         var manifestJson = store.readAll(manifestDigest);
         var manifest = ImageDocuments.manifest(manifestJson)
                 .orElseThrow(() -> new ContainersException(
@@ -125,15 +145,6 @@ public final class ImageImport implements AutoCloseable {
             label(root, ImageDocuments.references(held));
         }
         unpack(manifest, configuration);
-        var target = Descriptor.newBuilder()
-                .setMediaType(mediaType)
-                .setDigest(root)
-                .setSize(store.sizeOf(root))
-                .build();
-        for (var name : names) {
-            store.name(name, target);
-        }
-        return store.describe(root);
     }
 
     /// Adds an uncompressed archive as a layer.

@@ -12,7 +12,6 @@ import io.panal.containerd.types.Descriptor;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.store.ImageDocuments.Manifest;
 import io.panal.kernel.disk.DamagedData;
-import java.io.ByteArrayOutputStream;
 import java.io.FileInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -48,7 +47,6 @@ public final class ImageStore {
     public static final String UNNAMED = "none.build.internal/";
 
     private static final System.Logger LOG = System.getLogger(ImageStore.class.getName());
-    private static final int LARGEST_DOCUMENT_BYTES = 16 << 20;
 
     private static final Pattern DIGEST = Pattern.compile("[a-z0-9]{1,20}:[0-9a-f]{1,200}");
 
@@ -60,8 +58,11 @@ public final class ImageStore {
     /// A copy of containerd's names, which only Panal changes in its namespace.
     private final Map<String, Descriptor> names = new ConcurrentHashMap<>();
 
-    /// By digest of the manifest or index, whose content never changes.
+    /// By digest of the manifest or index, whose content never changes. Lists of images share these values, so
+    /// the limit for their sum limits the lists too.
     private final Map<String, Described> described = new ConcurrentHashMap<>();
+
+    private final long mostMemoryBytes;
 
     /// @param itself the platform's manifest
     private record Described(
@@ -69,10 +70,17 @@ public final class ImageStore {
             Manifest manifest,
             ImageConfiguration configuration,
             List<StoredImage.Layer> layers,
-            Instant created) {}
+            Instant created,
+            long memoryBytes) {}
 
     /// @param data the same as for [ContainerdProcess#start]
     public ImageStore(Containerd containerd, Path data) throws IOException {
+        this(containerd, data, Runtime.getRuntime().maxMemory() / 4);
+    }
+
+    /// @param mostMemoryBytes for the descriptions of all images together
+    ImageStore(Containerd containerd, Path data, long mostMemoryBytes) throws IOException {
+        this.mostMemoryBytes = mostMemoryBytes;
         this.containerd = containerd;
         this.blobs = data.resolve("containerd/io.containerd.content.v1.content/blobs");
         this.partial = new PartialBlobs(data.resolve("arriving"));
@@ -115,8 +123,7 @@ public final class ImageStore {
 
     /// An image's layers, lowest first, with OCI's media types.
     public List<ImageLayer> layers(StoredImage image) throws ContainersException {
-        var known = described.get(image.digest());
-        var manifest = known == null ? load(image.digest()).manifest() : known.manifest();
+        var manifest = known(image.digest()).manifest();
         var layers = new ArrayList<ImageLayer>();
         for (int i = 0; i < manifest.layers().size(); i++) {
             var blob = manifest.layers().get(i);
@@ -128,8 +135,12 @@ public final class ImageStore {
 
     /// The manifest for this host's platform, even if the image was pulled by an index.
     public ImageManifest manifest(StoredImage image) throws ContainersException {
-        var known = described.get(image.digest());
-        return known == null ? load(image.digest()).itself() : known.itself();
+        return known(image.digest()).itself();
+    }
+
+    /// The original JSON of an image's configuration, which stays on the disk.
+    public byte[] source(StoredImage image) throws ContainersException {
+        return readChecked(image.configuration().id());
     }
 
     /// Whether an image has this name.
@@ -188,14 +199,11 @@ public final class ImageStore {
     /// Why an image cannot be read; empty if it can, or if it has been removed meanwhile.
     private Optional<String> damage(String digest) throws ContainersException {
         try {
-            if (!described.containsKey(digest)) {
-                described.put(digest, load(digest));
-            }
+            var _ = known(digest);
             return Optional.empty();
-        } catch (ContainersException | JacksonException failed) {
-            if (failed instanceof ContainersException refused
-                    && refused.reason() == ContainersException.Reason.UNAVAILABLE) {
-                throw refused;
+        } catch (ContainersException failed) {
+            if (failed.reason() == ContainersException.Reason.UNAVAILABLE) {
+                throw failed;
             }
             return nameOf(digest).map(_ -> DamagedData.reason(failed));
         }
@@ -293,20 +301,20 @@ public final class ImageStore {
         }
     }
 
-    /// Reads a blob that is a document of at most 16 MiB.
+    /// Reads a blob that is a document of at most 4 MiB.
     public byte[] readAll(String digest) throws ContainersException {
-        if (sizeOf(digest) > LARGEST_DOCUMENT_BYTES) {
-            throw new ContainersException(ContainersException.Reason.INVALID, "not a document, too large: " + digest);
-        }
-        var out = new ByteArrayOutputStream();
-        try {
-            read(digest, out);
+        byte[] document;
+        try (var in = open(digest, 0)) {
+            document = in.readNBytes(ImageDocuments.LARGEST_BYTES + 1);
         } catch (ContainersException refused) {
             throw refused;
-        } catch (IOException impossible) {
-            throw new IllegalStateException("writing to memory failed", impossible);
+        } catch (IOException failed) {
+            throw ContainersException.failed("cannot read blob %s: %s".formatted(digest, failed.getMessage()));
         }
-        return out.toByteArray();
+        if (document.length > ImageDocuments.LARGEST_BYTES) {
+            throw ContainersException.invalid("the image's document %s is larger than 4 MiB".formatted(digest));
+        }
+        return document;
     }
 
     long sizeOf(String digest) throws ContainersException {
@@ -374,12 +382,27 @@ public final class ImageStore {
     }
 
     private StoredImage describe(String digest, List<String> itsNames) throws ContainersException {
-        var known = described.get(digest);
-        if (known == null) {
-            known = load(digest);
-            described.put(digest, known);
-        }
+        var known = known(digest);
         return new StoredImage(itsNames, digest, known.layers, known.created, known.configuration);
+    }
+
+    private Described known(String digest) throws ContainersException {
+        var known = described.get(digest);
+        try {
+            return known == null ? remember(digest, load(digest)) : known;
+        } catch (JacksonException wrong) {
+            throw ContainersException.invalid(wrong.getOriginalMessage());
+        }
+    }
+
+    private synchronized Described remember(String digest, Described image) throws ContainersException {
+        long used =
+                described.values().stream().mapToLong(Described::memoryBytes).sum();
+        if (!described.containsKey(digest) && used + image.memoryBytes() > mostMemoryBytes) {
+            throw ContainersException.failed("too many images, or too large settings in them, for the daemon's memory: "
+                    + "remove images or build cache, or give the daemon more memory with PANAL_DAEMON_HEAP");
+        }
+        return described.computeIfAbsent(digest, _ -> image);
     }
 
     private boolean isLastName(String name, Descriptor target) {
@@ -402,7 +425,9 @@ public final class ImageStore {
         var id = manifest.get().configuration().digest();
         var configuration = ImageDocuments.configuration(id, readChecked(id));
         var itself = new ImageManifest(ImageDocuments.mediaType(document), digest, document.length);
-        return new Described(itself, manifest.get(), configuration, measured(configuration), createdAt(configuration));
+        long memoryBytes = ImageDocuments.memoryBytes(manifest.get(), configuration, itself.mediaType());
+        return new Described(
+                itself, manifest.get(), configuration, measured(configuration), createdAt(configuration), memoryBytes);
     }
 
     private byte[] readChecked(String digest) throws ContainersException {

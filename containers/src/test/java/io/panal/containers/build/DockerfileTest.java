@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -93,7 +94,7 @@ class DockerfileTest {
     void wordsAreSplitAndVariablesFilledIn(String text, String words) throws BuildException {
         Map<String, String> variables = Map.of("X", "one", "E", "", "P", "a/b/c.tar.gz");
 
-        assertThat(WordSplitter.split(text, variables, '\\')).containsExactly(words.split(","));
+        assertThat(WordSplitter.split(text, variables, '\\', new TextBudget())).containsExactly(words.split(","));
     }
 
     @ParameterizedTest(name = "{0}")
@@ -107,7 +108,7 @@ class DockerfileTest {
             "x                 | unexpected end of statement while looking for matching double-quote
             """)
     void aWrongVariableIsRefused(String text, String why) {
-        assertThatThrownBy(() -> WordSplitter.fill(text, Map.of("X", "one", "E", ""), '\\'))
+        assertThatThrownBy(() -> WordSplitter.fill(text, Map.of("X", "one", "E", ""), '\\', new TextBudget()))
                 .hasMessage(why);
     }
 
@@ -224,12 +225,34 @@ class DockerfileTest {
         assertThatThrownBy(() -> {
                     String value = "a";
                     for (int i = 0; i < 40; i++) {
-                        value = WordSplitter.fill("$A$A", Map.of("A", value), '\\');
+                        value = WordSplitter.fill("$A$A", Map.of("A", value), '\\', new TextBudget());
                     }
                 })
                 .hasMessageContaining("too long");
         assertThatThrownBy(() -> WordSplitter.fill(
-                        "${A//a/%s}".formatted("b".repeat(5000)), Map.of("A", "a".repeat(1_000_000)), '\\'))
+                        "${A//a/%s}".formatted("b".repeat(5000)),
+                        Map.of("A", "a".repeat(1_000_000)),
+                        '\\',
+                        new TextBudget()))
+                .hasMessageContaining("too long");
+    }
+
+    @Test
+    void theLimitForVariablesHoldsForAllLinesTogether() throws BuildException {
+        String start = "ARG A=%s\nARG B=%s\n".formatted("a".repeat(1000), "$A".repeat(100));
+
+        assertThat(plan(start + "ARG C=$B\n".repeat(30) + "FROM a", "")
+                        .arguments()
+                        .get("C"))
+                .hasSize(100_000);
+        assertThatThrownBy(() -> plan(start + "ARG C=$B\n".repeat(50) + "FROM a", ""))
+                .hasMessageContaining("too long");
+    }
+
+    @Test
+    void manyShortLinesAreRefused() {
+        assertThatThrownBy(() -> Dockerfile.parse("USER a\n".repeat(30_000))).hasMessageContaining("too long");
+        assertThatThrownBy(() -> Globs.Exclusions.of(Collections.nCopies(40_000, "a")))
                 .hasMessageContaining("too long");
     }
 }

@@ -1,6 +1,8 @@
 package io.panal.images.client;
 
+import io.panal.images.archive.ListBudget;
 import io.panal.images.client.RegistrySession.Call;
+import io.panal.images.manifest.LimitedJson;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpResponse;
@@ -9,12 +11,12 @@ import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import tools.jackson.core.JacksonException;
-import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.JsonNode;
 
 /// Lists in several pages, each with the address of the next in `Link: <...>; rel="next"`.
 final class ResultPages {
     private static final Pattern NEXT = Pattern.compile("<([^>]+)>;\\s*rel=\"?next\"?");
-    private static final int LARGEST_PAGE = 16 << 20;
+    private static final int LARGEST_PAGE = 4 << 20;
     private static final int MOST_PAGES = 1000;
 
     private ResultPages() {}
@@ -22,16 +24,18 @@ final class ResultPages {
     /// @param field the JSON field with the names
     static List<String> all(RegistrySession session, String pathAndQuery, String field) throws IOException {
         List<String> names = new ArrayList<>();
+        var budget = new ListBudget();
         String next = pathAndQuery;
         for (int page = 0; page < MOST_PAGES; page++) {
             HttpResponse<InputStream> response = RegistrySession.expect(session.send(new Call("GET", next)), 200);
             try (InputStream body = response.body()) {
-                JsonMapper.shared()
-                        .readTree(body.readNBytes(LARGEST_PAGE))
-                        .path(field)
-                        .forEach(name -> names.add(name.asString("")));
+                for (JsonNode name : LimitedJson.read("a page", body.readNBytes(LARGEST_PAGE + 1), LARGEST_PAGE)
+                        .path(field)) {
+                    budget.spend(name.asString(""));
+                    names.add(name.asString(""));
+                }
             } catch (JacksonException notJson) {
-                throw RegistryException.refused("the registry's list is not JSON: " + notJson.getOriginalMessage());
+                throw RegistryException.refused("cannot read the registry's list: " + notJson.getOriginalMessage());
             }
             Matcher link = NEXT.matcher(response.headers().firstValue("Link").orElse(""));
             if (!link.find()) {

@@ -1,5 +1,6 @@
 package io.panal.images.client;
 
+import io.panal.images.manifest.LimitedJson;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
@@ -14,7 +15,6 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /// Our authentication at one registry for one scope: none until the registry asks for it, then a password or a
 /// token.
@@ -143,7 +143,7 @@ final class ScopeLogin {
 
     private static String read(byte[] bytes) throws RegistryException {
         try {
-            JsonNode json = JsonMapper.shared().readTree(bytes);
+            JsonNode json = LimitedJson.read("the registry's token", bytes, LARGEST_TOKEN);
             String token = json.path("token").asString("");
             String either = token.isEmpty() ? json.path("access_token").asString("") : token;
             if (!either.isEmpty()) {

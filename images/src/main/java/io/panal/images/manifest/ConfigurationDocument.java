@@ -12,6 +12,8 @@ import tools.jackson.databind.node.ObjectNode;
 ///
 /// Source of the names: opencontainers/image-spec, `config.md`; moby's `image/image.go` for the others.
 public final class ConfigurationDocument {
+    public static final int LARGEST_BYTES = 1 << 20;
+
     private static final String TOP = "";
     private static final List<String> PROCESS = List.of(
             "ArgsEscaped",
@@ -63,8 +65,10 @@ public final class ConfigurationDocument {
     private ConfigurationDocument() {}
 
     /// The document with the specification's field names.
+    ///
+    /// @throws tools.jackson.core.JacksonException if it is not JSON, or is too large
     public static JsonNode read(byte[] json) {
-        return spelled(TOP, JsonMapper.shared().readTree(json));
+        return spelled(TOP, LimitedJson.read("the image's configuration", json, LARGEST_BYTES));
     }
 
     private static JsonNode spelled(String place, JsonNode node) {

@@ -6,8 +6,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import tools.jackson.core.JacksonException;
+import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /// The target of a tag: one image, or an index of images for several platforms.
 public sealed interface Manifest {
@@ -89,10 +89,12 @@ public sealed interface Manifest {
 
     private static JsonNode json(byte[] bytes) throws IOException {
         try {
-            JsonNode json = JsonMapper.shared().readTree(bytes);
+            JsonNode json = LimitedJson.read("the manifest", bytes, LARGEST_BYTES);
             if (json.isObject()) {
                 return json;
             }
+        } catch (StreamConstraintsException large) {
+            throw new IOException(large.getOriginalMessage(), large);
         } catch (JacksonException wrong) {
             throw new IOException("manifest is not JSON: " + wrong.getOriginalMessage(), wrong);
         }

@@ -12,14 +12,12 @@ import tools.jackson.databind.JsonNode;
 
 /// The parts of an image's configuration that we need from a registry.
 final class ImageConfig {
-    private static final int LARGEST = 8 << 20;
-
     private ImageConfig() {}
 
     /// The image's platform; empty for an artifact that is not an image.
     static Optional<Platform> platform(Repository repository, Descriptor config) throws IOException {
         try (InputStream body = repository.blob(config, 0)) {
-            JsonNode json = ConfigurationDocument.read(body.readNBytes(LARGEST));
+            JsonNode json = ConfigurationDocument.read(body.readNBytes(ConfigurationDocument.LARGEST_BYTES + 1));
             String architecture = json.path("architecture").asString("");
             return architecture.isEmpty()
                     ? Optional.empty()

@@ -14,6 +14,7 @@ import io.panal.buildkit.gateway.ReturnResponse;
 import io.panal.buildkit.gateway.SolveRequest;
 import io.panal.buildkit.gateway.SolveResponse;
 import io.panal.containers.build.BuildException;
+import io.panal.containers.store.ImageStore;
 import io.panal.containers.store.StoredImage;
 import java.io.IOException;
 
@@ -23,8 +24,10 @@ final class BridgeService extends LLBBridgeImplBase {
     private final Frontend frontend;
     private final Builds builds;
     private final Worker worker;
+    private final ImageStore store;
 
-    BridgeService(AwaitedObjects<BuildJob> jobs, Frontend frontend, Builds builds, Worker worker) {
+    BridgeService(AwaitedObjects<BuildJob> jobs, Frontend frontend, Builds builds, Worker worker, ImageStore store) {
+        this.store = store;
         this.jobs = jobs;
         this.frontend = frontend;
         this.builds = builds;
@@ -58,9 +61,7 @@ final class BridgeService extends LLBBridgeImplBase {
             StoredImage image = image(job, request);
             Result.Builder result = Result.newBuilder()
                     .setRef(Ref.newBuilder().setId(job.keep(image)).setDef(Definitions.of(image)))
-                    .putMetadata(
-                            "containerimage.config",
-                            ByteString.copyFromUtf8(image.configuration().source()));
+                    .putMetadata("containerimage.config", ByteString.copyFrom(store.source(image)));
             return SolveResponse.newBuilder().setResult(result).build();
         });
     }

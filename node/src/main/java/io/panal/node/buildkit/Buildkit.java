@@ -50,7 +50,7 @@ public final class Buildkit implements Closeable {
                         new StepCache(images.store(), builds, contexts),
                         worker,
                         this::open),
-                new BridgeService(jobs, frontend, builds, worker));
+                new BridgeService(jobs, frontend, builds, worker, images.store()));
     }
 
     private synchronized GrpcTransport transport() throws IOException {

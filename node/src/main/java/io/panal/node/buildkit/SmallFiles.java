@@ -16,7 +16,7 @@ import java.util.Optional;
 
 /// Reads small text files from an archive: a Dockerfile and its `.dockerignore`.
 final class SmallFiles {
-    private static final int MOST_BYTES = 16 << 20;
+    private static final int MOST_BYTES = 1 << 20;
     private static final int MOST_LINKS = 40;
 
     private final Map<String, String> texts = new HashMap<>();
@@ -37,7 +37,8 @@ final class SmallFiles {
     private void add(TarEntry entry, TarReader tar) throws IOException {
         if (entry.kind() == TarEntry.Kind.FILE) {
             if (entry.sizeBytes() > MOST_BYTES) {
-                throw new BuildException("%s is too large: %d bytes".formatted(entry.name(), entry.sizeBytes()));
+                throw new BuildException(
+                        "%s is too large: %d bytes, and the limit is 1 MiB".formatted(entry.name(), entry.sizeBytes()));
             }
             String text = new String(tar.content().readAllBytes(), StandardCharsets.UTF_8);
             budget.spend(entry.name(), text);

@@ -4,6 +4,7 @@ import io.panal.images.archive.FileNames;
 import io.panal.images.archive.ListBudget;
 import io.panal.images.archive.TarEntry;
 import io.panal.images.archive.TarReader;
+import io.panal.images.manifest.Manifest;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,7 +19,6 @@ import java.util.Optional;
 /// Finds files in an archive on disk by name.
 record ArchiveFiles(Path archive, Map<String, Place> places) {
     private static final int MOST_LINKS = 8;
-    private static final int LARGEST_DOCUMENT_BYTES = 16 << 20;
 
     /// Position of a file in the archive.
     ///
@@ -87,8 +87,8 @@ record ArchiveFiles(Path archive, Map<String, Place> places) {
     /// Reads a whole JSON document.
     byte[] document(String name) throws IOException {
         Place place = require(name);
-        if (place.sizeBytes() > LARGEST_DOCUMENT_BYTES) {
-            throw new IOException("invalid archive: %s is too large".formatted(name));
+        if (place.sizeBytes() > Manifest.LARGEST_BYTES) {
+            throw new IOException("invalid archive: %s is larger than 4 MiB".formatted(name));
         }
         try (InputStream in = open(place)) {
             return in.readNBytes((int) place.sizeBytes());

@@ -7,6 +7,7 @@ import io.panal.containers.store.ImageStore;
 import io.panal.containers.store.StoredImage;
 import io.panal.images.manifest.ConfigurationDocument;
 import io.panal.images.manifest.Descriptor;
+import io.panal.images.manifest.LimitedJson;
 import io.panal.images.manifest.Manifest;
 import io.panal.images.manifest.MediaType;
 import io.panal.images.manifest.Platform;
@@ -23,7 +24,6 @@ import java.util.Optional;
 import java.util.UUID;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
-import tools.jackson.databind.json.JsonMapper;
 
 /// Loads images from an archive into the store. Reads the old and new formats of `docker save` and OCI layouts.
 ///
@@ -72,7 +72,7 @@ public final class ArchiveLoad {
     }
 
     private static JsonNode json(byte[] bytes) {
-        return JsonMapper.shared().readTree(bytes);
+        return LimitedJson.read("manifest.json", bytes, Manifest.LARGEST_BYTES);
     }
 
     private List<Loaded> ofDocker(JsonNode list) throws IOException {

@@ -80,7 +80,7 @@ public final class ArchiveSave {
 
     private void image(Wanted wanted) throws IOException {
         StoredImage image = wanted.image();
-        byte[] configuration = image.configuration().source().getBytes(StandardCharsets.UTF_8);
+        byte[] configuration = store.source(image);
         List<ImageLayer> layers = new ArrayList<>();
         for (ImageLayer layer : store.layers(image)) {
             layers.add(layer(layer));

@@ -149,7 +149,7 @@ public final class LocalImages implements TaskWork.ImageSource {
             }
             String former = image.digest().substring(image.digest().indexOf(':') + 1);
             store.tag(image.names().getFirst(), ImageStore.UNNAMED + former);
-            byte[] configuration = image.configuration().source().getBytes(StandardCharsets.UTF_8);
+            byte[] configuration = store.source(image);
             return making.compose(packed, configuration, List.of(name.storeName()));
         }
     }

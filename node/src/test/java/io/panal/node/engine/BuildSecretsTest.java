@@ -65,13 +65,13 @@ class BuildSecretsTest {
     void onlyTheirCommandSeesSecretsAndAgents() throws Exception {
         StringBuffer told = new StringBuffer();
         Path agent = directory.resolve("agent");
-        StoredImage image;
+        byte[] configuration;
         try (EngineHost host = new EngineHost(new NoSwarm(), (_, _, _) -> {});
                 ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
             socket.bind(UnixDomainSocketAddress.of(agent));
             ContainerServices parts = host.services;
             var runs = new BuildRuns(parts, "none", HostRequests.part(JsonBodies.object(), HostConfig.class));
-            image = Builder.run(
+            StoredImage image = Builder.run(
                     build(agent),
                     new Build.Surroundings(
                             host.containers,
@@ -82,13 +82,15 @@ class BuildSecretsTest {
                             runs,
                             directory),
                     new ClassicSteps(told::append));
+            configuration = host.containers.images().source(image);
             assertThat(BuildRuns.secrets(parts)).isEmptyDirectory();
         }
 
         assertThat(told.toString())
                 .containsPattern("-r--------\\s+1 5\\s+0\\s+6 ")
                 .contains("hiddenthe same\n", "reached\n");
-        assertThat(image.configuration().source())
+        assertThat(configuration)
+                .asString(UTF_8)
                 .contains("cat /run/secrets/key")
                 .doesNotContain("hidden\"", "=hidden ");
     }

@@ -1,6 +1,7 @@
 package io.panal.node.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.panal.containers.lifecycle.FileArchive;
 import io.panal.images.archive.FileNames;
@@ -286,5 +287,19 @@ class HostileImageTest extends OnOneEngine {
         assertThat(must("inspect", "-f", "{{(index .State.Health.Log 0).Output}}", container))
                 .isEqualTo(first);
         must("rm", "-f", container);
+    }
+
+    /// Each line is short, and repeats something long.
+    @ParameterizedTest(name = "{0}")
+    @CsvSource({"ARG C=$B", "LABEL c=$B", "CMD c", "EXPOSE 1-65535", "FROM big AS big"})
+    void aBuildEndsBeforeItsTextsFillTheMemory(String line) {
+        String start = """
+                FROM scratch AS big
+                ENV A=%s
+                ENV B=%s
+                SHELL ["%s"]
+                """.formatted("a".repeat(1000), "$A".repeat(100), "s".repeat(100_000));
+
+        assertThatThrownBy(() -> image(start + (line + "\n").repeat(50))).hasMessageContaining("characters together");
     }
 }

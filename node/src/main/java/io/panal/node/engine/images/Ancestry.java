@@ -1,9 +1,10 @@
 package io.panal.node.engine.images;
 
 import io.panal.containers.build.BuildHistory;
+import io.panal.containers.plan.ContainersException;
+import io.panal.containers.store.ImageStore;
 import io.panal.images.manifest.ConfigurationDocument;
 import io.panal.images.reference.Digest;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.MissingNode;
 
 /// Finds images' parents: a parent is an image whose history is the beginning of the child's, as the classic builder
 /// creates them.
@@ -24,9 +26,15 @@ final class Ancestry {
     private final Map<String, List<String>> steps = new HashMap<>();
     private final Set<String> parents = new HashSet<>();
 
-    Ancestry(List<ImageJson.Shown> all) {
+    private final Set<String> cached = new HashSet<>();
+
+    Ancestry(ImageStore store, List<ImageJson.Shown> all) throws ContainersException {
         for (ImageJson.Shown each : all) {
-            List<String> own = steps(each);
+            JsonNode history = history(store, each);
+            if (history.path(history.size() - 1).path("comment").asString("").equals(BuildHistory.CACHED)) {
+                cached.add(id(each));
+            }
+            List<String> own = steps(history);
             steps.put(id(each), own);
             if (!own.isEmpty()) {
                 images.putIfAbsent(own.getLast(), each);
@@ -39,25 +47,31 @@ final class Ancestry {
         return image.image().configuration().id();
     }
 
-    private static List<String> steps(ImageJson.Shown image) {
+    private static List<String> steps(JsonNode history) {
         List<String> steps = new ArrayList<>();
         String before = "";
-        for (JsonNode step : history(image)) {
+        for (JsonNode step : history) {
             before = Digest.of(before + step).toString();
             steps.add(before);
         }
         return steps;
     }
 
-    private static JsonNode history(ImageJson.Shown image) {
-        return ConfigurationDocument.read(image.image().configuration().source().getBytes(StandardCharsets.UTF_8))
-                .path("history");
+    private static JsonNode history(ImageStore store, ImageJson.Shown image) throws ContainersException {
+        try {
+            return ConfigurationDocument.read(store.source(image.image())).path("history");
+        } catch (ContainersException failed) {
+            if (failed.reason() == ContainersException.Reason.UNAVAILABLE) {
+                throw failed;
+            }
+            // The image has been removed or damaged meanwhile, which must not fail requests about others.
+            return MissingNode.getInstance();
+        }
     }
 
     /// Whether BuildKit created the image.
-    static boolean isCached(ImageJson.Shown image) {
-        JsonNode history = history(image);
-        return history.path(history.size() - 1).path("comment").asString("").equals(BuildHistory.CACHED);
+    boolean isCached(ImageJson.Shown image) {
+        return cached.contains(id(image));
     }
 
     /// Returns the image after each step of a history, newest first; empty for steps whose image is not stored

@@ -26,7 +26,6 @@ import io.panal.node.host.EventFeed;
 import io.panal.node.host.ImageNames;
 import io.panal.node.images.LocalImages;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -93,7 +92,7 @@ public final class ImageCalls {
         Instant until = PruneFilters.until(filters, Instant.now()).orElse(Instant.MAX);
         List<ImageJson.Shown> all = imageJson.all();
         boolean isWhole = asked.all();
-        Ancestry ancestry = new Ancestry(isWhole ? all : List.of());
+        Ancestry ancestry = new Ancestry(store, isWhole ? all : List.of());
         ImageUsers users = ImageUsers.of(containers);
         SharedLayers shared = SharedLayers.of(asked.sharedSize() ? all : List.of());
         for (ImageJson.Shown shown : all) {
@@ -105,7 +104,7 @@ public final class ImageCalls {
                     && (wanted.isEmpty() || wanted.stream().anyMatch(pattern -> matches(pattern, shown)));
             Instant made = shown.image().createdAt();
             boolean isBetween = made.isAfter(since) && made.isBefore(before) && made.isBefore(until);
-            boolean hidden = shown.isStep() && (!isWhole || Ancestry.isCached(shown));
+            boolean hidden = shown.isStep() && (!isWhole || ancestry.isCached(shown));
             if (fits && isBetween && !hidden) {
                 listed.add(shown);
             }
@@ -174,15 +173,14 @@ public final class ImageCalls {
         ImageJson.Shown shown = imageJson.shown(require(name));
         RequestedPlatforms.require(
                 shown.image(), name, asked.platform().stream().toList());
-        ObjectNode node = ImageJson.inspected(shown, new Ancestry(imageJson.all()).parent(shown));
+        JsonNode source = ConfigurationDocument.read(store.source(shown.image()));
+        ObjectNode node = ImageJson.inspected(shown, source, new Ancestry(store, imageJson.all()).parent(shown));
         node.set("Descriptor", manifests.target(shown.image()));
         if (asked.manifests()) {
             node.set(
                     "Manifests",
                     manifests.all(shown.image(), ImageUsers.of(containers).of(shown.image())));
         }
-        JsonNode source = ConfigurationDocument.read(
-                shown.image().configuration().source().getBytes(StandardCharsets.UTF_8));
         OlderImages.inspect(node, source.path("container_config"), call.version());
         JsonBodies.json(call, 200, node);
     }
@@ -194,7 +192,8 @@ public final class ImageCalls {
                 shown.image(),
                 ImageNames.familiar(name),
                 call.read(ImageParameters.History.class).platform().stream().toList());
-        JsonBodies.json(call, 200, ImageJson.history(shown, new Ancestry(imageJson.all()).line(shown)));
+        JsonNode source = ConfigurationDocument.read(store.source(shown.image()));
+        JsonBodies.json(call, 200, ImageJson.history(shown, source, new Ancestry(store, imageJson.all()).line(shown)));
     }
 
     private void create(Call call) throws IOException {
@@ -365,9 +364,9 @@ public final class ImageCalls {
         ImageUsers users = ImageUsers.of(containers);
         Optional<ImageJson.Shown> next = Optional.of(image);
         while (next.isPresent()) {
-            Optional<ImageJson.Shown> parent = new Ancestry(left).parent(next.get());
+            Optional<ImageJson.Shown> parent = new Ancestry(store, left).parent(next.get());
             left.remove(next.get());
-            Ancestry others = new Ancestry(left);
+            Ancestry others = new Ancestry(store, left);
             next = parent.filter(own -> own.isStep() && !others.hasChildren(own));
             if (next.isPresent() && !users.of(next.get().image()).isEmpty()) {
                 next = Optional.empty();
@@ -418,7 +417,7 @@ public final class ImageCalls {
         ArrayNode deleted = node.putArray("ImagesDeleted");
         long reclaimed = store.prunePartialBlobs();
         List<ImageJson.Shown> images = imageJson.all();
-        Ancestry ancestry = new Ancestry(images);
+        Ancestry ancestry = new Ancestry(store, images);
         ImageUsers users = ImageUsers.of(containers);
         for (ImageJson.Shown shown : images) {
             // Images of steps belong to the build cache, or are removed with the final image.

@@ -6,11 +6,9 @@ import io.panal.containers.store.ImageStore;
 import io.panal.containers.store.StoredImage;
 import io.panal.core.codec.Codec;
 import io.panal.http.HttpRefusal;
-import io.panal.images.manifest.ConfigurationDocument;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.engine.formats.Times;
 import io.panal.node.host.ImageNames;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -108,10 +106,9 @@ public final class ImageJson {
     }
 
     /// `GET /images/X/json`.
-    static ObjectNode inspected(Shown shown, Optional<Shown> parent) {
+    static ObjectNode inspected(Shown shown, JsonNode source, Optional<Shown> parent) {
         StoredImage image = shown.image();
         ImageConfiguration configuration = image.configuration();
-        JsonNode source = ConfigurationDocument.read(configuration.source().getBytes(StandardCharsets.UTF_8));
         ObjectNode node = JsonBodies.object();
         node.put("Id", configuration.id());
         node.set("RepoTags", Codec.JSON.tree(shown.tags()));
@@ -174,10 +171,8 @@ public final class ImageJson {
     /// `GET /images/X/history`, newest first.
     ///
     /// @param line images after each step, newest first
-    static ArrayNode history(Shown shown, List<Optional<Shown>> line) {
+    static ArrayNode history(Shown shown, JsonNode source, List<Optional<Shown>> line) {
         StoredImage image = shown.image();
-        JsonNode source =
-                ConfigurationDocument.read(image.configuration().source().getBytes(StandardCharsets.UTF_8));
         List<JsonNode> steps =
                 new ArrayList<>(source.path("history").valueStream().toList());
         Deque<StoredImage.Layer> layers = new ArrayDeque<>(image.layers());

@@ -12,7 +12,6 @@ import io.panal.images.manifest.Platform;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.images.LocalImages;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.List;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
@@ -112,7 +111,7 @@ public record ManifestJson(LocalImages images) {
 
     private void describe(ObjectNode node, StoredImage image, ImageManifest own, List<Container> users)
             throws IOException {
-        long content = own.sizeBytes() + image.configuration().source().getBytes(StandardCharsets.UTF_8).length;
+        long content = own.sizeBytes() + images.store().source(image).length;
         for (ImageLayer layer : images.store().layers(image)) {
             content += layer.sizeBytes();
         }
