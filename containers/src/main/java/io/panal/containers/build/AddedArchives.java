@@ -18,6 +18,9 @@ import java.util.Optional;
 /// read where the root is the image's.
 final class AddedArchives implements Closeable {
     private static final System.Logger LOG = System.getLogger(AddedArchives.class.getName());
+    /// Each has buffers, and may have a process that decompresses it.
+    private static final int MOST_ARCHIVES = 100;
+
     private static final int BLOCK = 512;
     private static final int MAGIC_AT = 257;
     private static final String MAGIC = "ustar";
@@ -33,6 +36,10 @@ final class AddedArchives implements Closeable {
             open.put(source, content);
         } else {
             content.close();
+        }
+        if (open.size() > MOST_ARCHIVES) {
+            throw new BuildException(
+                    "ADD unpacks at most %d archives: use several instructions".formatted(MOST_ARCHIVES));
         }
     }
 

@@ -141,7 +141,7 @@ final class Dockerfile {
     /// @param text the instruction on one line
     static Instruction instruction(Place place, String text, List<Document> documents, TextBudget budget)
             throws BuildException {
-        budget.spend(4, 0);
+        budget.spend(4, text.length());
         String[] parts = text.split("\\s+", 2);
         String word = parts[0].toUpperCase(Locale.ROOT);
         Instruction bare = new Instruction(

@@ -11,6 +11,9 @@ import java.util.function.IntPredicate;
 /// text and pattern. Java's regular expressions try the matches one after another, which takes exponential time
 /// for some patterns.
 final class Glob {
+    /// Each character becomes objects.
+    private static final int LONGEST_PATTERN = 1 << 16;
+
     private final List<Part> parts;
 
     private sealed interface Part {
@@ -39,14 +42,21 @@ final class Glob {
         return letter != '/';
     }
 
+    private static int[] letters(String pattern) throws BuildException {
+        if (pattern.length() > LONGEST_PATTERN) {
+            throw new BuildException("a pattern is too long: more than %d characters".formatted(LONGEST_PATTERN));
+        }
+        return pattern.codePoints().toArray();
+    }
+
     private static Part letter(int wanted) {
         return new Part.One(letter -> letter == wanted);
     }
 
     /// A pattern for a variable's value: `*` and `?` match any character, and a backslash escapes the next one.
-    static Glob text(String pattern) {
+    static Glob text(String pattern) throws BuildException {
         List<Part> parts = new ArrayList<>();
-        int[] letters = pattern.codePoints().toArray();
+        int[] letters = letters(pattern);
         for (int i = 0; i < letters.length; i++) {
             boolean isKept = letters[i] == '\\' && i + 1 < letters.length;
             i += isKept ? 1 : 0;
@@ -67,7 +77,7 @@ final class Glob {
     /// Source: Go's `path/filepath.Match`, and the Dockerfile reference for `**`.
     static Glob path(String pattern) throws BuildException {
         List<Part> parts = new ArrayList<>();
-        int[] letters = pattern.codePoints().toArray();
+        int[] letters = letters(pattern);
         int i = 0;
         while (i < letters.length) {
             boolean isDouble = letters[i] == '*' && i + 1 < letters.length && letters[i + 1] == '*';

@@ -189,7 +189,7 @@ final class WordSplitter {
 
     /// Removes the beginning (`#`) or end (`%`) that a pattern matches: the shortest match, or the longest one if
     /// the sign is doubled.
-    private static String trimmed(String value, char how, String pattern) {
+    private static String trimmed(String value, char how, String pattern) throws BuildException {
         boolean longest = !pattern.isEmpty() && pattern.charAt(0) == how;
         return Glob.text(longest ? pattern.substring(1) : pattern).trimmed(value, how == '%', longest);
     }

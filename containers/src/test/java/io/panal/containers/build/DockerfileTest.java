@@ -250,6 +250,14 @@ class DockerfileTest {
     }
 
     @Test
+    void nestedTriggersAndLongPatternsAreRefused() {
+        assertThatThrownBy(() -> Dockerfile.parse("ONBUILD ".repeat(100_000) + "USER a"))
+                .hasMessageContaining("too long");
+        assertThatThrownBy(() -> WordSplitter.fill("${A#$A}", Map.of("A", "a".repeat(70_000)), '\\', new TextBudget()))
+                .hasMessageContaining("a pattern is too long");
+    }
+
+    @Test
     void manyShortLinesAreRefused() {
         assertThatThrownBy(() -> Dockerfile.parse("USER a\n".repeat(30_000))).hasMessageContaining("too long");
         assertThatThrownBy(() -> Globs.Exclusions.of(Collections.nCopies(40_000, "a")))

@@ -54,7 +54,7 @@ class GlobTest {
             x    | banana | banana | banana
             *    | banana | X      | X
             """)
-    void placesInAValueAreReplaced(String pattern, String value, String first, String all) {
+    void placesInAValueAreReplaced(String pattern, String value, String first, String all) throws BuildException {
         Glob glob = Glob.text(pattern);
 
         assertThat(List.of(glob.replaced(value, "X", false), glob.replaced(value, "X", true)))

@@ -302,4 +302,20 @@ class HostileImageTest extends OnOneEngine {
 
         assertThatThrownBy(() -> image(start + (line + "\n").repeat(50))).hasMessageContaining("characters together");
     }
+
+    @Test
+    void oneAddUnpacksAtMostAHundredArchives() throws Exception {
+        Path context = Files.createTempDirectory(host.directory, "context");
+        Files.writeString(context.resolve("Dockerfile"), "FROM scratch\nADD *.tar /");
+        for (int i = 0; i <= 100; i++) {
+            try (var out = Files.newOutputStream(context.resolve(i + ".tar"))) {
+                var tar = new TarWriter(out);
+                tar.add(TarEntry.directory("a/", 0755, TarEntry.Owner.ROOT, Instant.EPOCH));
+                tar.finish();
+            }
+        }
+
+        assertThat(host.docker.run("build", "-q", context.toString()).toString())
+                .contains("at most 100 archives");
+    }
 }
