@@ -5,7 +5,7 @@
     run       docker run --rm of a program that ends at once
     commit    a build step that writes 300 MB, and docker commit of as much
     backend   docker build of the challenge's backend, without and with the cache; run `mvn -f examples/challenge/backend package` before
-    registry  download of 300 MB: `panal registry` and docker-registry; the memory of each
+    registry  docker push and download of 300 MB: `panal registry` and docker-registry; the memory of each
 
 Needs root, a built tree, busybox (static), curl, docker-registry, and dockerd, containerd and docker with buildx on the path.
 """
@@ -124,19 +124,20 @@ def registry(engines):
     host.docker("swarm", "init", "--advertise-addr", host.daemon.address)
     run(f"{PROGRAM}/panal", "-H", f"unix://{host.daemon.socket}", "registry")
     file, digests = f"{host.work}/blob.tar", {}
-    with tarfile.open(file, "w") as archive:
-        entry = tarfile.TarInfo("blob")
-        entry.size = MEGABYTES * 1_000_000
-        archive.addfile(entry, io.BytesIO(os.urandom(entry.size)))
 
     def curl(*words):
         return subprocess.run([*host.daemon.enter, "curl", "-fsS", *words], check=True, capture_output=True, text=True).stdout
 
     def push(address):
+        with tarfile.open(file, "w") as archive:
+            entry = tarfile.TarInfo("blob")
+            entry.size = MEGABYTES * 1_000_000
+            archive.addfile(entry, io.BytesIO(os.urandom(entry.size)))
         host.docker("import", file, f"{address}/blob")
-        host.docker("push", "-q", f"{address}/blob")
+        seconds = timed(lambda: host.docker("push", "-q", f"{address}/blob"))
         kinds = "application/vnd.oci.image.manifest.v1+json, application/vnd.docker.distribution.manifest.v2+json"
         digests[address] = json.loads(curl("-H", f"Accept: {kinds}", f"http://{address}/v2/blob/manifests/latest"))["layers"][0]["digest"]
+        return seconds
 
     def download(address):
         return timed(lambda: curl("-o", "/dev/null", f"http://{address}/v2/blob/blobs/{digests[address]}"))
@@ -145,9 +146,8 @@ def registry(engines):
         return next(int(line.split()[1]) for line in open(f"/proc/{process.pid}/status") if line.startswith("VmRSS")) // 1000
 
     before = resident(host.daemon.process)
-    for address in (addresses := ["127.0.0.1:5000", REGISTRY]):
-        push(address)
-    compare("registry, download of 300 MB", addresses, lambda address: median(lambda: download(address)))
+    for work in (push, download):
+        compare(f"registry, {work.__name__} of 300 MB", ["127.0.0.1:5000", REGISTRY], lambda address: median(lambda: work(address)))
     print(f"resident: Panal's whole manager {before} MB before, {resident(host.daemon.process)} MB after; docker-registry {resident(host.registry)} MB")
 
 

@@ -5,7 +5,7 @@ Each engine runs in a network namespace of its own, one after the other, the sam
 same number of containers by `ctr run`, eight at a time, as it is and with the filter of system calls that both engines give to
 theirs. Prints a table with medians and ratios.
 
-    bench/services.py [--rounds 3] [--only panal|dockerd|ctr] [--sizes 1,10,50,100] [--publish]
+    bench/services.py [--rounds 3] [--only panal|dockerd|ctr] [--sizes 1,10,50,100] [--publish] [--before LAUNCHER]
 
 Needs root, a built tree, and dockerd, containerd, runc, skopeo, docker-registry, busybox (static) on the path.
 """
@@ -244,6 +244,7 @@ def main():
     options.add_argument("--sizes", default="1,10,50,100")
     options.add_argument("--publish", action="store_true", help="publish port 8000 of the service, as the lab does")
     options.add_argument("--only", default="ctr,dockerd,panal")
+    options.add_argument("--before", metavar="LAUNCHER", help="another build of Panal, which runs before and after this one")
     chosen = options.parse_args()
     global PUBLISH
     PUBLISH = chosen.publish
@@ -256,7 +257,12 @@ def main():
     if "dockerd" in chosen.only:
         results["dockerd"] = bench_engine("dockerd", lambda work, path: [shutil.which("dockerd") or sys.exit("no dockerd on the path"), "--data-root", f"{work}/data", "--exec-root", f"{work}/exec", "-H", f"unix://{path}", "--pidfile", f"{work}/pid"], sizes, chosen.rounds)
     if "panal" in chosen.only:
-        results["panal"] = bench_engine("panal", lambda work, path: [f"{ROOT}/panal", "daemon", "--data-root", f"{work}/data", "--exec-root", f"{work}/exec", "-H", f"unix://{path}"], sizes, chosen.rounds)
+        ours = ("panal", f"{ROOT}/panal")
+        # In this order a host that gets slower or faster favours neither.
+        for name, launcher in [("before", chosen.before), ours, ours, ("before", chosen.before)] if chosen.before else [ours]:
+            times = bench_engine(name, lambda work, path: [launcher, "daemon", "--data-root", f"{work}/data", "--exec-root", f"{work}/exec", "-H", f"unix://{path}"], sizes, chosen.rounds)
+            for case, seconds in times.items():
+                results.setdefault(name, {}).setdefault(case, []).extend(seconds)
     others = [name for name in results if name != "panal"]
     print(f"{'seconds, median (min)':24}" + "".join(f"{name:>18}" for name in results) + "".join(f"{'panal/' + name:>21}" for name in others))
     for case in dict.fromkeys(case for result in results.values() for case in result):
