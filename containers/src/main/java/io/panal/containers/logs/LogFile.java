@@ -25,6 +25,8 @@ import org.jspecify.annotations.Nullable;
 ///
 /// One thread appends. Any number of threads read and follow.
 public final class LogFile implements Closeable {
+    private static final int MOST_BUFFERED_BYTES = 256 << 10;
+
     /// Longer lines are split, as in Docker.
     static final int LONGEST_LINE_BYTES = 16 << 10;
 
@@ -126,7 +128,7 @@ public final class LogFile implements Closeable {
         }
     }
 
-    private void split(LogStream stream, Instant time, byte[] bytes, int length) {
+    private void split(LogStream stream, Instant time, byte[] bytes, int length) throws IOException {
         var open = of(stream);
         int start = 0;
         for (int at = 0; at < length; at++) {
@@ -134,6 +136,11 @@ public final class LogFile implements Closeable {
             if (last || open.length + at + 1 - start == LONGEST_LINE_BYTES) {
                 line(stream, time, open, bytes, start, at + 1);
                 start = at + 1;
+                // Each line repeats the attributes, which an image can make long.
+                if (lines.length() > MOST_BUFFERED_BYTES) {
+                    write(lines);
+                    lines.clear(attributes);
+                }
             }
         }
         open.add(bytes, start, length);

@@ -5,6 +5,7 @@ import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.ContainersSettings;
 import io.panal.containers.plan.MountPlan;
 import io.panal.containers.store.LayerFiles;
+import io.panal.core.Hashes;
 import io.panal.kernel.system.HostMounts;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,9 +34,7 @@ public final class ImageMounts {
     ///
     /// @param directory of the container's own files
     public static Path place(MountPlan.Image image, Path directory) {
-        return directory
-                .resolve(FOLDER)
-                .resolve(Integer.toHexString(image.target().hashCode()));
+        return directory.resolve(FOLDER).resolve(Hashes.hex(image.target()));
     }
 
     public static List<MountPlan.Image> images(ContainerPlan plan) {

@@ -26,7 +26,8 @@ public final class LayerOutput extends OutputStream {
 
     LayerOutput(BlobFile blob) {
         upload = new FutureTask<>(() -> send(blob));
-        var _ = Thread.ofVirtual().name("layer").start(upload);
+        // Not virtual, because the writer wakes it; see `PrivateRoot`.
+        var _ = Thread.ofPlatform().daemon().name("layer").start(upload);
     }
 
     private ImageLayer send(BlobFile blob) throws IOException, InterruptedException {

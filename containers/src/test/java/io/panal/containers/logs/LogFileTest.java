@@ -83,6 +83,20 @@ class LogFileTest {
         assertThat(read(log, LogQuery.all())).containsExactly("one\n", "two\n");
     }
 
+    @Test
+    void longAttributesOfManyLinesAreWrittenInPieces() throws IOException {
+        var subject = new LogDriverOptions.Subject(
+                "4f1c".repeat(16), "web", "app:1", "sha256:ab", Map.of("team", "a".repeat(20_000)), List.of());
+        var log = log(new LogDriverOptions("json-file", Map.of("labels", "team")).plan(subject));
+        var threads = (com.sun.management.ThreadMXBean) java.lang.management.ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+
+        print(log, "\n".repeat(1000));
+
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(10 << 20);
+        assertThat(Files.readAllLines(directory.resolve("a.log"))).hasSize(1000);
+    }
+
     @ParameterizedTest
     @CsvSource(
             delimiter = '|',

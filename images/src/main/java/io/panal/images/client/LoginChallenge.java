@@ -13,7 +13,10 @@ import java.util.regex.Pattern;
 /// @param scheme lower case, such as `bearer`
 record LoginChallenge(String scheme, Map<String, String> parameters) {
     private static final Pattern PIECE = Pattern.compile("(?<scheme>[A-Za-z0-9!#$%&'*+.^_`|~-]+)\\s+(?=[A-Za-z])|"
-            + "(?<key>[A-Za-z0-9_-]+)\\s*=\\s*(?:\"(?<quoted>(?:[^\"\\\\]|\\\\.)*)\"|(?<plain>[^\\s,]+))");
+            + "(?<key>[A-Za-z0-9_-]+)\\s*=\\s*(?:\"(?<quoted>(?:[^\"\\\\]|\\\\.)*+)\"|(?<plain>[^\\s,]+))");
+
+    /// The time to match grows with the square of the length.
+    private static final int LONGEST = 8 << 10;
 
     LoginChallenge {
         parameters = Map.copyOf(parameters);
@@ -23,7 +26,7 @@ record LoginChallenge(String scheme, Map<String, String> parameters) {
     static List<LoginChallenge> parse(List<String> headers) {
         List<LoginChallenge> challenges = new ArrayList<>();
         for (String header : headers) {
-            parse(header, challenges);
+            parse(header.substring(0, Math.min(header.length(), LONGEST)), challenges);
         }
         return challenges;
     }

@@ -6,6 +6,7 @@ import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
@@ -116,9 +117,20 @@ final class RegistryTransport implements AutoCloseable {
     private static Optional<URI> redirect(HttpResponse<?> response) {
         return switch (response.statusCode()) {
             case 301, 302, 303, 307, 308 ->
-                response.headers().firstValue("Location").map(URI::create);
+                response.headers().firstValue("Location").flatMap(RegistryTransport::webAddress);
             default -> Optional.empty();
         };
+    }
+
+    /// Empty unless the text is a relative address, or one of HTTP with a host.
+    private static Optional<URI> webAddress(String text) {
+        try {
+            return Optional.of(new URI(text))
+                    .filter(to -> (to.getScheme() == null || to.getScheme().matches("(?i)https?"))
+                            && (to.getHost() != null || (!to.isAbsolute() && to.getRawAuthority() == null)));
+        } catch (URISyntaxException _) {
+            return Optional.empty();
+        }
     }
 
     /// A login is only for the host that asked for it, so redirects to other hosts do not get it.

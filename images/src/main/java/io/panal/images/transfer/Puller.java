@@ -14,11 +14,11 @@ import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.Set;
 import java.util.function.Consumer;
-import java.util.stream.IntStream;
 
 /// Copies images from registries to a content store, three layers at once.
 ///
@@ -26,15 +26,13 @@ import java.util.stream.IntStream;
 /// cancel a pull.
 public final class Puller {
     private static final int LAYERS_AT_ONCE = 3;
-    private static final int STRIPES = 64;
     private static final int CHUNK = 64 << 10;
 
     private final RegistryClient client;
     private final ContentSink sink;
     private final Substitutes substitutes;
-    /// Each digest has a lock, which it may share with others by chance; no thread holds two.
-    private final List<ReentrantLock> stripes =
-            IntStream.range(0, STRIPES).mapToObj(_ -> new ReentrantLock()).toList();
+    /// The digests that are being written; no thread holds two.
+    private final Set<Digest> locked = new HashSet<>();
 
     public Puller(RegistryClient client, ContentSink sink) {
         this(client, sink, Substitutes.NONE);
@@ -170,7 +168,7 @@ public final class Puller {
     }
 
     private void copy(Descriptor part, ContentSource from) throws IOException {
-        ReentrantLock lock = locked(part.digest());
+        lock(part.digest());
         try {
             if (sink.has(part.digest())) {
                 return;
@@ -184,7 +182,7 @@ public final class Puller {
                 writer.commit();
             }
         } finally {
-            lock.unlock();
+            unlock(part.digest());
         }
     }
 
@@ -289,7 +287,7 @@ public final class Puller {
         }
 
         private void fetch(Descriptor part, Consumer<PullProgress> to) throws IOException {
-            ReentrantLock lock = locked(part.digest());
+            lock(part.digest());
             try {
                 if (sink.has(part.digest())) {
                     origin.arrived(part);
@@ -302,20 +300,20 @@ public final class Puller {
                 to.accept(step(part, "Verifying Checksum"));
                 to.accept(step(part, "Download complete"));
             } finally {
-                lock.unlock();
+                unlock(part.digest());
             }
         }
 
         private void keep(Manifest manifest) throws IOException {
             Descriptor self = manifest.descriptor();
-            ReentrantLock lock = locked(self.digest());
+            lock(self.digest());
             try {
                 if (!sink.has(self.digest())) {
                     write(manifest);
                 }
                 origin.arrived(self);
             } finally {
-                lock.unlock();
+                unlock(self.digest());
             }
         }
     }
@@ -331,15 +329,24 @@ public final class Puller {
     }
 
     /// Locks a digest: two writers of one blob would write into the same file.
-    private ReentrantLock locked(Digest digest) throws InterruptedIOException {
-        ReentrantLock lock = stripes.get(Math.floorMod(digest.hashCode(), STRIPES));
-        try {
-            lock.lockInterruptibly();
-        } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
-            throw new InterruptedIOException("context canceled");
+    private void lock(Digest digest) throws InterruptedIOException {
+        synchronized (locked) {
+            try {
+                while (!locked.add(digest)) {
+                    locked.wait();
+                }
+            } catch (InterruptedException stopped) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException("context canceled");
+            }
         }
-        return lock;
+    }
+
+    private void unlock(Digest digest) {
+        synchronized (locked) {
+            locked.remove(digest);
+            locked.notifyAll();
+        }
     }
 
     private static PullProgress step(Descriptor layer, String status) {

@@ -15,7 +15,7 @@ import java.util.concurrent.ThreadLocalRandom;
 /// [FileHandle#of].
 public final class FileTrees {
     /// Each level takes two descriptors and a part of the stack.
-    private static final int DEEPEST = 256;
+    private static final int DEEPEST = 128;
 
     /// Java cannot load classes in a [PrivateRoot]. Naming them here loads them before.
     static final List<Class<?>> NEEDED_INSIDE = List.of(Visitor.class, Deletion.class, TooDeep.class);
@@ -38,7 +38,7 @@ public final class FileTrees {
 
     private FileTrees() {}
 
-    /// @throws IOException also if the tree does not exist, or has more than 256 levels
+    /// @throws IOException also if the tree does not exist, or has more than 128 levels
     public static void walk(byte[] tree, Visitor visitor) throws IOException {
         try (FileHandle top = FileHandle.of(tree)) {
             walk(top, new byte[0], 0, visitor);
@@ -76,7 +76,7 @@ public final class FileTrees {
         return joined;
     }
 
-    /// The size of the regular files in the first 256 levels; zero if the tree does not exist.
+    /// The size of the regular files in the first 128 levels; zero if the tree does not exist.
     public static long sizeBytes(Path tree) throws IOException {
         long[] sum = {0};
         try {

@@ -8,7 +8,8 @@ import java.util.Optional;
 /// A network namespace, named by a file that keeps it alive.
 ///
 /// Work inside it runs on a platform thread that ends afterwards, so that no other code runs in the wrong namespace.
-/// Sockets opened by the work stay in the namespace.
+/// Sockets opened by the work stay in the namespace. So would a thread that it starts, and the carrier of a virtual
+/// thread that it starts or wakes: start them afterwards.
 ///
 /// @param path a bind mount of the namespace, or a file below `/proc`
 public record NetworkNamespace(Path path) {
@@ -45,6 +46,7 @@ public record NetworkNamespace(Path path) {
     /// If the work fails, the namespace is removed. The directory of `path` must exist.
     public static <T> T create(Path path, Work<T> work) throws IOException {
         return SingleUseThread.run(() -> {
+            SystemCalls.forbidNewThreads();
             SystemCalls.newNetworkNamespace();
             Files.createFile(path);
             try {

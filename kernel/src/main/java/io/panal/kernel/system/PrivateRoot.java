@@ -7,7 +7,8 @@ import java.util.Optional;
 
 /// Runs work that sees a directory as the root of the file system, so that no symbolic link can lead out of it.
 ///
-/// The work runs on a separate thread in a mount namespace that ends with it.
+/// The work runs on a separate thread in a mount namespace that ends with it. It cannot start threads, and should
+/// not wake virtual ones, which may then take 100 ms.
 public final class PrivateRoot {
     private static final long PRIVATE_ALL = 16384 | 262144;
     private static final long READ_ONLY = 1;
@@ -42,6 +43,7 @@ public final class PrivateRoot {
     /// @param root     becomes the root
     public static <T> T after(Mounting mounting, Path root, NetworkNamespace.Work<T> work) throws IOException {
         return SingleUseThread.run(() -> {
+            SystemCalls.forbidNewThreads();
             SystemCalls.newMountNamespace();
             SystemCalls.mount("none", Path.of("/"), "none", PRIVATE_ALL, "");
             mounting.run();
@@ -71,6 +73,7 @@ public final class PrivateRoot {
     /// @return empty if the process has already ended
     public static <T> Optional<T> ofProcess(int pid, NetworkNamespace.Work<T> work) throws IOException {
         return SingleUseThread.run(() -> {
+            SystemCalls.forbidNewThreads();
             SystemCalls.newMountNamespace();
             try (OpenDescriptor mounts = OpenDescriptor.of(Path.of("/proc/%d/ns/mnt".formatted(pid)))) {
                 SystemCalls.enterMountNamespace(mounts.number());

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 /// System calls for files, mounts, namespaces and priorities. Each of them fails with a [KernelException].
 public final class SystemCalls {
     static final int CLONE_NEWNET = 0x40000000;
+    private static final int CLONE_NEWPID = 0x20000000;
     static final int CLONE_NEWNS = 0x00020000;
     static final int MS_BIND = 4096;
     static final int MNT_DETACH = 2;
@@ -64,6 +65,16 @@ public final class SystemCalls {
     /// Moves the calling thread to a new mount namespace, with its own root directory.
     static void newMountNamespace() throws KernelException {
         unshare("mount", CLONE_NEWNS);
+    }
+
+    /// From now on the calling thread cannot start threads, which would inherit its root and its namespaces.
+    ///
+    /// Java starts the carriers of virtual threads from whichever thread wakes one, and keeps them for all
+    /// requests.
+    /// If that start fails, it tries again 100 ms later. clone(2) refuses `CLONE_THREAD` to a thread whose children
+    /// would have another PID namespace.
+    static void forbidNewThreads() throws KernelException {
+        unshare("PID", CLONE_NEWPID);
     }
 
     private static void unshare(String which, int flag) throws KernelException {

@@ -99,7 +99,7 @@ class FileTreesTest {
         }
 
         assertThatThrownBy(() -> FileTrees.walk(FileHandle.bytes(tree), (_, _) -> true))
-                .hasMessageContaining("nested more than 256 deep");
+                .hasMessageContaining("nested more than 128 deep");
         assertThat(FileTrees.sizeBytes(tree)).isZero();
         assertThat(FileTrees.delete(tree)).isEqualTo(3);
         assertThat(tree).doesNotExist();

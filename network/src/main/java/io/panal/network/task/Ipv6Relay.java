@@ -43,12 +43,11 @@ final class Ipv6Relay implements Closeable {
         this.relay = relay;
     }
 
-    /// Opens the relay in the calling thread's namespace.
+    /// Opens the relay in a task's namespace. Its thread starts outside, because a new carrier would stay inside.
     ///
-    /// @param here that namespace
     /// @param alias the task's own; connections to other addresses are rejected, whatever neighbours send
-    static Ipv6Relay openHere(NetworkNamespace here, InetAddress alias) throws IOException {
-        ServerSocketChannel listening = ServerSocketChannel.open();
+    static Ipv6Relay open(NetworkNamespace here, InetAddress alias) throws IOException {
+        ServerSocketChannel listening = here.enter(ServerSocketChannel::open);
         try {
             bind(listening);
         } catch (IOException failure) {

@@ -47,7 +47,7 @@ public final class TaskNamespace implements Closeable {
     private final Set<InetAddress> entries = new HashSet<>();
     private boolean haveLinksChanged;
     /// Present if the task has an [IPv6 alias][Ipv6Aliases].
-    private Optional<Ipv6Relay> relay;
+    private Optional<Ipv6Relay> relay = Optional.empty();
 
     /// @param isAdopted whether an earlier daemon has created the namespace
     private TaskNamespace(NetworkNamespace namespace, Sockets sockets, boolean isAdopted) throws IOException {
@@ -55,7 +55,6 @@ public final class TaskNamespace implements Closeable {
         this.netfilter = sockets.netfilter();
         this.resolverSockets = sockets.resolver();
         this.notifications = sockets.notifications();
-        this.relay = sockets.relay();
         haveLinksChanged = isAdopted;
         tables = new TableWatch(netfilter, isAdopted);
     }
@@ -73,15 +72,9 @@ public final class TaskNamespace implements Closeable {
     public record Ipv6Alias(InetAddress address, TaskPlan.NextHop hop) {}
 
     private record Sockets(
-            Netlink route,
-            Netlink netfilter,
-            KernelNotifications notifications,
-            Resolver.Sockets resolver,
-            Optional<Ipv6Relay> relay) {
+            Netlink route, Netlink netfilter, KernelNotifications notifications, Resolver.Sockets resolver) {
         /// Opens all sockets or none, because an open socket would keep the namespace.
-        ///
-        /// @param relay opens the relay, if the task needs one
-        static Sockets openHere(NetworkNamespace.Work<Optional<Ipv6Relay>> relay) throws IOException {
+        static Sockets openHere() throws IOException {
             Deque<Closeable> opened = new ArrayDeque<>();
             try {
                 Netlink route = Netlink.routeHere();
@@ -95,7 +88,7 @@ public final class TaskNamespace implements Closeable {
                 opened.push(notifications);
                 Resolver.Sockets resolver = Resolver.Sockets.openHere();
                 opened.push(resolver);
-                return new Sockets(route, netfilter, notifications, resolver, relay.run());
+                return new Sockets(route, netfilter, notifications, resolver);
             } catch (IOException | RuntimeException failure) {
                 for (Closeable each : opened) {
                     each.close();
@@ -126,9 +119,7 @@ public final class TaskNamespace implements Closeable {
                     new KernelSettings.Setting("netfilter/nf_conntrack_tcp_timeout_time_wait", "10"),
                     new KernelSettings.Setting("ipv4/ip_unprivileged_port_start", "0"),
                     new KernelSettings.Setting("ipv4/ping_group_range", "0 2147483647")));
-            return Sockets.openHere(() -> alias.isPresent()
-                    ? Optional.of(Ipv6Relay.openHere(namespace, alias.get().address()))
-                    : Optional.empty());
+            return Sockets.openHere();
         });
         TaskNamespace created = new TaskNamespace(namespace, sockets, false);
         try (Netlink route = sockets.route();
@@ -143,7 +134,9 @@ public final class TaskNamespace implements Closeable {
                     .isPresent()) {
                 ReplyRouting.addHook(created.netfilter, INGRESS_DEVICE);
             }
-            if (created.relay.isPresent()) {
+            if (alias.isPresent()) {
+                created.relay =
+                        Optional.of(Ipv6Relay.open(namespace, alias.get().address()));
                 created.relay.get().add(created.netfilter);
             }
             created.notifications.hasChanged();
@@ -163,7 +156,7 @@ public final class TaskNamespace implements Closeable {
     /// Opens a namespace that an earlier daemon has created.
     public static TaskNamespace adopt(Path path) throws IOException {
         NetworkNamespace namespace = new NetworkNamespace(path);
-        Sockets sockets = namespace.enter(() -> Sockets.openHere(Optional::empty));
+        Sockets sockets = namespace.enter(Sockets::openHere);
         sockets.route().close();
         TaskNamespace adopted = new TaskNamespace(namespace, sockets, true);
         try {
@@ -203,14 +196,16 @@ public final class TaskNamespace implements Closeable {
         }
         Ipv6Alias alias = routes.alias().get();
         String device = "ipv6/conf/" + alias.hop().device();
-        Optional<Ipv6Relay> opened = namespace.enter(() -> {
+        boolean _ = namespace.enter(() -> {
             KernelSettings.writeHere(List.of(
                     new KernelSettings.Setting(device + "/addr_gen_mode", NO_LINK_LOCAL),
                     new KernelSettings.Setting(device + "/disable_ipv6", "0")));
-            return before ? relay : Optional.of(Ipv6Relay.openHere(namespace, alias.address()));
+            return true;
         });
-        relay = opened;
-        opened.get().add(netfilter);
+        if (!before) {
+            relay = Optional.of(Ipv6Relay.open(namespace, alias.address()));
+        }
+        relay.orElseThrow().add(netfilter);
         try (Netlink route = Netlink.route(namespace)) {
             // If the interface is down, the next comparison repairs it together
             // with the alias.

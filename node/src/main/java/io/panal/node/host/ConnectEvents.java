@@ -67,14 +67,12 @@ public final class ConnectEvents {
 
     /// Handles a published network event.
     void published(EngineEvent event) {
-        String container = event.attributes().getOrDefault("container", "");
+        String container = event.own().getOrDefault("container", "");
         if (!event.type().equals("network") || container.isEmpty()) {
             return;
         }
         Joined network = new Joined(
-                event.id(),
-                event.attributes().getOrDefault("name", ""),
-                event.attributes().getOrDefault("type", ""));
+                event.id(), event.own().getOrDefault("name", ""), event.own().getOrDefault("type", ""));
         if (event.action().equals("connect")) {
             add(container, network);
         } else {

@@ -43,6 +43,9 @@ import java.util.regex.Pattern;
 /// and builds all come from here, so a rule holds for all of them.
 public final class ContainerCreation {
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]+");
+    /// Each container of an image holds a table of them.
+    private static final int MOST_IMAGE_LABELS = 1024;
+
     private static final long DEFAULT_SHARED_MEMORY = 64L << 20;
 
     private final Containers containers;
@@ -128,6 +131,10 @@ public final class ContainerCreation {
         ControlGroups.DiskWeights weights = weights(body.hostConfig());
         Optional<StoredImage> stored = containers.images().find(prepared.image());
         StoredImage image = stored.isPresent() ? stored.get() : names.require(prepared.image());
+        if (image.configuration().labels().size() > MOST_IMAGE_LABELS) {
+            throw ContainersException.invalid("the image has %d labels, and may have at most %d"
+                    .formatted(image.configuration().labels().size(), MOST_IMAGE_LABELS));
+        }
         ContainerDetails asked = details(body, prepared.owner(), weights);
         RestartPolicies.check(asked.restartPolicy(), asked.isAutoRemoved());
         ContainerDetails details = asked.publishing(

@@ -99,11 +99,18 @@ public final class ContainerWatch implements ContainerListener {
     }
 
     private static EngineEvent event(Container container, String action, Map<String, String> further, Instant at) {
-        Map<String, String> attributes = new TreeMap<>(container.plan().labels());
+        Map<String, String> attributes = new TreeMap<>();
         attributes.put("image", ContainerDetails.image(container));
         attributes.put("name", container.plan().name());
         attributes.putAll(further);
-        return new EngineEvent("container", action, container.id(), attributes, "local", at);
+        return new EngineEvent(
+                "container",
+                action,
+                container.id(),
+                attributes,
+                container.plan().labels(),
+                "local",
+                at);
     }
 
     private void publishLater(EngineEvent event) {

@@ -3,7 +3,6 @@ package io.panal.node.host;
 import io.panal.core.api.ClusterEvent;
 import io.panal.core.codec.Codec;
 import java.time.Instant;
-import java.util.Collections;
 import java.util.Map;
 import java.util.TreeMap;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -12,11 +11,30 @@ import tools.jackson.databind.node.ObjectNode;
 /// One line of `docker events`.
 ///
 /// @param type container, image, network, volume, service, node, secret or config
+/// @param labels of a container; all its events share this map, which an image can make large
 /// @param scope local or swarm
 public record EngineEvent(
-        String type, String action, String id, Map<String, String> attributes, String scope, Instant at) {
+        String type,
+        String action,
+        String id,
+        Map<String, String> own,
+        Map<String, String> labels,
+        String scope,
+        Instant at) {
     public EngineEvent {
-        attributes = Collections.unmodifiableMap(new TreeMap<>(attributes));
+        own = Map.copyOf(own);
+    }
+
+    /// An event about something without labels.
+    public EngineEvent(String type, String action, String id, Map<String, String> own, String scope, Instant at) {
+        this(type, action, id, own, Map.of(), scope, at);
+    }
+
+    /// The labels, with the event's own attributes over them, ordered by name.
+    public Map<String, String> attributes() {
+        Map<String, String> all = new TreeMap<>(labels);
+        all.putAll(own);
+        return all;
     }
 
     static EngineEvent of(ClusterEvent event) {
@@ -37,14 +55,14 @@ public record EngineEvent(
             node.put("status", action);
             node.put("id", id);
             if (type.equals("container")) {
-                node.put("from", attributes.getOrDefault("image", ""));
+                node.put("from", own.getOrDefault("image", ""));
             }
         }
         node.put("Type", type);
         node.put("Action", action);
         ObjectNode actor = node.putObject("Actor");
         actor.put("ID", id);
-        actor.set("Attributes", Codec.JSON.tree(attributes));
+        actor.set("Attributes", Codec.JSON.tree(attributes()));
         node.put("scope", scope);
         node.put("time", at.getEpochSecond());
         node.put("timeNano", at.getEpochSecond() * 1_000_000_000L + at.getNano());

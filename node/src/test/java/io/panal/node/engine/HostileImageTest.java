@@ -163,6 +163,14 @@ class HostileImageTest extends OnOneEngine {
     }
 
     @Test
+    void anImageWithThousandsOfLabelsGetsNoContainer() throws Exception {
+        String image = image(
+                "LABEL" + IntStream.range(0, 1025).mapToObj(" l%d=x"::formatted).collect(Collectors.joining()));
+
+        assertThat(host.docker.run("create", image).toString()).contains("may have at most 1024");
+    }
+
+    @Test
     void topRefusesCommandLinesThatWouldFillTheMemory() throws Exception {
         String container = running("busybox");
         must("exec", container, "sh", "-c", """

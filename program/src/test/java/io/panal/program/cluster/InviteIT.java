@@ -105,7 +105,10 @@ class InviteIT {
 
     @Test
     void whoCannotInviteIsToldWhy() {
+        assertThat(place.panal("fresh", "swarm", "invite").err()).contains("This node is not a swarm manager");
+        place.docker("fresh", "swarm", "init").must();
         assertThat(place.panal("fresh", "swarm", "invite").err()).contains("./panal package");
+        place.docker("fresh", "swarm", "leave", "--force").must();
         place.docker("first", "swarm", "leave", "--force").must();
         assertThat(place.panal("first", "swarm", "invite").err()).contains("This node is not a swarm manager");
     }

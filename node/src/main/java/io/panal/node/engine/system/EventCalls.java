@@ -152,12 +152,12 @@ public final class EventCalls {
         if (filters.all(type).isEmpty()) {
             return true;
         }
-        String image = event.attributes().getOrDefault("image", "");
+        String image = event.own().getOrDefault("image", "");
         boolean ofType = event.type().equals(type)
                 || (type.equals("image") && event.type().equals("container"));
         return ofType
                 && (filters.prefix(type, event.id())
-                        || filters.exact(type, event.attributes().getOrDefault("name", event.id()))
+                        || filters.exact(type, event.own().getOrDefault("name", event.id()))
                         || (type.equals("image") && filters.exact(type, image)));
     }
 }

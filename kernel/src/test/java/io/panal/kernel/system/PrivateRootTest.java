@@ -1,0 +1,76 @@
+package io.panal.kernel.system;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.Semaphore;
+import jdk.management.VirtualThreadSchedulerMXBean;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// No thread of the process keeps a stranger's root.
+@Timeout(120)
+class PrivateRootTest {
+    @TempDir
+    private Path root;
+
+    /// In a process of its own, which has many processors and has not started their carriers yet.
+    @Test
+    void wakingVirtualThreadsLeavesNoCarrierInside() throws Exception {
+        Process process = new ProcessBuilder(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "--enable-native-access=ALL-UNNAMED",
+                        "-Xlog:disable",
+                        "-XX:+ExitOnOutOfMemoryError",
+                        "-Djdk.virtualThreadScheduler.parallelism=64",
+                        "-cp",
+                        System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
+                        Waking.class.getName(),
+                        root.toString())
+                .redirectErrorStream(true)
+                .start();
+
+        assertThat(process.inputReader().lines()).containsExactly("sees the host: true");
+        assertThat(process.waitFor()).isZero();
+    }
+
+    static final class Waking {
+        private static volatile long endNanos = Long.MAX_VALUE;
+
+        public static void main(String[] words) throws Exception {
+            Path root = Path.of(words[0]);
+            var signal = new Semaphore(0);
+            var seen = new Semaphore(0);
+            Thread sleeper = Thread.startVirtualThread(() -> {
+                signal.acquireUninterruptibly();
+                seen.release(Files.exists(root) ? 1 : 0);
+            });
+            while (sleeper.getState() != Thread.State.WAITING) {
+                Thread.onSpinWait();
+            }
+            // Keeps every carrier busy, so that waking the sleeper needs another.
+            var scheduler = ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
+            var began = new Semaphore(0);
+            for (int busy = 0; busy < scheduler.getPoolSize(); busy++) {
+                Thread.startVirtualThread(() -> {
+                    began.release();
+                    while (System.nanoTime() < endNanos) {
+                        Thread.onSpinWait();
+                    }
+                });
+                began.acquire();
+            }
+            PrivateRoot.in(root, List.of(), () -> {
+                endNanos = System.nanoTime() + 500_000_000;
+                signal.release();
+                return true;
+            });
+            sleeper.join();
+            System.out.println("sees the host: " + seen.tryAcquire());
+        }
+    }
+}
