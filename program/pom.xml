@@ -47,6 +47,13 @@
                     <finalName>panal-program</finalName>
                 </configuration>
             </plugin>
+            <plugin>
+                <artifactId>maven-surefire-plugin</artifactId>
+                <configuration>
+                    <!-- These tests mostly wait for daemons, each with its own directory and network. -->
+                    <forkCount>2</forkCount>
+                </configuration>
+            </plugin>
             <!-- Tests of the installed program, on real machines: after its jars are laid out. -->
             <plugin>
                 <artifactId>maven-failsafe-plugin</artifactId>
