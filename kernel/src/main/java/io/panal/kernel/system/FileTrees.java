@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
@@ -18,7 +19,7 @@ public final class FileTrees {
     private static final int DEEPEST = 128;
 
     /// Java cannot load classes in a [PrivateRoot]. Naming them here loads them before.
-    static final List<Class<?>> NEEDED_INSIDE = List.of(Visitor.class, Deletion.class, TooDeep.class);
+    static final List<Class<?>> NEEDED_INSIDE = List.of(Visitor.class, Walk.class, Deletion.class, TooDeep.class);
 
     /// Receives each file of a tree, a directory before its content.
     public interface Visitor {
@@ -38,32 +39,63 @@ public final class FileTrees {
 
     private FileTrees() {}
 
+    /// Visits the names of a directory in the order of their bytes, so that equal trees give equal archives. Where
+    /// more than 4 MiB of names would have to wait for that, they come in the file system's order.
+    ///
     /// @throws IOException also if the tree does not exist, or has more than 128 levels
     public static void walk(byte[] tree, Visitor visitor) throws IOException {
         try (FileHandle top = FileHandle.of(tree)) {
-            walk(top, new byte[0], 0, visitor);
+            new Walk(visitor).visit(top, new byte[0], 0);
         }
     }
 
-    private static void walk(FileHandle file, byte[] path, int depth, Visitor visitor) throws IOException {
-        if (!visitor.visit(path, file) || !file.facts().isDirectory()) {
-            return;
+    private static final class Walk {
+        private static final int OBJECT_BYTES = 32;
+
+        private final Visitor visitor;
+        private long freeBytes = 4 << 20;
+
+        Walk(Visitor visitor) {
+            this.visitor = visitor;
         }
-        if (depth > DEEPEST) {
-            throw new TooDeep();
+
+        void visit(FileHandle file, byte[] path, int depth) throws IOException {
+            if (!visitor.visit(path, file) || !file.facts().isDirectory()) {
+                return;
+            }
+            if (depth > DEEPEST) {
+                throw new TooDeep();
+            }
+            List<byte[]> waiting = new ArrayList<>();
+            file.list(name -> {
+                if (freeBytes > 0) {
+                    freeBytes -= name.length + OBJECT_BYTES;
+                    waiting.add(name);
+                } else {
+                    enter(file, path, name, depth);
+                }
+            });
+            waiting.sort(Arrays::compareUnsigned);
+            for (byte[] name : waiting) {
+                enter(file, path, name, depth);
+            }
+            for (byte[] name : waiting) {
+                freeBytes += name.length + OBJECT_BYTES;
+            }
         }
-        file.list(name -> {
+
+        private void enter(FileHandle directory, byte[] path, byte[] name, int depth) throws IOException {
             FileHandle inner;
             try {
-                inner = file.below(name);
+                inner = directory.below(name);
             } catch (KernelException refused) {
                 refused.unless(KernelException.ENOENT);
                 return;
             }
             try (inner) {
-                walk(inner, joined(path, name), depth + 1, visitor);
+                visit(inner, joined(path, name), depth + 1);
             }
-        });
+        }
     }
 
     private static byte[] joined(byte[] path, byte[] name) {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -31,6 +32,21 @@ class FileTreesTest {
         tree = Files.createDirectory(directory.resolve("tree"));
         outside = Files.createDirectory(directory.resolve("outside"));
         marker = Files.writeString(outside.resolve("marker"), "of the host");
+    }
+
+    @Test
+    void namesAreVisitedInTheirOrder() throws IOException {
+        List<String> names = IntStream.range(100, 200).mapToObj(String::valueOf).toList();
+        for (String name : names.reversed()) {
+            Files.createFile(tree.resolve(name));
+        }
+        List<String> seen = new ArrayList<>();
+
+        FileTrees.walk(
+                FileHandle.bytes(tree),
+                (path, _) -> path.length == 0 || seen.add(new String(path, StandardCharsets.UTF_8)));
+
+        assertThat(seen).isEqualTo(names);
     }
 
     @Test
