@@ -107,8 +107,7 @@ record FileVersions(Map<ObjectKind, Map<String, FileVersion>> held) {
     }
 
     /// The API never returns a secret's content, but it refuses an update that would change it. The outdated
-    /// version
-    /// number makes sure that nothing is updated.
+    /// version number makes sure that nothing is updated.
     private static boolean isSecretOf(EngineClient engine, JsonObject secret, JsonObject file) throws IOException {
         RequestPath query = RequestPath.of("/secrets/", secret.text("ID"), "/update")
                 .with("version", Math.max(0, secret.number("Version.Index") - 1));

@@ -106,8 +106,7 @@ public final class ManagerLinks implements AutoCloseable {
     }
 
     /// Asks the leader to add this node to the log's members; finds the leader through the given manager. If
-    /// the data
-    /// keys have changed since this node was introduced, requests them again.
+    /// the data keys have changed since this node was introduced, requests them again.
     ///
     /// @param limit how long to wait while nothing arrives; receiving a large state may take much longer
     /// @throws IOException if the leader refuses or does not add the node in time, with a message for the user

@@ -310,8 +310,7 @@ public final class Consensus implements AutoCloseable {
     }
 
     /// Tells the followers at once what is committed, because one of them waits for it. Otherwise they learn it
-    /// with
-    /// the next entry, or after 10 ms.
+    /// with the next entry, or after 10 ms.
     public void announceCommits() {
         division().ifPresent(own -> notes.hurry(own.getRaftLog().getLastCommittedIndex()));
     }
@@ -466,9 +465,8 @@ public final class Consensus implements AutoCloseable {
     }
 
     /// Replaces the data key by one for this purpose, and deletes everything that was encrypted with the former
-    /// from
-    /// all disks. The present leader does it, as soon as each member has received the key, including those that are
-    /// down now.
+    /// from all disks. The present leader does it, as soon as each member has received the key, including those
+    /// that are down now.
     ///
     /// @param purpose 0 requests nothing
     public void sealFor(long purpose) {

@@ -237,8 +237,7 @@ final class HostedState extends BaseStateMachine {
     }
 
     /// Puts a written draft in the place of the newest snapshot, if both have the same index. Ratis takes no
-    /// snapshot
-    /// then.
+    /// snapshot then.
     void rewriteIfUnchanged(SnapshotDraft written) throws IOException {
         SingleFileSnapshotInfo latest = storage.getLatestSnapshot();
         if (latest != null && latest.getIndex() == written.index()) {

@@ -20,8 +20,7 @@ public sealed interface MountPlan {
     String target();
 
     /// Mounts in the order in which they must be made: those inside others follow. Docker's client sends them
-    /// in any
-    /// order.
+    /// in any order.
     static List<MountPlan> outerFirst(List<MountPlan> mounts) {
         return mounts.stream()
                 .sorted(Comparator.comparingInt(mount -> Path.of(mount.target()).getNameCount()))

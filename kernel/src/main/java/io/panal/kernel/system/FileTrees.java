@@ -11,8 +11,8 @@ import java.util.concurrent.ThreadLocalRandom;
 
 /// Visits, measures and deletes directories with everything in them, even while a stranger changes them.
 ///
-/// Each step goes from the [FileHandle] of a directory to a name in it, and follows no link. Memory does not grow
-/// with the number of files. Files that disappear meanwhile are skipped. The path of the tree is as for
+/// Each step goes from the [FileHandle] of a directory to a name in it, and follows no link. Memory has a limit,
+/// whatever the number of files. Files that disappear meanwhile are skipped. The path of the tree is as for
 /// [FileHandle#of].
 public final class FileTrees {
     /// Each level takes two descriptors and a part of the stack.

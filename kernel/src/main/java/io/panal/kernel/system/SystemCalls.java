@@ -70,9 +70,8 @@ public final class SystemCalls {
     /// From now on the calling thread cannot start threads, which would inherit its root and its namespaces.
     ///
     /// Java starts the carriers of virtual threads from whichever thread wakes one, and keeps them for all
-    /// requests.
-    /// If that start fails, it tries again 100 ms later. clone(2) refuses `CLONE_THREAD` to a thread whose children
-    /// would have another PID namespace.
+    /// requests. If that start fails, it tries again 100 ms later. clone(2) refuses `CLONE_THREAD` to a thread
+    /// whose children would have another PID namespace.
     static void forbidNewThreads() throws KernelException {
         unshare("PID", CLONE_NEWPID);
     }

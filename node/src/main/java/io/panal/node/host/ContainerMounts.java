@@ -157,8 +157,7 @@ final class ContainerMounts {
     }
 
     /// A target in one spelling: `/data/` must hide an image's `VOLUME /data`, or the data would land in an
-    /// anonymous
-    /// volume. An image may also name a relative path.
+    /// anonymous volume. An image may also name a relative path.
     private static String place(String target) {
         return target.indexOf(0) >= 0
                 ? target

@@ -16,8 +16,7 @@ import java.util.Optional;
 /// @param isTls whether browsers use `https`; otherwise the server listens on the loopback
 public record Guard(Tokens tokens, boolean isTls) {
     /// Headers of every answer; only [PageFiles] replaces them. Bytes of machines, containers and engines thus
-    /// never
-    /// run as a page of this origin.
+    /// never run as a page of this origin.
     public static final Map<String, String> HEADERS = Map.of(
             "Content-Security-Policy", "sandbox; default-src 'none'; frame-ancestors 'none'",
             "X-Content-Type-Options", "nosniff",

@@ -45,8 +45,7 @@ public final class Dispatcher {
     private static final String SILENT = "heartbeat failure";
 
     /// A new leader allows this time for each node's TLS handshake and reports, because all nodes connect at
-    /// once. It
-    /// exceeds the default of three heartbeats from 500 nodes on.
+    /// once. It exceeds the default of three heartbeats from 500 nodes on.
     private static final Duration RECONNECTION = Duration.ofMillis(30);
 
     /// Factor by which the time to reconnect may grow while nodes are still connecting.

@@ -77,8 +77,7 @@ final class Jobs {
     }
 
     /// A former iteration ends if something of it was given up, if it is from before an update, or if the
-    /// reaper has
-    /// begun to delete it, which it does from the first slot on.
+    /// reaper has begun to delete it, which it does from the first slot on.
     private static boolean continues(NavigableMap<Slot.Key, Slot> slots, Service service) {
         return !slots.isEmpty()
                 && slots.firstKey().number() == 0
