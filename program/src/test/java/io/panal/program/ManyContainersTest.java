@@ -38,7 +38,7 @@ class ManyContainersTest {
     private static final String LABEL = """
             mkdir image && tar -C root -cf image/layer.tar .
             layer=$(sha256sum image/layer.tar | cut -c1-64)
-            printf '{"architecture":"%s","os":"linux","config":{"Labels":{"large":"%06000000d"}},
+            printf '{"architecture":"%s","os":"linux","config":{"Labels":{"large":"%0900000d"}},
                 "rootfs":{"type":"layers","diff_ids":["sha256:%s"]}}' \\
                 "$(docker version --format '{{.Server.Arch}}')" 0 $layer >image/config.json
             echo '[{"Config":"config.json","RepoTags":["large:latest"],"Layers":["layer.tar"]}]' >image/manifest.json
