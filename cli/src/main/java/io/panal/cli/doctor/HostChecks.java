@@ -12,8 +12,8 @@ final class HostChecks {
     /// Percent. With less free space, the next image may fill the disk.
     private static final int LEAST_FREE = 5;
 
-    private static final Map<String, String> PROGRAMS =
-            new TreeMap<>(Map.of("containerd", "containerd", "runc", "runc", "nft", "nftables", "ip", "iproute2"));
+    private static final Map<String, String> PROGRAMS = new TreeMap<>(
+            Map.of("containerd", "containerd", "runc", "runc", "nft", "nftables", "ip", "iproute2", "rsync", "rsync"));
 
     private static final Pattern RUNC = Pattern.compile("runc version (\\S+)");
 

@@ -29,6 +29,7 @@ import java.util.stream.Stream;
 public final class Volumes {
     private static final System.Logger LOG = System.getLogger(Volumes.class.getName());
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]+");
+    private static final Pattern ANONYMOUS = Pattern.compile("[0-9a-f]{64}");
     private static final List<String> OPTIONS = List.of("device", "o", "type");
     private static final String DATA = "_data";
     private static final String ABOUT = "about.json";
@@ -174,7 +175,11 @@ public final class Volumes {
         var about = new About(Instant.now(), new TreeMap<>(labels), new TreeMap<>(wish.options()));
         // The description is written first, so that a volume with files always has one.
         new DurableFile(folder.resolve(ABOUT)).write(Codec.JSON.write(about));
-        Files.createDirectories(folder.resolve(DATA));
+        if (ANONYMOUS.matcher(name).matches()) {
+            Files.createDirectories(folder.resolve(DATA));
+        } else {
+            Subvolumes.create(folder.resolve(DATA));
+        }
         return volume(name, about);
     }
 
@@ -252,8 +257,8 @@ public final class Volumes {
         // otherwise its files would be deleted.
         HostMounts.unmount(folder.resolve(DATA));
         // The description goes last, so that a volume whose removal failed still has it.
-        FileTrees.delete(folder.resolve(DATA));
-        FileTrees.delete(folder);
+        Subvolumes.delete(folder.resolve(DATA));
+        Subvolumes.delete(folder);
     }
 
     /// Name of the volume whose directory is `data`.

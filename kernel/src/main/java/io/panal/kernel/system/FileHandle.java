@@ -56,10 +56,11 @@ public final class FileHandle implements Closeable {
 
     /// Java cannot load classes in a [PrivateRoot]. Naming them here loads them before.
     static final List<Class<?>> NEEDED_INSIDE =
-            List.of(Facts.class, Names.class, Content.class, OpenDescriptor.class, KernelException.class);
+            List.of(Facts.class, Inode.class, Names.class, Content.class, OpenDescriptor.class, KernelException.class);
 
     private final int descriptor;
     private final Facts facts;
+    private final Inode inode;
 
     /// What the file was when the handle was taken.
     ///
@@ -75,8 +76,17 @@ public final class FileHandle implements Closeable {
         }
     }
 
+    /// Which file it is, and which version of it, when the handle was taken.
+    ///
+    /// @param device of its file system; each subvolume of btrfs has its own
+    /// @param links how many names it has
+    /// @param modifiedNanos since 1970; wraps around after the year 2262
+    /// @param changedNanos the same for its ctime, which no program can set
+    public record Inode(
+            long device, long number, int links, long allocatedBytes, long modifiedNanos, long changedNanos) {}
+
     /// Receives the names in a directory.
-    interface Names {
+    public interface Names {
         void accept(byte[] name) throws IOException;
     }
 
@@ -100,6 +110,13 @@ public final class FileHandle implements Closeable {
                     Instant.ofEpochSecond(Math.clamp(statx.get(JAVA_LONG, 112), -1L << 40, 1L << 40)),
                     statx.get(JAVA_INT, 128),
                     statx.get(JAVA_INT, 132));
+            this.inode = new Inode(
+                    statx.get(JAVA_LONG, 136),
+                    statx.get(JAVA_LONG, 32),
+                    statx.get(JAVA_INT, 16),
+                    statx.get(JAVA_LONG, 48) * 512,
+                    statx.get(JAVA_LONG, 112) * 1_000_000_000 + statx.get(JAVA_INT, 120),
+                    statx.get(JAVA_LONG, 96) * 1_000_000_000 + statx.get(JAVA_INT, 104));
         } catch (KernelException refused) {
             SystemCalls.close(descriptor);
             throw refused;
@@ -126,12 +143,24 @@ public final class FileHandle implements Closeable {
     }
 
     /// As [#below], but fails for a mount point.
-    FileHandle belowInSameMount(byte[] name) throws KernelException {
+    public FileHandle belowInSameMount(byte[] name) throws KernelException {
         return new FileHandle(open(descriptor, name, O_PATH_CLOEXEC | O_NOFOLLOW, RESOLVE_NO_XDEV));
     }
 
     public Facts facts() {
         return facts;
+    }
+
+    public Inode inode() {
+        return inode;
+    }
+
+    /// Opens a regular file or a directory; the caller closes the descriptor.
+    int reopen(long flags) throws IOException {
+        if (!facts.isRegular() && !facts.isDirectory()) {
+            throw new IOException("neither a regular file nor a directory");
+        }
+        return open(DESCRIPTORS, bytes(descriptor), flags | O_RDONLY_CLOEXEC, 0);
     }
 
     /// A path to this very file while the handle is open, to mount it or connect to it. Not for a [PrivateRoot].
@@ -169,7 +198,7 @@ public final class FileHandle implements Closeable {
     }
 
     /// Lists a directory, one page at a time. A directory that is deleted meanwhile has no more names.
-    void list(Names names) throws IOException {
+    public void list(Names names) throws IOException {
         try (Arena arena = Arena.ofConfined();
                 var open = new OpenDescriptor(open(descriptor, bytes("."), O_RDONLY_CLOEXEC, 0))) {
             MemorySegment page = arena.allocate(PAGE_BYTES, 8);
@@ -282,7 +311,7 @@ public final class FileHandle implements Closeable {
         return name.toString().getBytes(UTF_8);
     }
 
-    private static long text(Arena arena, byte[] name) {
+    static long text(Arena arena, byte[] name) {
         return arena.allocateFrom(JAVA_BYTE, Arrays.copyOf(name, name.length + 1))
                 .address();
     }

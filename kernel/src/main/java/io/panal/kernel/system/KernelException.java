@@ -17,6 +17,7 @@ public final class KernelException extends IOException {
     public static final int ENODEV = 19;
     public static final int ENOTDIR = 20;
     public static final int EINVAL = 22;
+    public static final int ENOSPC = 28;
     public static final int ELOOP = 40;
     public static final int EOPNOTSUPP = 95;
     public static final int EAFNOSUPPORT = 97;
@@ -42,7 +43,7 @@ public final class KernelException extends IOException {
     }
 
     /// Throws this exception unless it has the expected error number.
-    void unless(int expected) throws KernelException {
+    public void unless(int expected) throws KernelException {
         if (error != expected) {
             throw this;
         }
@@ -57,6 +58,7 @@ public final class KernelException extends IOException {
             case EXDEV -> "something is mounted there";
             case ENODEV -> "no such device";
             case EINVAL -> "invalid argument";
+            case ENOSPC -> "no space left on device";
             case EOPNOTSUPP -> "not supported by this kernel";
             case EAFNOSUPPORT -> "this kernel does not support the address family";
             case EADDRINUSE -> "address or port already in use";

@@ -1,0 +1,127 @@
+package io.panal.containers.specification;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.panal.kernel.system.Btrfs;
+import io.panal.kernel.system.FileHandle;
+import io.panal.kernel.system.FileTrees;
+import io.panal.kernel.system.KernelException;
+import io.panal.kernel.system.OpenFile;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Directories that are subvolumes where the file system is btrfs. None of this needs the program `btrfs`.
+public final class Subvolumes {
+    private static final int ENOTEMPTY = 39;
+    /// The daemon's own subvolumes are no deeper in any tree that it deletes.
+    private static final int OWN_LEVELS = 4;
+
+    private Subvolumes() {}
+
+    /// False also if nothing has this path.
+    public static boolean isSubvolume(Path path) throws IOException {
+        if (!Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
+            return false;
+        }
+        try (FileHandle file = FileHandle.of(bytes(path))) {
+            return Btrfs.isSubvolume(file);
+        }
+    }
+
+    /// Creates a subvolume on btrfs, and a directory elsewhere, with its parents. One that exists stays as it is.
+    public static void create(Path path) throws IOException {
+        try (OpenFile parent = OpenFile.directory(Files.createDirectories(path.resolveSibling("")))) {
+            if (parent.fileSystem() == OpenFile.FileSystem.BTRFS && !Files.exists(path)) {
+                Btrfs.createSubvolume(parent, name(path));
+            }
+        }
+        Files.createDirectories(path);
+    }
+
+    /// Takes a read-only snapshot. A subvolume inside becomes an empty directory in it: see [#nested].
+    ///
+    /// @param snapshot a new name in an existing directory of the same file system
+    public static void snapshot(Path subvolume, Path snapshot) throws IOException {
+        snapshot(subvolume, snapshot, true);
+    }
+
+    /// As [#snapshot(Path, Path)], but the snapshot can be changed.
+    public static void writableSnapshot(Path subvolume, Path snapshot) throws IOException {
+        snapshot(subvolume, snapshot, false);
+    }
+
+    private static void snapshot(Path subvolume, Path snapshot, boolean isReadOnly) throws IOException {
+        try (OpenFile source = OpenFile.directory(subvolume);
+                OpenFile parent = OpenFile.directory(snapshot.resolveSibling(""))) {
+            Btrfs.snapshot(source, parent, name(snapshot), isReadOnly);
+        }
+    }
+
+    /// The relative path of a subvolume inside a tree, if there is one.
+    public static Optional<String> nested(Path tree) throws IOException {
+        List<String> found = new ArrayList<>();
+        FileTrees.walk(bytes(tree), (path, file) -> {
+            if (path.length > 0 && Btrfs.isSubvolume(file)) {
+                found.add(new String(path, UTF_8));
+            }
+            return found.isEmpty();
+        });
+        return found.stream().findFirst();
+    }
+
+    /// Deletes a tree, if it exists, with the subvolumes and read-only snapshots in its first four levels. Deeper
+    /// subvolumes are deleted file by file, which fails for read-only ones.
+    public static void delete(Path tree) throws IOException {
+        if (Files.isDirectory(tree, LinkOption.NOFOLLOW_LINKS)) {
+            try (FileHandle parent = FileHandle.inside(tree.toAbsolutePath().resolveSibling(""), ".");
+                    OpenFile open = OpenFile.reading(parent)) {
+                if (open.fileSystem() == OpenFile.FileSystem.BTRFS) {
+                    deleteSubvolumes(parent, name(tree), 0);
+                }
+            }
+        }
+        FileTrees.delete(tree);
+    }
+
+    private static void deleteSubvolumes(FileHandle parent, byte[] name, int level) throws IOException {
+        try (FileHandle file = parent.belowInSameMount(name)) {
+            boolean isSubvolume = Btrfs.isSubvolume(file);
+            if (!file.facts().isDirectory() || level > OWN_LEVELS || (isSubvolume && tryDelete(parent, name))) {
+                return;
+            }
+            file.list(inner -> deleteSubvolumes(file, inner, level + 1));
+            if (isSubvolume) {
+                tryDelete(parent, name);
+            }
+        } catch (KernelException refused) {
+            // The deletion of the files that follows reports a mount.
+            if (refused.error() != KernelException.ENOENT && refused.error() != KernelException.EXDEV) {
+                throw refused;
+            }
+        }
+    }
+
+    /// @return false if the subvolume contains another
+    private static boolean tryDelete(FileHandle parent, byte[] name) throws IOException {
+        try (OpenFile open = OpenFile.reading(parent)) {
+            Btrfs.deleteSubvolume(open, name);
+            return true;
+        } catch (KernelException refused) {
+            refused.unless(ENOTEMPTY);
+            return false;
+        }
+    }
+
+    private static byte[] name(Path path) {
+        return String.valueOf(path.getFileName()).getBytes(UTF_8);
+    }
+
+    private static byte[] bytes(Path path) {
+        return path.toString().getBytes(UTF_8);
+    }
+}

@@ -1,0 +1,69 @@
+package io.panal.kernel.system;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+
+/// The calls for subvolumes and for the `C` attribute of btrfs. Source: `linux/btrfs.h` and `linux/fs.h`.
+public final class Btrfs {
+    private static final long SUBVOLUME_CREATE = 0x5000940EL;
+    private static final long SUBVOLUME_DESTROY = 0x5000940FL;
+    private static final long SNAPSHOT_CREATE_V2 = 0x50009417L;
+    private static final long READ_FLAGS = 0x80086601L;
+    private static final long WRITE_FLAGS = 0x40086602L;
+    private static final long READ_ONLY = 2;
+    private static final int NO_COPY_ON_WRITE = 0x00800000;
+    private static final int ARGUMENT_BYTES = 4096;
+    private static final long TOP_INODE = 256;
+
+    private Btrfs() {}
+
+    public static boolean isSubvolume(FileHandle file) throws IOException {
+        if (!file.facts().isDirectory() || file.inode().number() != TOP_INODE) {
+            return false;
+        }
+        try (OpenFile open = OpenFile.reading(file)) {
+            return open.fileSystem() == OpenFile.FileSystem.BTRFS;
+        }
+    }
+
+    public static void createSubvolume(OpenFile directory, byte[] name) throws KernelException {
+        directory.control("create a subvolume", SUBVOLUME_CREATE, argument().put(8, name));
+    }
+
+    /// Deletes a subvolume with its files. It fails if the subvolume contains another.
+    public static void deleteSubvolume(OpenFile directory, byte[] name) throws KernelException {
+        directory.control("delete a subvolume", SUBVOLUME_DESTROY, argument().put(8, name));
+    }
+
+    public static void snapshot(OpenFile subvolume, OpenFile directory, byte[] name, boolean isReadOnly)
+            throws KernelException {
+        ByteBuffer argument = argument()
+                .putLong(0, subvolume.descriptor())
+                .putLong(16, isReadOnly ? READ_ONLY : 0)
+                .put(56, name);
+        directory.control("take a snapshot", SNAPSHOT_CREATE_V2, argument);
+    }
+
+    /// Whether the file has the `C` attribute: btrfs overwrites its blocks in place.
+    public static boolean isInPlace(OpenFile file) throws KernelException {
+        return (flags(file).getInt(0) & NO_COPY_ON_WRITE) != 0;
+    }
+
+    /// Sets or clears the `C` attribute of a directory or of an empty file; other files keep what they have.
+    public static void setInPlace(OpenFile file, boolean isInPlace) throws KernelException {
+        ByteBuffer flags = flags(file);
+        flags.putInt(0, (flags.getInt(0) & ~NO_COPY_ON_WRITE) | (isInPlace ? NO_COPY_ON_WRITE : 0));
+        file.control("set attributes", WRITE_FLAGS, flags);
+    }
+
+    private static ByteBuffer flags(OpenFile file) throws KernelException {
+        ByteBuffer flags = ByteBuffer.allocate(Long.BYTES).order(ByteOrder.nativeOrder());
+        file.control("read attributes", READ_FLAGS, flags);
+        return flags;
+    }
+
+    private static ByteBuffer argument() {
+        return ByteBuffer.allocate(ARGUMENT_BYTES).order(ByteOrder.nativeOrder());
+    }
+}

@@ -1,0 +1,194 @@
+package io.panal.kernel.system;
+
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+
+/// A regular file or a directory, opened through its [FileHandle], with the calls that Java's channels lack.
+///
+/// The calls block the thread that carries a virtual one, so long work belongs on a platform thread.
+public final class OpenFile implements Closeable {
+    private static final long O_RDWR = 2;
+    private static final long O_NOATIME = 0x40000;
+    private static final int SEEK_DATA = 3;
+    private static final int ENXIO = 6;
+    private static final int PUNCH_HOLE_KEEP_SIZE = 3;
+    private static final int WRITE = 2;
+    private static final int WAIT_WRITE_WAIT = 7;
+    private static final long UTIME_OMIT = (1L << 30) - 2;
+    private static final long SECOND_NANOS = 1_000_000_000;
+    private static final MethodHandle READ_AT = bind("pread");
+    private static final MethodHandle WRITE_AT = bind("pwrite");
+    private static final MethodHandle SEEK = bind("lseek");
+    private static final MethodHandle RESIZE = bind("ftruncate");
+    private static final MethodHandle ALLOCATE = bind("fallocate");
+    private static final MethodHandle WRITE_BACK = bind("sync_file_range");
+    private static final MethodHandle SYNC = bind("fsync");
+    private static final MethodHandle SYNC_ALL = bind("syncfs");
+    private static final MethodHandle SET_TIMES = bind("futimens");
+    private static final MethodHandle FILE_SYSTEM = bind("fstatfs");
+    private static final MethodHandle CONTROL = bind("ioctl");
+    private static final MethodHandle MAKE_DIRECTORY = bind("mkdirat");
+    private static final MethodHandle MAKE_FILE = bind("mknodat");
+
+    private final int descriptor;
+
+    /// The kinds of file system that Panal treats in a way of their own.
+    public enum FileSystem {
+        EXT4,
+        XFS,
+        BTRFS,
+        OTHER
+    }
+
+    private OpenFile(int descriptor) {
+        this.descriptor = descriptor;
+    }
+
+    /// Reading leaves the time of the last access as it is.
+    public static OpenFile reading(FileHandle file) throws IOException {
+        return new OpenFile(file.reopen(O_NOATIME));
+    }
+
+    /// Opens for reading and writing.
+    public static OpenFile writing(FileHandle file) throws IOException {
+        return new OpenFile(file.reopen(O_RDWR | O_NOATIME));
+    }
+
+    /// Opens a directory whose path no stranger controls.
+    public static OpenFile directory(Path path) throws IOException {
+        try (FileHandle directory = FileHandle.inside(path, ".")) {
+            return new OpenFile(directory.reopen(0));
+        }
+    }
+
+    /// Fills native memory, unless the file ends before.
+    ///
+    /// @return the number of bytes read
+    public int read(MemorySegment into, long position) throws KernelException {
+        int done = 0;
+        for (int count = -1; count != 0 && done < into.byteSize(); done += count) {
+            count = call("read", READ_AT, into.address() + done, into.byteSize() - done, position + done);
+        }
+        return done;
+    }
+
+    /// Writes all of a piece of native memory.
+    public void write(MemorySegment from, long position) throws KernelException {
+        for (long done = 0; done < from.byteSize(); ) {
+            done += call("write", WRITE_AT, from.address() + done, from.byteSize() - done, position + done);
+        }
+    }
+
+    /// The first position from `position` on that is not in a hole; `Long.MAX_VALUE` if there is none.
+    public long nextData(long position) throws KernelException {
+        long[] found = {0};
+        int error = Bindings.attempt((_, state) -> {
+            found[0] = (long) SEEK.invokeExact(state, (long) descriptor, position, (long) SEEK_DATA, 0L);
+            return Math.min(found[0], 0);
+        });
+        if (error == -ENXIO) {
+            return Long.MAX_VALUE;
+        }
+        Bindings.checked("seek", error);
+        return found[0];
+    }
+
+    public void resize(long bytes) throws KernelException {
+        call("resize", RESIZE, bytes, 0, 0);
+    }
+
+    /// Replaces a range with a hole; the size stays.
+    public void punchHole(long position, long bytes) throws KernelException {
+        call("punch a hole", ALLOCATE, PUNCH_HOLE_KEEP_SIZE, position, bytes);
+    }
+
+    /// Starts to write changed pages to the disk, and does not wait.
+    public void beginWriteBack() throws KernelException {
+        call("write back", WRITE_BACK, 0, 0, WRITE);
+    }
+
+    /// Writes changed pages to the disk. The kernel then notices the next write to each page through `mmap`.
+    public void writeBack() throws KernelException {
+        call("write back", WRITE_BACK, 0, 0, WAIT_WRITE_WAIT);
+    }
+
+    public void sync() throws KernelException {
+        call("fsync", SYNC, 0, 0, 0);
+    }
+
+    /// Makes all files of this file's file system survive a power failure.
+    public void syncFileSystem() throws KernelException {
+        call("syncfs", SYNC_ALL, 0, 0, 0);
+    }
+
+    /// @param nanos since 1970
+    public void setModified(long nanos) throws KernelException {
+        try (Arena arena = Arena.ofConfined()) {
+            long seconds = Math.floorDiv(nanos, SECOND_NANOS);
+            var times = arena.allocateFrom(JAVA_LONG, 0, UTIME_OMIT, seconds, Math.floorMod(nanos, SECOND_NANOS));
+            call("set times", SET_TIMES, times.address(), 0, 0);
+        }
+    }
+
+    /// Creates an empty file or directory in this directory, for its owner only.
+    public void create(byte[] name, boolean isDirectory) throws KernelException {
+        try (Arena arena = Arena.ofConfined()) {
+            long text = FileHandle.text(arena, name);
+            call("create", isDirectory ? MAKE_DIRECTORY : MAKE_FILE, text, isDirectory ? 0700 : 0100600, 0);
+        }
+    }
+
+    public FileSystem fileSystem() throws KernelException {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment statfs = arena.allocate(256, 8);
+            call("statfs", FILE_SYSTEM, statfs.address(), 0, 0);
+            // Source: `linux/magic.h`.
+            return switch (statfs.get(JAVA_INT, 0)) {
+                case 0xEF53 -> FileSystem.EXT4;
+                case 0x58465342 -> FileSystem.XFS;
+                case 0x9123683E -> FileSystem.BTRFS;
+                default -> FileSystem.OTHER;
+            };
+        }
+    }
+
+    /// Calls ioctl(2).
+    ///
+    /// @param argument the kernel may change it
+    void control(String asked, long request, ByteBuffer argument) throws KernelException {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment memory =
+                    arena.allocate(argument.capacity(), Long.BYTES).copyFrom(MemorySegment.ofBuffer(argument));
+            call(asked, CONTROL, request, memory.address(), 0);
+            MemorySegment.ofBuffer(argument).copyFrom(memory);
+        }
+    }
+
+    int descriptor() {
+        return descriptor;
+    }
+
+    @Override
+    public void close() throws KernelException {
+        SystemCalls.close(descriptor);
+    }
+
+    /// One shape serves all, as in [FileHandle].
+    private static MethodHandle bind(String name) {
+        return Bindings.bindVariadic(
+                name, FunctionDescriptor.of(JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG, JAVA_LONG), 1);
+    }
+
+    private int call(String asked, MethodHandle function, long a, long b, long c) throws KernelException {
+        return Bindings.call(asked, (_, state) -> (int) (long) function.invokeExact(state, (long) descriptor, a, b, c));
+    }
+}
