@@ -8,8 +8,8 @@ import java.util.Optional;
 /// A network namespace, named by a file that keeps it alive.
 ///
 /// Work inside it runs on a platform thread that ends afterwards, so that no other code runs in the wrong namespace.
-/// Sockets opened by the work stay in the namespace. So would a thread that it starts, and the carrier of a virtual
-/// thread that it starts or wakes: start them afterwards.
+/// Sockets opened by the work stay in the namespace. So would a thread, also the carrier of a virtual thread that it
+/// wakes; therefore the work can start neither threads nor programs.
 ///
 /// @param path a bind mount of the namespace, or a file below `/proc`
 public record NetworkNamespace(Path path) {
@@ -62,6 +62,7 @@ public record NetworkNamespace(Path path) {
     /// Does work in a new namespace, which ends with the work.
     public static <T> T inTemporary(Work<T> work) throws IOException {
         return SingleUseThread.run(() -> {
+            SystemCalls.forbidNewThreads();
             SystemCalls.newNetworkNamespace();
             return work.run();
         });
@@ -73,6 +74,7 @@ public record NetworkNamespace(Path path) {
             return work.run();
         }
         return SingleUseThread.run(() -> {
+            SystemCalls.forbidNewThreads();
             try (OpenDescriptor open = OpenDescriptor.of(path)) {
                 SystemCalls.enterNetworkNamespace(open.number());
             }

@@ -1,6 +1,7 @@
 package io.panal.kernel.system;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
@@ -12,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/// No thread of the process keeps a stranger's root.
+/// No thread of the process keeps a stranger's root or network.
 @Timeout(120)
 class PrivateRootTest {
     @TempDir
@@ -36,6 +37,16 @@ class PrivateRootTest {
 
         assertThat(process.inputReader().lines()).containsExactly("sees the host: true");
         assertThat(process.waitFor()).isZero();
+    }
+
+    @Test
+    void workInANetworkNamespaceCannotStartAThread() throws Exception {
+        NetworkNamespace.Work<Thread> starting = () -> Thread.ofPlatform().start(() -> {});
+        var named = new NetworkNamespace(Path.of("/proc/thread-self/ns/net"));
+
+        assertThatThrownBy(() -> named.enter(starting)).hasMessageContaining("unable to create native thread");
+        assertThatThrownBy(() -> NetworkNamespace.inTemporary(starting))
+                .hasMessageContaining("unable to create native thread");
     }
 
     static final class Waking {

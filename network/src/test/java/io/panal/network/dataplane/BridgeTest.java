@@ -245,9 +245,9 @@ class BridgeTest {
         NetworkNamespace client = attach("client", two);
         assertThat(hosts.fetch(client, "fd00:24::2", 80)).startsWith("web fd00:24:");
         assertThat(web.endpoints().getLast().ipv6()).contains(new Sandbox.Ipv6("fd00:24::2/64", "fd00:24::1"));
-        assertThat(new NetworkNamespace(web.namespace()).enter(() -> Hosts.run("ip", "route")))
+        assertThat(Hosts.run("nsenter", "--net=" + web.namespace(), "ip", "route"))
                 .contains("default via 10.20.0.1 dev eth0");
-        assertThat(new NetworkNamespace(web.namespace()).enter(() -> Hosts.run("ip", "-6", "route")))
+        assertThat(Hosts.run("nsenter", "--net=" + web.namespace(), "ip", "-6", "route"))
                 .contains("default via fd00:24::1 dev eth1");
         assertThat(Hosts.in(1, "ip", "-o", "link", "show", "br-dual")).contains("mtu 1400");
     }

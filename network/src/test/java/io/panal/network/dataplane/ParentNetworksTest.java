@@ -108,7 +108,7 @@ class ParentNetworksTest {
     }
 
     private static String inside(NetworkNamespace namespace, String what) throws IOException {
-        return namespace.enter(() -> Hosts.run("ip", what));
+        return Hosts.run("nsenter", "--net=" + namespace.path(), "ip", what);
     }
 
     @Test
