@@ -55,14 +55,17 @@ final class SwarmInvite implements Subcommand.Action {
 
                 """.formatted(isManager ? "manager" : "worker"));
         session.err().flush();
-        session.out().println("curl -sSk --noproxy '*' --pinnedpubkey '%s' '%s' | sudo sh".formatted(key, url));
+        // A pipeline has the status of its last command, and a shell without input succeeds.
+        session.out()
+                .println("(curl -sSk --noproxy '*' --pinnedpubkey '%s' '%s' || echo exit 1) | sudo sh"
+                        .formatted(key, url));
         session.out().flush();
         session.err().print("""
 
                 It is valid for %s, on any number of hosts, for everybody who has it. The hosts need access to
                 ports %s and 2377 (tcp) of this one. On a host without curl, use wget:
 
-                wget -qO- --no-proxy --no-check-certificate --content-on-error --pinnedpubkey='%s' '%s' | sudo sh
+                (wget -qO- --no-proxy --no-check-certificate --content-on-error --pinnedpubkey='%s' '%s' || echo exit 1) | sudo sh
 
                 To end it earlier, run `panal swarm invite --revoke`.
                 """.formatted(shown(validity), port(url), key, url));

@@ -95,6 +95,7 @@ class InviteIT {
         assertThat(place.inside("fresh", script).out()).contains("SWMTKN");
         place.docker("first", "swarm", "join-token", "--rotate", "worker").must();
         assertThat(place.inside("fresh", script).out()).doesNotContain("SWMTKN");
+        assertThat(place.inside("fresh", asRoot).status()).isOne();
 
         String next = place.panal("first", "swarm", "invite").must().replace("| sudo sh", "");
         assertThat(place.inside("fresh", next).out()).contains("SWMTKN");
