@@ -72,7 +72,8 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
     ///
     /// @param keeper the node that keeps the images; empty if the swarm has no registry
     /// @param problem why clients on this host cannot reach it; empty if they can
-    public record Status(Optional<Id<Node>> keeper, String problem) {}
+    /// @param isKnown false while the swarm had a registry, and no leader has said since where it is
+    public record Status(Optional<Id<Node>> keeper, String problem, boolean isKnown) {}
 
     /// @param directory for names of images and for uploads
     public SwarmRegistry(SharedImages sharing, Containers containers, Path directory) {
@@ -258,13 +259,10 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
         return containers.kept(LEASE);
     }
 
-    /// The registry's present state on this node.
-    public Status status() {
-        return status(result);
-    }
-
     private static Status status(Result now) {
-        return new Status(now.target().keeper(), now.problem());
+        Optional<Id<Node>> keeper = now.target().keeper();
+        return new Status(
+                keeper, now.problem(), keeper.isPresent() || !now.target().exists());
     }
 
     /// Waits until the state matches.

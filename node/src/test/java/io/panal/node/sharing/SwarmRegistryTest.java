@@ -43,7 +43,7 @@ class SwarmRegistryTest {
 
     private static void awaitOpen(SharingCluster.Member member) throws InterruptedException {
         assertThat(member.registry.await(now -> now.keeper().equals(KEEPER), PATIENCE))
-                .isEqualTo(new SwarmRegistry.Status(KEEPER, ""));
+                .isEqualTo(new SwarmRegistry.Status(KEEPER, "", true));
     }
 
     private static String name(SharingCluster.Member member) {
@@ -181,9 +181,12 @@ class SwarmRegistryTest {
                 assertThatThrownBy(() -> next.check("LOCALHOST:" + port))
                         .as("the next daemon, before a leader has spoken")
                         .hasMessageContaining("once a leader answers");
+                assertThat(next.await(_ -> true, PATIENCE).isKnown()).isFalse();
 
                 sharing.swarmLeft();
                 next.check("localhost:" + port);
+                assertThat(next.await(SwarmRegistry.Status::isKnown, PATIENCE))
+                        .isEqualTo(new SwarmRegistry.Status(Optional.empty(), "", true));
             }
         }
     }

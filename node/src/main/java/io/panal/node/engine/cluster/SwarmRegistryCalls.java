@@ -36,7 +36,7 @@ public final class SwarmRegistryCalls {
     /// `keeper` means that there is no registry.
     private void show(Call call) throws IOException {
         Optional<String> wanted = call.query().first("keeper");
-        SwarmRegistry.Status status = wanted.isPresent() ? awaited(wanted.get()) : registry.status();
+        SwarmRegistry.Status status = awaited(wanted);
         Optional<Node> keeper = status.keeper()
                 .flatMap(id -> swarm.copy().flatMap(view -> view.nodes().find(id)));
         ObjectNode answer = JsonBodies.object();
@@ -47,10 +47,17 @@ public final class SwarmRegistryCalls {
         JsonBodies.json(call, 200, answer);
     }
 
-    private SwarmRegistry.Status awaited(String wanted) throws IOException {
-        Optional<Id<Node>> keeper = wanted.isEmpty() ? Optional.empty() : Optional.of(new Id<>(wanted));
+    private SwarmRegistry.Status awaited(Optional<String> wanted) throws IOException {
+        Optional<Id<Node>> keeper = wanted.filter(id -> !id.isEmpty()).map(Id::new);
         try {
-            return registry.await(now -> now.keeper().equals(keeper), PATIENCE);
+            SwarmRegistry.Status status = registry.await(
+                    now -> now.isKnown() && (wanted.isEmpty() || now.keeper().equals(keeper)), PATIENCE);
+            if (!status.isKnown()) {
+                throw new HttpRefusal(
+                        503,
+                        "the swarm's registry opens on this node once a leader answers: `docker info` shows the node's state");
+            }
+            return status;
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the client has left");
