@@ -3,6 +3,8 @@ package io.panal.consensus.link;
 import java.io.IOException;
 import java.util.ArrayDeque;
 import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.ratis.thirdparty.io.grpc.Status;
@@ -16,7 +18,11 @@ import org.jspecify.annotations.Nullable;
 final class ServerStream implements ByteStream, StreamObserver<byte[]> {
     // A peer that does not read is disconnected before its messages fill the manager's memory.
     private static final int WAITING_MESSAGES_MAX = 2000;
+    /// For all sessions of a node together, because gRPC keeps unread messages even after their session has ended.
     private static final long WAITING_BYTES_MAX = 32L << 20;
+
+    /// [MessageMemory] does not count a broken call, so it keeps only a small message for its reader.
+    private static final int LAST_BYTES_MAX = 64 << 10;
 
     private final ServerCallStreamObserver<byte[]> out;
     private final ReentrantLock lock = new ReentrantLock();
@@ -28,13 +34,56 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
     private @Nullable String broken;
     private int waitingMessages;
     private long waitingBytes;
+    private AtomicLong nodesWaitingBytes = new AtomicLong();
+    private final CountDownLatch finished = new CountDownLatch(1);
     private volatile Runnable onGivingUp = () -> {};
 
     ServerStream(ServerCallStreamObserver<byte[]> out) {
         this.out = out;
         out.disableAutoRequest();
         out.setOnReadyHandler(this::ready);
-        out.setOnCancelHandler(() -> broke("the connection ended"));
+        out.setOnCloseHandler(finished::countDown);
+        out.setOnCancelHandler(() -> {
+            broke("the connection ended");
+            finished.countDown();
+        });
+    }
+
+    /// Makes [#offer] share its limit with other streams; call it before the first one.
+    void countWaitingIn(AtomicLong bytes) {
+        nodesWaitingBytes = bytes;
+    }
+
+    /// Waits until gRPC has sent or dropped all messages of this stream, which has ended.
+    void awaitFinish() throws InterruptedException {
+        try {
+            finished.await();
+        } finally {
+            forgetWaiting();
+        }
+    }
+
+    private void forgetWaiting() {
+        lock.lock();
+        try {
+            nodesWaitingBytes.addAndGet(-waitingBytes);
+            waitingMessages = 0;
+            waitingBytes = 0;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Waits until [#receive] would not wait.
+    void awaitMessage() throws InterruptedException {
+        lock.lockInterruptibly();
+        try {
+            while (received.isEmpty() && !peerEnded && broken == null) {
+                changed.await();
+            }
+        } finally {
+            lock.unlock();
+        }
     }
 
     /// Requests the first message; callbacks may come from now on.
@@ -51,9 +100,7 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
     public Optional<byte[]> receive() throws IOException, InterruptedException {
         lock.lockInterruptibly();
         try {
-            while (received.isEmpty() && !peerEnded && broken == null) {
-                changed.await();
-            }
+            awaitMessage();
             byte[] message = received.poll();
             if (message != null) {
                 if (broken == null && !peerEnded) {
@@ -92,13 +139,14 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
                 return false;
             }
             if (out.isReady()) {
-                waitingMessages = 0;
-                waitingBytes = 0;
-            } else if (++waitingMessages > WAITING_MESSAGES_MAX
-                    || (waitingBytes += message.length) > WAITING_BYTES_MAX) {
+                forgetWaiting();
+            }
+            if (++waitingMessages > WAITING_MESSAGES_MAX || nodesWaitingBytes.get() > WAITING_BYTES_MAX) {
                 fail(Status.RESOURCE_EXHAUSTED.withDescription("the node does not read"));
                 return false;
             }
+            waitingBytes += message.length;
+            nodesWaitingBytes.addAndGet(message.length);
             out.onNext(LinkProtocol.data(message));
             return true;
         } finally {
@@ -195,6 +243,7 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
             if (broken == null) {
                 broken = why;
             }
+            received.removeIf(message -> message.length > LAST_BYTES_MAX);
             changed.signalAll();
         } finally {
             lock.unlock();

@@ -14,16 +14,30 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
 /// A manager's open sessions, and the streams that it has requested from nodes.
 final class Sessions {
     private static final int OPEN_SECONDS = 10;
 
+    /// A node has one; the others are on connections whose end this manager has not noticed yet.
+    private static final int SESSIONS_PER_NODE = 8;
+
     private final ManagerServices services;
     private final Set<Session> open = ConcurrentHashMap.newKeySet();
     private final Map<String, Awaited> awaited = new ConcurrentHashMap<>();
+    private final Map<String, Share> shares = new ConcurrentHashMap<>();
     private volatile boolean closed;
+
+    /// What the sessions of one node share, so that more sessions get no more memory.
+    ///
+    /// @param turn held while a message is handled: decoding takes several times its size
+    private record Share(int sessions, ReentrantLock turn, AtomicLong waitingBytes) {
+        Share plus(int more) {
+            return new Share(sessions + more, turn, waitingBytes);
+        }
+    }
 
     private record Awaited(String nodeId, CompletableFuture<ServerStream> stream) {}
 
@@ -33,6 +47,27 @@ final class Sessions {
 
     /// Serves one session until its end, on the session's own thread.
     void run(NodeName peer, String remoteAddress, ServerStream stream) {
+        Share share = shares.merge(
+                peer.nodeId(), new Share(1, new ReentrantLock(), new AtomicLong()), (known, _) -> known.plus(1));
+        try {
+            if (share.sessions() > SESSIONS_PER_NODE) {
+                stream.abort("this node has %d sessions already".formatted(SESSIONS_PER_NODE));
+                return;
+            }
+            stream.countWaitingIn(share.waitingBytes());
+            try {
+                serve(peer, remoteAddress, stream, share.turn());
+            } finally {
+                stream.awaitFinish();
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        } finally {
+            shares.computeIfPresent(peer.nodeId(), (_, known) -> known.sessions() == 1 ? null : known.plus(-1));
+        }
+    }
+
+    private void serve(NodeName peer, String remoteAddress, ServerStream stream, ReentrantLock turn) {
         var session = new Session(peer, remoteAddress, stream);
         open.add(session);
         String why = "the node ended it";
@@ -40,16 +75,23 @@ final class Sessions {
         try (stream) {
             accepted = received(session);
             while (accepted) {
-                Optional<byte[]> message = stream.receive();
-                if (message.isEmpty()) {
-                    break;
+                stream.awaitMessage();
+                turn.lockInterruptibly();
+                try {
+                    Optional<byte[]> message = stream.receive();
+                    if (message.isEmpty()) {
+                        break;
+                    }
+                    services.sessionMessage(session, message.get());
+                } finally {
+                    turn.unlock();
                 }
-                services.sessionMessage(session, message.get());
             }
         } catch (IOException e) {
             why = String.valueOf(e.getMessage());
         } catch (InterruptedException _) {
             why = "this manager stops";
+            Thread.currentThread().interrupt();
         } finally {
             open.remove(session);
             if (accepted) {

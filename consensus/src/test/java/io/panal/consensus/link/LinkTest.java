@@ -1,8 +1,10 @@
 package io.panal.consensus.link;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.ManagedChannel;
 import io.panal.consensus.identity.Authority;
 import io.panal.consensus.identity.CertificateFiles;
 import io.panal.consensus.identity.Credentials;
@@ -521,6 +523,29 @@ class LinkTest {
                 "a session with the new certificate",
                 () -> first.sessions.stream().anyMatch(session -> session.peer().role() == NodeRole.MANAGER));
         assertThat(first.heard).contains("closed worker1");
+    }
+
+    /// gRPC keeps the unread messages of a session that has ended.
+    @Test
+    void moreSessionsGiveANodeThatDoesNotReadNoMoreMemory() throws Exception {
+        ManagedChannel channel = LinkClient.channel(first.address(), worker());
+        open.add(channel::shutdownNow);
+        byte[] orders = new byte[4 << 20];
+        int taken = 0;
+        for (int count = 1; count <= 8; count++) {
+            assertThat(LinkClient.stream(channel, LinkProtocol.SESSION).receive())
+                    .isPresent();
+        }
+
+        try (ClientStream ninth = LinkClient.stream(channel, LinkProtocol.SESSION)) {
+            assertThatIOException().isThrownBy(ninth::receive).withMessageContaining("8 sessions already");
+        }
+        for (NodeSession session : first.sessions) {
+            for (int i = 0; i < 4; i++) {
+                taken += session.send(orders) ? 1 : 0;
+            }
+        }
+        assertThat(taken).isBetween(8, 20);
     }
 
     @Test

@@ -17,8 +17,11 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.StreamReadConstraints;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.StreamWriteFeature;
+import tools.jackson.core.TokenStreamFactory;
 import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.core.exc.StreamReadException;
 import tools.jackson.databind.DeserializationContext;
@@ -61,6 +64,9 @@ public final class Codec {
 
     /// Enough for the reports about 8,000 tasks in one message.
     private static final int TOKENS_MAX = 250_000;
+
+    /// An image's label may be as long; decoding a text takes six bytes for each character.
+    private static final int TEXT_CHARACTERS_MAX = 1 << 20;
 
     private static final Spelling SPELLING = new Spelling();
 
@@ -137,18 +143,35 @@ public final class Codec {
 
     /// Reads what a worker sent. A value of one byte may become objects of a hundred, so their number is limited.
     ///
-    /// @throws Malformed if the bytes do not contain such a record, or contain too many values
+    /// @throws Malformed if the bytes do not contain such a record, or contain too many values or too long ones
     public <T> T readLimited(byte[] bytes, Class<T> type) {
-        try (JsonParser parser = mapper.createParser(bytes)) {
-            for (int count = 0; bytes.length > TOKENS_MAX && parser.nextToken() != null; count++) {
+        try {
+            if (bytes.length > TOKENS_MAX) {
+                checkLimits(bytes);
+            }
+            return Optional.ofNullable(mapper.readValue(bytes, type))
+                    .orElseThrow(() -> new StreamReadException("it is null"));
+        } catch (JacksonException malformed) {
+            throw new Malformed(malformed);
+        }
+    }
+
+    private void checkLimits(byte[] bytes) {
+        TokenStreamFactory limited = mapper.tokenStreamFactory()
+                .rebuild()
+                .streamReadConstraints(StreamReadConstraints.builder()
+                        .maxStringLength(TEXT_CHARACTERS_MAX)
+                        .build())
+                .build();
+        try (JsonParser parser = limited.createParser(ObjectReadContext.empty(), bytes)) {
+            for (int count = 0; parser.nextToken() != null; count++) {
                 if (count > TOKENS_MAX) {
                     throw new StreamConstraintsException("it has more than %d values".formatted(TOKENS_MAX));
                 }
+                if (parser.hasToken(JsonToken.VALUE_STRING) && parser.getStringLength() > TEXT_CHARACTERS_MAX) {
+                    throw new StreamConstraintsException("it has a text that is too long");
+                }
             }
-            return Optional.ofNullable(mapper.readValue(bytes, type))
-                    .orElseThrow(() -> new StreamReadException(parser, "it is null"));
-        } catch (JacksonException malformed) {
-            throw new Malformed(malformed);
         }
     }
 

@@ -15,6 +15,8 @@ final class Copies {
     private static final int MOST_PIECES = 2000;
 
     private final Map<String, Set<Id<Node>>> holders = new TreeMap<>();
+    /// By node, so that the inventions of one do not crowd out the pieces of others.
+    private final Map<Id<Node>, Integer> reported = new TreeMap<>();
     /// Nodes that have not answered yet.
     private final Set<Id<Node>> asked = new TreeSet<>();
 
@@ -29,15 +31,17 @@ final class Copies {
     void has(Id<Node> node, List<String> pieces) {
         asked.remove(node);
         for (String piece : pieces) {
-            if (holders.containsKey(piece) || holders.size() < MOST_PIECES) {
-                holders.computeIfAbsent(piece, _ -> new TreeSet<>()).add(node);
+            if (reported.getOrDefault(node, 0) < MOST_PIECES
+                    && holders.computeIfAbsent(piece, _ -> new TreeSet<>()).add(node)) {
+                reported.merge(node, 1, Integer::sum);
             }
         }
     }
 
     void left(Id<Node> node) {
         asked.remove(node);
-        holders.values().forEach(nodes -> nodes.remove(node));
+        reported.remove(node);
+        holders.values().removeIf(nodes -> nodes.remove(node) && nodes.isEmpty());
     }
 
     Set<Id<Node>> holders(String piece) {

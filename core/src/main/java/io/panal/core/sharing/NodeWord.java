@@ -12,15 +12,25 @@ public sealed interface NodeWord {
     /// The first message of each session: other nodes can fetch pieces from this node.
     ///
     /// @param port at the node's address; 0 if it serves no pieces
-    record Lends(int port) implements NodeWord {}
+    record Lends(int port) implements NodeWord {
+        public Lends {
+            if (port < 0 || port > 0xffff) {
+                throw new IllegalArgumentException("%d is no port".formatted(port));
+            }
+        }
+    }
 
     /// The node needs a piece of an image for a task. The leader answers with [LeaderWord.Source].
     ///
     /// @param request a number that the node uses only once
     /// @param without nodes that did not send the piece, or sent wrong data
     record Seeks(long request, String image, String piece, List<Id<Node>> without) implements NodeWord {
+        private static final int WITHOUT_MAX = 100;
+
         public Seeks {
-            without = List.copyOf(without);
+            checkLength(piece);
+            without = without.stream().limit(WITHOUT_MAX).toList();
+            without.forEach(node -> checkLength(node.value()));
         }
     }
 
@@ -42,6 +52,14 @@ public sealed interface NodeWord {
     record Has(String image, List<String> pieces) implements NodeWord {
         public Has {
             pieces = List.copyOf(pieces);
+            pieces.forEach(NodeWord::checkLength);
+        }
+    }
+
+    /// The leader keeps these names, and the node may be compromised.
+    private static void checkLength(String name) {
+        if (name.length() > "sha512:".length() + 128) {
+            throw new IllegalArgumentException("a name is longer than any digest");
         }
     }
 }

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// Sends nodes that need a piece of an image to nodes that have it, or to the registry.
 ///
@@ -34,8 +35,8 @@ public final class Sharing implements Actor<SharingEvent, SharingEffect> {
     /// The most nodes that fetch one piece from the registry at the same time. The second is there in case the
     /// first is slow.
     static final int REGISTRY_AT_ONCE = 2;
-    /// The most requests of a node that can wait at the same time; usually there are only a few.
-    static final int SEEKS_PER_NODE = 100;
+    /// The most requests of a node that can wait or be served at the same time; usually there are only a few.
+    static final int SEEKS_PER_NODE = 200;
     /// How long to wait for nodes to report what they have; they answer immediately.
     static final Duration ANSWER = Duration.ofSeconds(1);
     /// After this time without a report, a transfer counts as ended. Nodes report every few seconds.
@@ -167,8 +168,9 @@ public final class Sharing implements Actor<SharingEvent, SharingEffect> {
 
     private void seek(SharingEvent.Said said, NodeWord.Seeks seeks, Instant now, List<SharingEffect> effects) {
         Id<Node> node = said.node();
-        long pending =
-                waiting.keySet().stream().filter(one -> one.node().equals(node)).count();
+        long pending = Stream.concat(waiting.keySet().stream(), transfers.keySet().stream())
+                .filter(one -> one.node().equals(node))
+                .count();
         if (pending >= SEEKS_PER_NODE || !Entitlement.covers(said.view(), node, seeks.image())) {
             // The registry checks the node's rights itself.
             effects.add(tell(node, new LeaderWord.Source(seeks.request(), Optional.empty())));

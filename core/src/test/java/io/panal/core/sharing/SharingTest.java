@@ -1,6 +1,7 @@
 package io.panal.core.sharing;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Cluster;
@@ -123,6 +124,41 @@ class SharingTest {
                 .contains(new LeaderWord.Source(
                         1, Optional.of(new LeaderWord.Lender(builder, "address of builder", 7946))));
         assertThat(told.get(builder)).contains(new LeaderWord.Admits(worker, LAYER));
+    }
+
+    @Test
+    void piecesThatOneNodeInventsHideNoneOfOthers() {
+        Id<Node> builder = node("builder");
+        Id<Node> liar = node("liar");
+        Id<Node> worker = worker("worker");
+
+        seek(worker, 1);
+        say(
+                liar,
+                new NodeWord.Has(
+                        IMAGE,
+                        IntStream.range(0, 3000).mapToObj(Integer::toString).toList()));
+        say(builder, new NodeWord.Has(IMAGE, List.of(IMAGE, LAYER)));
+
+        assertThat(source(worker, 1)).isEqualTo("builder");
+    }
+
+    @Test
+    void theLeaderKeepsFewAndShortRequestsOfANode() {
+        Id<Node> builder = node("builder");
+        Id<Node> worker = worker("worker");
+        seek(worker, 0);
+        say(builder, new NodeWord.Has(IMAGE, List.of(IMAGE, LAYER)));
+        for (int request = 1; request < Sharing.SEEKS_PER_NODE; request++) {
+            say(worker, new NodeWord.Seeks(request, IMAGE, "invented " + request, List.of()));
+        }
+
+        seek(worker, 1000);
+
+        assertThat(source(worker, 1000)).isEqualTo("registry");
+        String name = "a".repeat(200);
+        assertThatIllegalArgumentException().isThrownBy(() -> new NodeWord.Seeks(1, IMAGE, name, List.of()));
+        assertThatIllegalArgumentException().isThrownBy(() -> new NodeWord.Has(IMAGE, List.of(name)));
     }
 
     @Test

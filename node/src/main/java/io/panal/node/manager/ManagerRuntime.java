@@ -5,6 +5,7 @@ import static java.lang.System.Logger.Level.INFO;
 import static java.lang.System.Logger.Level.WARNING;
 
 import io.panal.consensus.actor.ActorLoop;
+import io.panal.consensus.link.NodeLog;
 import io.panal.consensus.link.NodeSession;
 import io.panal.consensus.log.Submission;
 import io.panal.core.agent.Assignments;
@@ -62,6 +63,11 @@ public final class ManagerRuntime implements AutoCloseable {
     /// Limits one node's open requests, so that it cannot fill the leader's queue.
     private static final int REQUESTS_PER_NODE = 200;
 
+    /// Of one request, which stays in memory while it waits; the node repeats the rest.
+    private static final int DROPS_MAX = 200;
+
+    private static final int ID_CHARACTERS_MAX = 64;
+
     private static final String NOT_LEADER = "this manager is no longer the leader";
 
     private static final String OVERLOADED = "the leader has more waiting than it can handle: try again later";
@@ -83,6 +89,7 @@ public final class ManagerRuntime implements AutoCloseable {
     private final Map<NodeSession, Opened> opened = new ConcurrentHashMap<>();
     private final ExecutorService blockingWork = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("leader-", 0).factory());
+    private final NodeLog nodeLog = new NodeLog(LOG);
     private final Histogram transactions = new Histogram();
     private volatile long leadingTerm;
     private volatile Deadline busy = Deadline.after(Duration.ZERO);
@@ -216,7 +223,7 @@ public final class ManagerRuntime implements AutoCloseable {
         try {
             content = Codec.BINARY.readLimited(message, Upward.class);
         } catch (Codec.Malformed malformed) {
-            LOG.log(WARNING, () -> "message refused node=%s reason=%s".formatted(node, malformed.getMessage()));
+            nodeLog.log(WARNING, "message refused node=" + node, () -> "reason=" + malformed.getMessage());
             from.close("a message cannot be read: do all nodes run the same version?");
             return;
         }
@@ -250,7 +257,13 @@ public final class ManagerRuntime implements AutoCloseable {
                         "a container's names on a network may have at most %d KiB"
                                 .formatted(ATTACHMENT_BYTES_MAX >> 10))));
             case Upward.Hosts hosts -> runRequest(from, node, () -> attachContainer(from, node, hosts));
-            case Upward.Drops(List<Id<Guest>> guests) -> runRequest(from, node, () -> detachContainers(node, guests));
+            case Upward.Drops(List<Id<Guest>> guests) -> {
+                List<Id<Guest>> some = guests.stream()
+                        .filter(guest -> guest.value().length() <= ID_CHARACTERS_MAX)
+                        .limit(DROPS_MAX)
+                        .toList();
+                runRequest(from, node, () -> detachContainers(node, some));
+            }
             case Upward.OfImages(NodeWord word) -> {
                 if (!sharing.received(node, session.session(), word)) {
                     from.close(OVERLOADED);
@@ -371,7 +384,7 @@ public final class ManagerRuntime implements AutoCloseable {
     private void carryOutAndRelease(NodeSession from, Command command) {
         try {
             Answer answer = ask(command, PATIENCE);
-            LOG.log(INFO, () -> "node is leaving or shutting down command=%s answer=%s".formatted(command, answer));
+            nodeLog.log(INFO, "node is leaving or shutting down command=" + command, () -> "answer=" + answer);
             if (command instanceof Command.FarewellNode(Id<Node> gone)
                     && state.view().nodes().find(gone).filter(Node::isManager).isEmpty()) {
                 // The node leaves the log only when it is released: its own removal may need its vote.
@@ -420,7 +433,7 @@ public final class ManagerRuntime implements AutoCloseable {
                 if (asker != null) {
                     boolean _ = asker.offer(answer);
                 } else if (!(answer instanceof Answer.Done)) {
-                    LOG.log(WARNING, () -> "internal request refused answer=" + answer);
+                    nodeLog.log(WARNING, "internal request refused", () -> "answer=" + answer);
                 }
             }
             case ManagerEffect.Assign(Id<Node> _, String session, Assignments assignments) -> {

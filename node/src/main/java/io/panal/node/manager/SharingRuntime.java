@@ -3,6 +3,7 @@ package io.panal.node.manager;
 import static java.lang.System.Logger.Level.WARNING;
 
 import io.panal.consensus.actor.ActorLoop;
+import io.panal.consensus.link.NodeLog;
 import io.panal.consensus.link.NodeSession;
 import io.panal.core.agent.Downward;
 import io.panal.core.codec.Codec;
@@ -27,6 +28,7 @@ final class SharingRuntime implements AutoCloseable {
     private final Function<String, Optional<NodeSession>> sessions;
     private final ActorLoop<SharingEvent, SharingEffect> loop;
     private final Runnable unwatch;
+    private final NodeLog nodeLog = new NodeLog(LOG);
 
     /// @param sessions finds an open session by its name
     SharingRuntime(ClusterState state, Function<String, Optional<NodeSession>> sessions, Consumer<String> broken) {
@@ -50,7 +52,7 @@ final class SharingRuntime implements AutoCloseable {
     boolean received(Id<Node> node, String session, NodeWord word) throws InterruptedException {
         int bytes = Codec.BINARY.write(word).length;
         if (bytes > MESSAGE_BYTES_MAX) {
-            LOG.log(WARNING, () -> "message about images refused, too long node=" + node);
+            nodeLog.log(WARNING, "message about images refused, too long node=" + node, () -> "bytes=" + bytes);
             return true;
         }
         return loop.offer(

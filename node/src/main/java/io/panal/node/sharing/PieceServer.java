@@ -5,6 +5,7 @@ import static java.lang.System.Logger.Level.WARNING;
 
 import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.NodeName;
+import io.panal.consensus.link.NodeLog;
 import io.panal.containers.store.ImageStore;
 import io.panal.core.sharing.Sharing;
 import io.panal.images.registry.RegistryServer;
@@ -44,6 +45,7 @@ final class PieceServer implements AutoCloseable {
     private final Supplier<Optional<RegistryServer>> registry;
     private final SSLSocketFactory sockets;
     private final FetchPermits permits = new FetchPermits();
+    private final NodeLog nodeLog = new NodeLog(LOG);
     /// By node and not by address, because containers have their node's address.
     private final Budget nodes = new Budget(2 * Budget.memoryBytes() / (3 * HANDSHAKE_BYTES));
     private final Acceptor acceptor;
@@ -114,9 +116,7 @@ final class PieceServer implements AutoCloseable {
         SharingProtocol.Question question =
                 SharingProtocol.Question.read(new DataInputStream(new BufferedInputStream(socket.getInputStream())));
         if (!permits.take(peer.nodeId(), question.piece(), PERMIT_PATIENCE)) {
-            LOG.log(
-                    WARNING,
-                    () -> "refused to send part of an image node=%s piece=%.80s".formatted(peer, question.piece()));
+            nodeLog.log(WARNING, "refused to send part of an image node=" + peer, () -> "piece=" + question.piece());
             SharingProtocol.refuse(out, "the leader has not allowed node %s to fetch it".formatted(peer.nodeId()));
             return;
         }

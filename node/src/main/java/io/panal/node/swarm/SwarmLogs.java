@@ -26,8 +26,8 @@ public final class SwarmLogs implements TaskLogs {
     static final String KIND = "log";
     private static final System.Logger LOG = System.getLogger(SwarmLogs.class.getName());
     private static final int HEAD_BYTES = 1 + Long.BYTES + Integer.BYTES;
-    /// Longer lines are stored in parts of 16 KiB.
-    private static final int LINE_BYTES_MAX = 1 << 20;
+    /// Longer lines are stored in parts of 16 KiB. Each task's reader holds a line while the client is slow.
+    private static final int LINE_BYTES_MAX = 64 << 10;
     /// The last second of the year 9999.
     private static final long LAST_SECOND = 253_402_300_799L;
     private static final Duration LOOK_AGAIN = Duration.ofMillis(200);

@@ -20,9 +20,11 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
+import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -141,6 +143,29 @@ class ManagerRuntimeTest {
         say(new Upward.Drops(Collections.nCopies(300_000, new Id<>("a"))));
 
         assertThat(session.closed).singleElement().asString().contains("cannot be read");
+    }
+
+    @Test
+    void aMessageWithAVeryLongTextIsNotRead() {
+        say(new Upward.Drops(List.of(new Id<>("a".repeat(2 << 20)))));
+
+        assertThat(session.closed).singleElement().asString().contains("cannot be read");
+    }
+
+    @Test
+    void aNodeNeitherFillsNorForgesTheLog() {
+        List<String> lines = new ArrayList<>();
+        Logger logger = Logger.getLogger(ManagerRuntime.class.getName());
+        logger.setFilter(line -> !lines.add(line.getMessage()));
+        try {
+            for (int i = 0; i < 3; i++) {
+                runtime.received(session, Codec.BINARY.write(Map.of("marker\n".repeat(5000) + i, Map.of())));
+            }
+        } finally {
+            logger.setFilter(null);
+        }
+
+        assertThat(lines).singleElement().asString().hasSizeLessThan(600).contains("marker?marker");
     }
 
     @Test

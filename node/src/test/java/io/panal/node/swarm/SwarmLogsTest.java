@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class SwarmLogsTest {
     /// Only an `IOException` makes `docker service logs` say that its output is incomplete.
     @ParameterizedTest(name = "{0} bytes, second {1}")
-    @CsvSource({"9, 0", "2000000, 0", "20, 9223372036854775807", "20, -9223372036854775807"})
+    @CsvSource({"9, 0", "100000, 0", "20, 9223372036854775807", "20, -9223372036854775807"})
     void aMalformedLineFailsTheLog(int bytes, long second) {
         ByteBuffer line = ByteBuffer.allocate(bytes).putLong(1, second);
 

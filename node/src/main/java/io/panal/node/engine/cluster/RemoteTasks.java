@@ -24,6 +24,8 @@ import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -43,6 +45,7 @@ public final class RemoteTasks {
     private final ContainerLookup containers;
     private final Swarm swarm;
     private final NodeEngines engines;
+    private final Map<Id<Node>, ReentrantLock> turns = new ConcurrentHashMap<>();
     /// The commands that were created through this manager.
     private final Map<String, Command> commands = new LinkedHashMap<>() {
         @Override
@@ -193,15 +196,11 @@ public final class RemoteTasks {
         String action = exchange.path().substring(exchange.path().lastIndexOf('/') + 1);
         try (var response = new ParsedResponse(() -> receive(stream), exchange.method())) {
             var answer = new RelayedAnswer(response, action);
-            answer.check();
+            Optional<byte[]> json = checked(answer, there);
             if (answer.isDuplex()) {
                 relayStreams(exchange, answer, stream, there.node());
-            } else if (action.equals("exec")) {
-                String id = answer.naming("[0-9a-f]{64}").path("Id").asString();
-                remember(id, there.node());
-                exchange.respondJson(201, ascii("{\"Id\":\"%s\"}\n".formatted(id)));
-            } else if (action.equals("json") && !there.container().isEmpty()) {
-                exchange.respondJson(200, (answer.naming(there.container()) + "\n").getBytes(StandardCharsets.UTF_8));
+            } else if (json.isPresent()) {
+                exchange.respondJson(response.status(), json.get());
             } else {
                 answer.pass(exchange);
             }
@@ -210,6 +209,32 @@ public final class RemoteTasks {
             throw passed;
         } catch (IOException broken) {
             throw new HttpRefusal(503, noteBreak(exchange, there.node(), broken));
+        }
+    }
+
+    /// Checks one answer of a node at a time, because parsing takes many times its size.
+    ///
+    /// @return the body for the client, if the answer names an object
+    private Optional<byte[]> checked(RelayedAnswer answer, Destination there) throws IOException {
+        ReentrantLock turn = turns.computeIfAbsent(there.node(), _ -> new ReentrantLock());
+        try {
+            turn.lockInterruptibly();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("context canceled");
+        }
+        try {
+            answer.check();
+            if (answer.action().equals("exec")) {
+                String id = answer.naming("[0-9a-f]{64}").path("Id").asString();
+                remember(id, there.node());
+                return Optional.of(ascii("{\"Id\":\"%s\"}\n".formatted(id)));
+            }
+            return answer.action().equals("json") && !there.container().isEmpty()
+                    ? Optional.of((answer.naming(there.container()) + "\n").getBytes(StandardCharsets.UTF_8))
+                    : Optional.empty();
+        } finally {
+            turn.unlock();
         }
     }
 
