@@ -79,7 +79,8 @@ final class SharingProtocol {
     /// @return number of bytes that follow
     static long readLength(DataInputStream in) throws IOException {
         if (in.readByte() != GIVEN) {
-            throw new IOException(in.readUTF());
+            // The reason goes to the log, and the other node may be compromised.
+            throw new IOException("%.500s".formatted(in.readUTF()).replaceAll("\\p{Cc}", "?"));
         }
         return in.readLong();
     }
