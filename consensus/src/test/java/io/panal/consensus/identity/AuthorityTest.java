@@ -5,14 +5,20 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.panal.kernel.crypto.Pem;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.security.GeneralSecurityException;
+import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.security.spec.ECGenParameterSpec;
+import java.security.spec.RSAKeyGenParameterSpec;
+import java.security.spec.RSAPrivateKeySpec;
+import java.security.spec.RSAPublicKeySpec;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -76,13 +82,7 @@ class AuthorityTest {
     })
     void keysThatTakeLongToCheckAreNotTaken(String kind, String size, String signature, boolean isTaken)
             throws Exception {
-        var generator = KeyPairGenerator.getInstance(kind);
-        if (kind.equals("EC")) {
-            generator.initialize(new ECGenParameterSpec(size));
-        } else {
-            generator.initialize(Integer.parseInt(size));
-        }
-        KeyPair key = generator.generateKeyPair();
+        KeyPair key = kind.equals("EC") ? ecKey(size) : rsaKey(Integer.parseInt(size));
         var signer = new JcaContentSignerBuilder(signature).build(key.getPrivate());
         byte[] request = new JcaPKCS10CertificationRequestBuilder(new X500Name("CN=x"), key.getPublic())
                 .build(signer)
@@ -90,6 +90,30 @@ class AuthorityTest {
 
         assertThat(SigningRequest.read(Pem.text("CERTIFICATE REQUEST", request)).isPresent())
                 .isEqualTo(isTaken);
+    }
+
+    private static KeyPair ecKey(String curve) throws GeneralSecurityException {
+        var generator = KeyPairGenerator.getInstance("EC");
+        generator.initialize(new ECGenParameterSpec(curve));
+        return generator.generateKeyPair();
+    }
+
+    /// Made of eight primes, because the search for two large ones can take a minute.
+    private static KeyPair rsaKey(int bits) throws GeneralSecurityException {
+        BigInteger prime = BigInteger.valueOf(255).shiftLeft(bits / 8 - 8);
+        BigInteger modulus = BigInteger.ONE;
+        BigInteger totient = BigInteger.ONE;
+        for (int i = 0; i < 8; i++) {
+            prime = prime.nextProbablePrime();
+            modulus = modulus.multiply(prime);
+            totient = totient.multiply(prime.subtract(BigInteger.ONE));
+        }
+        assertThat(modulus.bitLength()).isEqualTo(bits);
+        BigInteger exponent = RSAKeyGenParameterSpec.F4;
+        var keys = KeyFactory.getInstance("RSA");
+        return new KeyPair(
+                keys.generatePublic(new RSAPublicKeySpec(modulus, exponent)),
+                keys.generatePrivate(new RSAPrivateKeySpec(modulus, exponent.modInverse(totient))));
     }
 
     @Test

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.SplittableRandom;
+import java.util.stream.StreamSupport;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -127,32 +128,45 @@ class DerivedTest {
                     .filter(task -> task.origin().revision().equals(revision))
                     .toList();
             assertThat(view.loads().isUsed(revision)).isEqualTo(!made.isEmpty());
-            assertThat(view.failuresOf(revision))
-                    .containsExactlyElementsOf(made.stream()
+            same(
+                    view.failuresOf(revision),
+                    made.stream()
                             .filter(task -> task.status().state() == TaskState.FAILED)
                             .toList());
         }
-        assertThat(view.tasksWaiting(List.of()))
-                .containsExactlyElementsOf(all.stream()
+        same(
+                view.tasksWaiting(List.of()),
+                all.stream()
                         .filter(task -> task.isWanted() && !task.isAssigned())
                         .toList());
-        assertThat(view.loads().ranking())
-                .containsExactlyElementsOf(view.nodes().all().stream()
+        same(
+                view.loads().ranking(),
+                view.nodes().all().stream()
                         .map(node -> view.loads().of(node.id()))
                         .sorted(Comparator.comparingInt(Load::tasks).thenComparing(Load::node))
                         .toList());
     }
 
+    /// AssertJ's `containsExactly` compares each element with every other, which would take most of this test's
+    /// time.
+    private static <T> void same(Iterable<T> derived, List<T> found) {
+        assertThat(StreamSupport.stream(derived.spliterator(), false).toList()).isEqualTo(found);
+    }
+
     private static void services(Id<Service> service, List<Task> all, View view) {
         List<Task> own =
                 all.stream().filter(task -> task.serviceId().equals(service)).toList();
-        assertThat(view.tasksOf(service)).containsExactlyInAnyOrderElementsOf(own);
+        same(
+                view.tasksOf(service).stream()
+                        .sorted(Comparator.comparing(Task::id))
+                        .toList(),
+                own);
         List<Integer> slots = new ArrayList<>();
         for (int slot = 0; slot < MOST; slot++) {
             int number = slot;
             List<Task> inSlot =
                     own.stream().filter(task -> task.origin().slot() == number).toList();
-            assertThat(view.tasksIn(service, slot, "")).containsExactlyElementsOf(inSlot);
+            same(view.tasksIn(service, slot, ""), inSlot);
             if (inSlot.stream().anyMatch(task -> task.desiredState() != TaskState.REMOVE)) {
                 slots.add(slot);
             }
