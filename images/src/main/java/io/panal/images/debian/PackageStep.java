@@ -7,11 +7,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.PathMatcher;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /// One change that a package's maintainer script would make, or that an image needs.
 sealed interface PackageStep {
@@ -20,6 +22,11 @@ sealed interface PackageStep {
 
     /// Creates a symbolic link, and replaces a file or an empty directory.
     record Link(String at, String to) implements PackageStep {}
+
+    /// Removes files and directories.
+    ///
+    /// @param glob of their paths
+    record Remove(String glob) implements PackageStep {}
 
     /// Creates a directory.
     ///
@@ -60,6 +67,7 @@ sealed interface PackageStep {
         switch (this) {
             case Copy(String from, String to) -> copy(root.resolve(from), root.resolve(to));
             case Link(String at, String to) -> link(root.resolve(at), to);
+            case Remove(String glob) -> remove(root, glob);
             case Directory(String at, String mode) -> directory(root.resolve(at), mode);
             case Owner(String at, int id) -> own(root.resolve(at), id);
             case Text(String at, String content) -> {
@@ -85,6 +93,16 @@ sealed interface PackageStep {
         Files.createDirectories(at.resolveSibling("."));
         Files.deleteIfExists(at);
         Files.createSymbolicLink(at, Path.of(to));
+    }
+
+    private static void remove(Path root, String glob) throws IOException {
+        PathMatcher matcher = root.getFileSystem().getPathMatcher("glob:" + glob);
+        try (Stream<Path> files = Files.walk(root)) {
+            for (Path file :
+                    files.filter(one -> matcher.matches(root.relativize(one))).toList()) {
+                FileTrees.delete(file);
+            }
+        }
     }
 
     private static void directory(Path at, String mode) throws IOException {
@@ -121,6 +139,8 @@ sealed interface PackageStep {
         }
         HostProgram.of(
                         home.resolve("bin/jlink").toString(),
+                        // It ends before the second compiler pays off.
+                        "-J-XX:TieredStopAtLevel=1",
                         "--add-modules",
                         "java.se,jdk.crypto.ec,jdk.unsupported,jdk.zipfs,jdk.localedata,jdk.jdwp.agent,jdk.management.agent,jdk.naming.dns",
                         "--strip-java-debug-attributes",

@@ -118,6 +118,10 @@ final class Recipes {
                 new PackageStep.Directory("var/lib/postgresql/data", "rwxrwxrwx"),
                 new PackageStep.Owner("var/lib/postgresql/data", 999),
                 new PackageStep.Directory("run/postgresql", "trwxrwxrwx"),
+                // The compiler for queries is almost half of the image, which every node unpacks. PostgreSQL
+                // interprets its queries if it finds none.
+                new PackageStep.Remove("usr/lib/postgresql/*/lib/{llvmjit*,bitcode}"),
+                new PackageStep.Remove("usr/lib/*/{libLLVM*,libz3*}"),
                 new PackageStep.Script("usr/local/bin/docker-entrypoint.sh", "postgres.sh")));
         List<String> others = new ArrayList<>(BASE);
         others.addAll(List.of("postgresql-client", "util-linux", "gzip", "xz-utils", "zstd", "libc-l10n"));

@@ -135,11 +135,12 @@ class DebianImagesTest {
                     PGPASSWORD=secret psql -h 127.0.0.1 -U ana -At -c 'SELECT text FROM greetings' shop 2>/dev/null && break
                     sleep 0.2
                 done
+                PGPASSWORD=secret PGOPTIONS='-c jit_above_cost=0' psql -h 127.0.0.1 -U ana -At -c "SELECT 'costly ' || text FROM greetings" shop
                 PGPASSWORD=wrong psql -h 10.9.9.9 -U ana -c 'SELECT 1' shop
                 kill -INT $!; wait $!; echo "ended with $?"
                 """);
         assertThat(said)
-                .contains("running /docker-entrypoint-initdb.d/1.sql", "\nhola\n", "ended with 0")
+                .contains("running /docker-entrypoint-initdb.d/1.sql", "\nhola\n", "\ncostly hola\n", "ended with 0")
                 .contains("password authentication failed for user \"ana\"");
     }
 
