@@ -26,7 +26,8 @@ final class Challenge {
     private static final Map<String, String> GREETINGS = new TreeMap<>(
             Map.of("de", "Hallo, Welt!", "en", "Hello, world!", "es", "¡Hola, mundo!", "fr", "Bonjour, le monde !"));
     private static final Duration PATIENCE = Duration.ofMinutes(4);
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
+    /// Each look starts programs, which take processor time from the tasks that are awaited.
+    private static final Duration LOOK_AGAIN = Duration.ofMillis(500);
 
     private final LabSite site;
     private final Console console;

@@ -11,7 +11,8 @@ import java.util.concurrent.locks.LockSupport;
 /// Switches the lab's machines off and on, without changing the swarm and its services.
 record Power(LabSite site) {
     private static final Duration STANDSTILL = Duration.ofMinutes(1);
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(100);
+    /// Each look costs a TLS handshake on both sides, on processors that the machines need.
+    private static final Duration LOOK_AGAIN = Duration.ofMillis(300);
 
     int stop() throws CommandFailure {
         List<String> running = machines("Running");

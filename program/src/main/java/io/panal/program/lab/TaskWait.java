@@ -9,7 +9,8 @@ import java.util.function.Function;
 /// Waits until the wanted number of tasks is running.
 record TaskWait(Function<String[], LabCommands.Ran> docker) {
     private static final Duration STANDSTILL = Duration.ofMinutes(2);
-    private static final Duration LOOK_AGAIN = Duration.ofMillis(100);
+    /// Each look costs a TLS handshake on both sides, on processors that the machines need.
+    private static final Duration LOOK_AGAIN = Duration.ofMillis(300);
 
     /// @throws CommandFailure if no further task runs for two minutes; the message says what delays the tasks
     void await(String service, int tasks) throws CommandFailure {
