@@ -59,7 +59,7 @@ done
 zip -q -d "$home/lib/proto-google-common-protos.jar" 'com/google/a*' 'com/google/c*' 'com/google/g*' 'com/google/l*' 'com/google/s*' \
     'com/google/t*' >/dev/null || fail "cannot rewrite Google's common messages"
 
-"$jdk/bin/jlink" --output "$home/runtime" --strip-java-debug-attributes --no-header-files --no-man-pages --compress zip-9 \
+"$jdk/bin/jlink" -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC --output "$home/runtime" --strip-java-debug-attributes --no-header-files --no-man-pages --compress zip-9 \
     --add-modules java.base,java.logging,java.management,java.naming,java.net.http,java.xml,jdk.management,jdk.unsupported \
     || fail "jlink could not make the Java runtime"
 # Names of its inner functions, for those who debug the virtual machine itself.

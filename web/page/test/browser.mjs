@@ -73,7 +73,8 @@ export async function sees(page, shown) {
             return new RegExp(source, flags).test(rows.map((row) => row.textContent).join('\n'));
         },
         [shown.source, shown.flags],
-        { timeout: 90_000 },
+        // By default the browser would draw a frame for each look, sixty a second.
+        { timeout: 90_000, polling: 100 },
     );
 }
 

@@ -41,6 +41,8 @@ class JavaToolsIT {
     private void maven(String... words) {
         Map<String, String> environment = new TreeMap<>(place.byNetwork(MACHINE));
         environment.put("JAVA_HOME", System.getProperty("java.home"));
+        // Maven and the tests that it starts end before the second compiler pays off.
+        environment.put("JAVA_TOOL_OPTIONS", "-XX:TieredStopAtLevel=1 -XX:+UseSerialGC");
         // Its cleanup container needs an image that only the public registry has.
         environment.put("TESTCONTAINERS_RYUK_DISABLED", "true");
         List<String> line = new ArrayList<>(List.of("mvn", "-q", "-B", "-f", backend.toString()));
