@@ -51,7 +51,7 @@
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
                     <!-- These tests mostly wait for daemons, each with its own directory and network. -->
-                    <forkCount>2</forkCount>
+                    <forkCount>3</forkCount>
                 </configuration>
             </plugin>
             <!-- Tests of the installed program, on real machines: after its jars are laid out. -->
