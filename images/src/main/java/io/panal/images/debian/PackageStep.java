@@ -7,13 +7,11 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.PathMatcher;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Objects;
-import java.util.stream.Stream;
 
 /// One change that a package's maintainer script would make, or that an image needs.
 sealed interface PackageStep {
@@ -67,7 +65,7 @@ sealed interface PackageStep {
         switch (this) {
             case Copy(String from, String to) -> copy(root.resolve(from), root.resolve(to));
             case Link(String at, String to) -> link(root.resolve(at), to);
-            case Remove(String glob) -> remove(root, glob);
+            case Remove(String glob) -> RootDirectory.remove(root, glob);
             case Directory(String at, String mode) -> directory(root.resolve(at), mode);
             case Owner(String at, int id) -> own(root.resolve(at), id);
             case Text(String at, String content) -> {
@@ -93,16 +91,6 @@ sealed interface PackageStep {
         Files.createDirectories(at.resolveSibling("."));
         Files.deleteIfExists(at);
         Files.createSymbolicLink(at, Path.of(to));
-    }
-
-    private static void remove(Path root, String glob) throws IOException {
-        PathMatcher matcher = root.getFileSystem().getPathMatcher("glob:" + glob);
-        try (Stream<Path> files = Files.walk(root)) {
-            for (Path file :
-                    files.filter(one -> matcher.matches(root.relativize(one))).toList()) {
-                FileTrees.delete(file);
-            }
-        }
     }
 
     private static void directory(Path at, String mode) throws IOException {

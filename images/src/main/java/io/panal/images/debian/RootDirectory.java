@@ -9,6 +9,7 @@ import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.PathMatcher;
 import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
@@ -80,6 +81,17 @@ final class RootDirectory {
             FileTrees.delete(root.resolve(unwanted));
         }
         keepCopyrightsOnly();
+    }
+
+    /// Removes the files and directories whose paths match.
+    static void remove(Path root, String glob) throws IOException {
+        PathMatcher matcher = root.getFileSystem().getPathMatcher("glob:" + glob);
+        try (Stream<Path> files = Files.walk(root)) {
+            for (Path file :
+                    files.filter(one -> matcher.matches(root.relativize(one))).toList()) {
+                FileTrees.delete(file);
+            }
+        }
     }
 
     /// The latest modification time of the packages' files, in seconds since 1970.
