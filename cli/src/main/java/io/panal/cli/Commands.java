@@ -14,6 +14,7 @@ import io.panal.cli.swarm.SwarmCommands;
 import io.panal.cli.system.InfoCommand;
 import io.panal.cli.system.ShellCompletion;
 import io.panal.cli.system.VersionCommand;
+import io.panal.cli.volume.VolumeCommands;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 final class Commands implements Subcommand.Lookup {
     static final List<String> TITLES = List.of("Swarm Commands", "Commands");
     static final List<List<String>> NAMES = List.of(
-            List.of("config", "node", "secret", "service", "stack", "swarm"),
+            List.of("config", "node", "secret", "service", "stack", "swarm", "volume"),
             List.of(
                     "completion",
                     "container",
@@ -63,6 +64,7 @@ final class Commands implements Subcommand.Lookup {
             case "__complete" -> new ShellCompletion(commandLine).answer();
             case "node" -> NodeCommands.group();
             case "stack" -> StackCommands.group();
+            case "volume" -> VolumeCommands.group();
             case "swarm" -> SwarmCommands.group();
             case "service" -> ServiceCommands.group();
             case "network" -> NetworkCommands.group();

@@ -27,6 +27,7 @@ import io.panal.kernel.time.Stopwatch;
 import io.panal.network.dataplane.Dataplane;
 import io.panal.network.local.LocalNetworks;
 import io.panal.network.local.SwarmAttachments;
+import io.panal.node.backup.VolumeBackups;
 import io.panal.node.configuration.Configuration;
 import io.panal.node.engine.Engine;
 import io.panal.node.engine.system.BuildFacts;
@@ -44,6 +45,8 @@ import io.panal.node.swarm.SwarmEngines;
 import io.panal.node.swarm.SwarmLogs;
 import io.panal.node.swarm.SwarmNetworks;
 import io.panal.node.swarm.SwarmNode;
+import io.panal.node.volumes.VolumeCopies;
+import io.panal.node.volumes.VolumeKeeper;
 import io.panal.node.work.TaskWork;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
@@ -207,18 +210,26 @@ public final class Daemon {
                     options.registries().makesImages()
                             ? new MadeImages(options.directories().data().resolve("made-images"))
                             : Substitutes.NONE);
+            var keeping = new VolumeKeeper.Parts(volumes, containers, shared, images::ensure, new VolumeBackups());
             SwarmNode node = new SwarmNode(new SwarmNode.Host(
                     options.directories().data(),
                     options.directories().run(),
                     VERSION,
                     () -> settings.options().swarm(),
-                    (here, agent) -> new TaskWork(containers, opened.dataplane(), images, here, agent),
+                    (here, agent) -> new TaskWork(
+                            containers,
+                            opened.dataplane(),
+                            images,
+                            new VolumeKeeper(keeping, here.node()),
+                            here,
+                            agent),
                     new NodeStreams(opened.containers(), opened.dataplane(), tasksSocket()),
                     attachments,
                     shared,
                     events,
                     () -> {
                         shared.swarmLeft();
+                        VolumeCopies.thawAll(volumes);
                         removeSwarm(opened, networks);
                     },
                     this::stopAfterFailure));

@@ -22,6 +22,7 @@ final class AgentSeat {
     private final Ether ether;
     private final SimulatedMachine machine;
     private final SimulatedContainers containers;
+    private final SimulatedVolumes volumes;
     private final Supplier<List<ManagerSeat>> managers;
     private Agent agent = new Agent();
     private Optional<Link> link = Optional.empty();
@@ -37,12 +38,15 @@ final class AgentSeat {
             Ether ether,
             SimulatedMachine machine,
             ImageBehaviour images,
+            VolumeLaws laws,
             Supplier<List<ManagerSeat>> managers) {
         this.world = world;
         this.ether = ether;
         this.machine = machine;
         this.managers = managers;
-        this.containers = new SimulatedContainers(world, machine, images, this::hear);
+        this.volumes = new SimulatedVolumes(
+                world, ether, machine, laws, reports -> link.ifPresent(open -> open.up(new Upward.OfVolumes(reports))));
+        this.containers = new SimulatedContainers(world, machine, images, volumes, this::hear);
     }
 
     SimulatedMachine machine() {
@@ -64,6 +68,7 @@ final class AgentSeat {
     }
 
     void die() {
+        volumes.daemonEnded();
         agent = new Agent();
         link.ifPresent(Link::cut);
         link = Optional.empty();
@@ -130,7 +135,10 @@ final class AgentSeat {
             return;
         }
         switch (message) {
-            case Downward.Welcome(String session) -> hear(new AgentEvent.SessionOpened(session));
+            case Downward.Welcome(String session) -> {
+                volumes.sessionOpened();
+                hear(new AgentEvent.SessionOpened(session));
+            }
             case Downward.Orders whole -> ordered(whole.session(), by.heard().heard(whole));
             case Downward.Changes news -> ordered(news.session(), by.heard().heard(news));
             case Downward.Released _, Downward.Hosted _, Downward.OfImages _ -> {}
@@ -139,6 +147,7 @@ final class AgentSeat {
 
     private void ordered(String session, Assignments assignments) {
         period = assignments.heartbeat();
+        volumes.ordered(assignments.volumes());
         hear(new AgentEvent.Ordered(session, assignments));
         follow(assignments.trust());
     }

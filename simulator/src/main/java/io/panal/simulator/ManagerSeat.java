@@ -186,6 +186,7 @@ final class ManagerSeat {
             case Upward.Hello hello -> greet(link, hello);
             case Upward.Heartbeat _ -> hear(new ManagerEvent.HeartbeatReceived(node, session));
             case Upward.Reports(var reports) -> hear(new ManagerEvent.Reported(node, session, reports));
+            case Upward.OfVolumes(var reports) -> hear(new ManagerEvent.VolumesReported(node, session, reports));
             case Upward.Connected(long generation) -> hear(new ManagerEvent.Connected(node, session, generation));
             case Upward.Hosts word ->
                 ask(

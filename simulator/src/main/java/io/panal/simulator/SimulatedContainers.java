@@ -32,6 +32,7 @@ final class SimulatedContainers {
     private final World world;
     private final SimulatedMachine machine;
     private final ImageBehaviour images;
+    private final SimulatedVolumes volumes;
     private final Consumer<AgentEvent> told;
     private final Map<Id<Task>, Container> containers = new TreeMap<>();
     private final TreeSet<Id<Task>> started = new TreeSet<>();
@@ -66,10 +67,16 @@ final class SimulatedContainers {
     }
 
     /// @param told gets the results of the work
-    SimulatedContainers(World world, SimulatedMachine machine, ImageBehaviour images, Consumer<AgentEvent> told) {
+    SimulatedContainers(
+            World world,
+            SimulatedMachine machine,
+            ImageBehaviour images,
+            SimulatedVolumes volumes,
+            Consumer<AgentEvent> told) {
         this.world = world;
         this.machine = machine;
         this.images = images;
+        this.volumes = volumes;
         this.told = told;
     }
 
@@ -96,6 +103,7 @@ final class SimulatedContainers {
 
     /// The machine loses its power.
     void losePower() {
+        containers.keySet().forEach(volumes::ended);
         kernel = NetworkOrders.NONE;
         containers.replaceAll((_, own) -> own.isRunning() ? own.in(Condition.EXITED, 0, POWER_LOST) : own);
     }
@@ -109,6 +117,7 @@ final class SimulatedContainers {
         Container own = containers.get(task);
         if (own != null && own.isRunning()) {
             containers.put(task, own.in(Condition.EXITED, 0, code));
+            volumes.ended(task);
             tell(new AgentEvent.Exited(task, code));
         }
     }
@@ -176,7 +185,7 @@ final class SimulatedContainers {
     private void prepare(Assignment order) {
         Id<Task> task = order.task();
         String image = order.spec().containerSpec().map(ContainerSpec::image).orElse("");
-        Optional<String> refusal = images.refusalOf(image);
+        Optional<String> refusal = images.refusalOf(image).or(() -> volumes.refusal(order));
         if (refusal.isPresent()) {
             tell(new AgentEvent.Failed(task, refusal.get()));
             return;
@@ -195,9 +204,15 @@ final class SimulatedContainers {
             tell(new AgentEvent.Failed(task, "No such container: " + task));
             return;
         }
+        Optional<String> refusal = volumes.refusal(own.order());
+        if (refusal.isPresent()) {
+            tell(new AgentEvent.Failed(task, refusal.get()));
+            return;
+        }
         if (!started.add(task)) {
             throw new BrokenLaw("a task runs once: task %s is started again on %s".formatted(task, machine));
         }
+        volumes.started(own.order());
         pids++;
         Optional<ImageBehaviour.Fate.Checked> health = images.healthOf(own.image());
         containers.put(task, own.in(health.isPresent() ? Condition.WARMING : Condition.RUNNING, pids, 0));

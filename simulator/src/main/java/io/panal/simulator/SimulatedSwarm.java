@@ -33,6 +33,7 @@ public final class SimulatedSwarm {
     private final List<ManagerSeat> managers = new ArrayList<>();
     private final List<AgentSeat> agents = new ArrayList<>();
     private final Acknowledged acknowledged = new Acknowledged();
+    private final VolumeLaws volumeLaws = new VolumeLaws();
 
     private SimulatedSwarm(World world, Ether ether, Log log) {
         this.world = world;
@@ -86,7 +87,7 @@ public final class SimulatedSwarm {
             if (isManager && i > 0) {
                 seat(machine);
             }
-            agents.add(new AgentSeat(world, ether, machine, images, () -> managers));
+            agents.add(new AgentSeat(world, ether, machine, images, volumeLaws, () -> managers));
             agents.getLast().rise();
         }
         managers.forEach(seat -> new Kernels(this, seat).ask());
@@ -222,6 +223,10 @@ public final class SimulatedSwarm {
     public void heal() {
         ether.heal();
         world.stir();
+    }
+
+    VolumeLaws volumeLaws() {
+        return volumeLaws;
     }
 
     Ether ether() {

@@ -362,8 +362,9 @@ class LawsTest {
     @Test
     void aContainerThatIsMadeOrStartedTwiceIsTold() {
         Task web = task("web");
-        SimulatedContainers containers = new SimulatedContainers(
-                world, swarm.machine("docker-swarm-worker-1").orElseThrow(), swarm.images(), _ -> {});
+        SimulatedMachine host = swarm.machine("docker-swarm-worker-1").orElseThrow();
+        var volumes = new SimulatedVolumes(world, swarm.ether(), host, new VolumeLaws(), _ -> {});
+        var containers = new SimulatedContainers(world, host, swarm.images(), volumes, _ -> {});
         AgentEffect prepare = new AgentEffect.Prepare(assignment(web));
         AgentEffect start = new AgentEffect.Start(web.id(), "");
         containers.perform(prepare);

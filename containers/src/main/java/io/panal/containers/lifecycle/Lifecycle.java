@@ -141,6 +141,7 @@ final class Lifecycle {
     /// @return the process id
     private int create(TrackedContainer container) throws IOException {
         supervisor.connect(container.view());
+        VolumeMounts.refuseFrozen(container.plan());
         mountVolumes(container);
         SharedNamespaces.enter(container.plan(), settings, this::pid);
         devices.give(container.plan());

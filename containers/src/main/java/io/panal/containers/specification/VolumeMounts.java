@@ -10,6 +10,7 @@ import io.panal.kernel.system.HostMounts;
 import io.panal.kernel.system.NetworkNamespace;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.List;
@@ -54,6 +55,19 @@ public final class VolumeMounts {
                 .filter(MountPlan.Volume.class::isInstance)
                 .map(MountPlan.Volume.class::cast)
                 .toList();
+    }
+
+    /// @throws ContainersException if a volume of the container is leaving this node, so that writes would be lost
+    public static void refuseFrozen(ContainerPlan plan) throws ContainersException {
+        for (MountPlan.Volume volume : volumes(plan)) {
+            Path data = Path.of(volume.source());
+            if (Files.exists(Volumes.frozenMark(data))) {
+                throw new ContainersException(
+                        ContainersException.Reason.CONFLICT,
+                        "volume %s is being moved or replaced: `panal volume ls` on a manager shows where it is"
+                                .formatted(Volumes.nameOf(data)));
+            }
+        }
     }
 
     /// Mounts what a container needs, before it starts or when a new daemon adopts it.
@@ -117,6 +131,7 @@ public final class VolumeMounts {
 
     /// Runs work on the files of a container with its volumes mounted, whether the container runs or not.
     public <T> T during(Container container, NetworkNamespace.Work<T> work) throws IOException {
+        refuseFrozen(container.plan());
         var user = new Object();
         List<MountPlan.Volume> volumes = volumes(container.plan());
         if (!container.state().isRunning()

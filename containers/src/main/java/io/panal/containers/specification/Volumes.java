@@ -261,6 +261,34 @@ public final class Volumes {
         Subvolumes.delete(folder);
     }
 
+    /// While this file exists, no container starts with the volume whose directory is `data`.
+    public static Path frozenMark(Path data) {
+        return data.resolveSibling("frozen");
+    }
+
+    /// The parent of all volumes. Names in it that begin with a dot belong to no volume.
+    public Path root() {
+        return root;
+    }
+
+    /// Gives a volume another name, which no volume has.
+    public synchronized void rename(String name, String next) throws IOException {
+        DurableFile.rename(root.resolve(name), root.resolve(next));
+    }
+
+    /// Makes a directory of the same file system a volume. Its files are in its subdirectory `_data`.
+    ///
+    /// @throws IOException also if a volume has the name
+    public synchronized void install(Path folder, String name, Map<String, String> labels) throws IOException {
+        new DurableFile(folder.resolve(ABOUT))
+                .write(Codec.JSON.write(new About(Instant.now(), new TreeMap<>(labels), Map.of())));
+        if (find(name).isEmpty()) {
+            // What is left of a volume whose files somebody has deleted.
+            remove(name);
+        }
+        DurableFile.rename(folder, root.resolve(name));
+    }
+
     /// Name of the volume whose directory is `data`.
     public static String nameOf(Path data) {
         Path folder = data.getParent();

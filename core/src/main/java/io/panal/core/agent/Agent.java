@@ -26,6 +26,9 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
     private final SteadyTime time = new SteadyTime();
     private final News news = new News();
     private final List<AgentEffect> effects = new ArrayList<>();
+    /// Tasks that are ready to start when others have stopped.
+    private final TreeSet<Id<Task>> awaitingVolumes = new TreeSet<>();
+
     private String session = "";
     private long generation;
     private boolean hasOrders;
@@ -65,6 +68,12 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
             case AgentEvent.Failed(Id<Task> id, String why) -> fail(id, why, now);
             case AgentEvent.Removed(Id<Task> id) -> forget(id, now);
             case AgentEvent.ClockJumped _, AgentEvent.Woken _ -> {}
+        }
+        for (Id<Task> id : List.copyOf(awaitingVolumes)) {
+            awaitingVolumes.remove(id);
+            if (tasks.containsKey(id)) {
+                update(id, local(id), now);
+            }
         }
         tell(now);
         return List.copyOf(effects);
@@ -117,6 +126,11 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
             effects.add(new AgentEffect.Connect(session, generation, network));
         }
         TreeSet<Id<Task>> unnamed = new TreeSet<>(tasks.keySet());
+        if (!orders.volumes().isEmpty()) {
+            // Whether a task may start depends on the new orders of the others.
+            tasks.replaceAll((_, task) -> task.unordered());
+            orders.tasks().forEach(order -> tasks.computeIfPresent(order.task(), (_, task) -> task.ordered(order)));
+        }
         for (Assignment order : orders.tasks()) {
             unnamed.remove(order.task());
             update(order.task(), local(order.task()).ordered(order), now);
@@ -241,6 +255,10 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
             }
             case PREPARED -> {
                 if (order.desired().compareTo(TaskState.RUNNING) < 0) {
+                    yield task.told(now, TaskState.READY, "prepared", "", 0);
+                }
+                if (VolumeTurns.mustWait(order, tasks.values())) {
+                    awaitingVolumes.add(id);
                     yield task.told(now, TaskState.READY, "prepared", "", 0);
                 }
                 effects.add(new AgentEffect.Start(id, task.containerId()));

@@ -1,6 +1,7 @@
 package io.panal.core.agent;
 
 import io.panal.core.model.Id;
+import io.panal.core.model.Node;
 import io.panal.core.model.PortConfig;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceExtensions;
@@ -8,6 +9,7 @@ import io.panal.core.model.Task;
 import io.panal.core.model.TaskExtensions;
 import io.panal.core.model.TaskSpec;
 import io.panal.core.model.TaskState;
+import io.panal.core.model.TaskTemplate;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,6 +25,7 @@ import java.util.Optional;
 /// @param onHost whether the container uses the node's own network instead of a network namespace
 /// @param files secrets and configs by id, base 64
 /// @param registryAuth base 64, as the client sent it; empty if none
+/// @param volumes the pinned volumes that it mounts; the same orders give them to the node
 public record Assignment(
         Id<Task> task,
         int slot,
@@ -35,10 +38,12 @@ public record Assignment(
         boolean onIngress,
         boolean onHost,
         Map<String, String> files,
-        String registryAuth) {
+        String registryAuth,
+        List<Claim> volumes) {
     public Assignment {
         hostPorts = List.copyOf(hostPorts);
         attachments = List.copyOf(attachments);
+        volumes = List.copyOf(volumes);
     }
 
     /// A task without settings beyond Docker's specification.
@@ -66,7 +71,8 @@ public record Assignment(
                 onIngress,
                 onHost,
                 files,
-                registryAuth);
+                registryAuth,
+                List.of());
     }
 
     /// The same task with these published ports of the node.
@@ -83,7 +89,8 @@ public record Assignment(
                 onIngress,
                 onHost,
                 files,
-                registryAuth);
+                registryAuth,
+                volumes);
     }
 
     /// The same task with hooks whose images the node has pulled, under the names in its store.
@@ -100,8 +107,22 @@ public record Assignment(
                 onIngress,
                 onHost,
                 files,
-                registryAuth);
+                registryAuth,
+                volumes);
     }
+
+    /// The task as its name and its placeholders see it.
+    public TaskTemplate.Subject subject(Id<Node> node) {
+        return new TaskTemplate.Subject(
+                service.id(), service.name(), task, slot <= 0 ? node.value() : Integer.toString(slot));
+    }
+
+    public TaskTemplate template(Id<Node> node, Node.Description description) {
+        return new TaskTemplate(subject(node), service.labels(), node, description);
+    }
+
+    /// A task's use of a pinned volume.
+    public record Claim(String name, boolean isWritable) {}
 
     /// @param labels the service's labels, not its containers'
     public record ServiceIdentity(Id<Service> id, String name, Map<String, String> labels) {}

@@ -9,6 +9,7 @@ import java.util.List;
 /// @param generation increases with each set of a session; the agent ignores older sets
 /// @param tasks every task for the node, including those to stop, in the order of their ids; the agent removes
 ///     containers of Panal's tasks that are not in this list
+/// @param volumes in the order of their keys
 /// @param network the wanted configuration of the node's kernel
 /// @param managers the managers' addresses, host:port
 /// @param heartbeat how often the node must send a heartbeat
@@ -17,6 +18,7 @@ import java.util.List;
 public record Assignments(
         long generation,
         List<Assignment> tasks,
+        List<VolumeOrder> volumes,
         NetworkOrders network,
         List<String> managers,
         Duration heartbeat,
@@ -24,6 +26,7 @@ public record Assignments(
         Trust trust) {
     public Assignments {
         tasks = List.copyOf(tasks);
+        volumes = List.copyOf(volumes);
         managers = List.copyOf(managers);
     }
 

@@ -1,6 +1,7 @@
 package io.panal.core.agent;
 
 import io.panal.core.model.ContainerSpec;
+import io.panal.core.model.TaskTemplate;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;

@@ -101,6 +101,14 @@ record LocalTask(
                 .told(now, TaskState.STARTING, "starting", "", 0);
     }
 
+    /// Whether its program runs, or is about to.
+    boolean hasProcess() {
+        return switch (phase) {
+            case STARTING, WARMING, RUNNING, UNHEALTHY, STOPPING, CONDEMNED -> true;
+            case NOTHING, PREPARING, PREPARED, ENDED, REMOVING -> false;
+        };
+    }
+
     boolean isOver() {
         return status.filter(last -> last.state().isTerminal()).isPresent();
     }

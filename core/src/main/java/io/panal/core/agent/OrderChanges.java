@@ -19,12 +19,14 @@ import java.util.function.Function;
 /// Only the connection from the leader to the node uses this record. Both ends have the complete orders.
 ///
 /// @param since the generation of the orders to which the changes apply
-/// @param rest the new orders without tasks and known networks, and without the endpoints and services of overlays
+/// @param rest the new orders without tasks, volumes and known networks, and without the endpoints and services of
+///   overlays
 /// @param overlays the changed overlays
 public record OrderChanges(
         long since,
         Assignments rest,
         Difference<Assignment, Id<Task>> tasks,
+        Difference<VolumeOrder, String> volumes,
         Difference<Network, Id<Network>> known,
         List<Members> overlays) {
     public OrderChanges {
@@ -54,8 +56,9 @@ public record OrderChanges(
         }
         return new OrderChanges(
                 former.generation(),
-                with(next, List.of(), List.of(), OrderChanges::bare),
+                with(next, List.of(), List.of(), List.of(), OrderChanges::bare),
                 Difference.between(former.tasks(), next.tasks(), Assignment::task),
+                Difference.between(former.volumes(), next.volumes(), VolumeOrder::key),
                 Difference.between(former.network().known(), next.network().known(), Network::id),
                 overlays);
     }
@@ -66,15 +69,20 @@ public record OrderChanges(
         Map<Id<Network>, Members> changed = new TreeMap<>();
         overlays.forEach(members -> changed.put(members.network(), members));
         List<Network> networks = known.on(former.network().known(), Network::id);
-        return with(rest, tasks.on(former.tasks(), Assignment::task), networks, overlay -> {
-            Overlay before = carried.getOrDefault(overlay.id(), overlay);
-            Members members = changed.get(overlay.id());
-            return members == null
-                    ? overlay.with(before.peers(), before.services())
-                    : overlay.with(
-                            members.peers().on(before.peers(), Peer::ip),
-                            members.services().on(before.services(), Balanced::id));
-        });
+        return with(
+                rest,
+                tasks.on(former.tasks(), Assignment::task),
+                volumes.on(former.volumes(), VolumeOrder::key),
+                networks,
+                overlay -> {
+                    Overlay before = carried.getOrDefault(overlay.id(), overlay);
+                    Members members = changed.get(overlay.id());
+                    return members == null
+                            ? overlay.with(before.peers(), before.services())
+                            : overlay.with(
+                                    members.peers().on(before.peers(), Peer::ip),
+                                    members.services().on(before.services(), Balanced::id));
+                });
     }
 
     private static Map<Id<Network>, Overlay> overlays(Assignments orders) {
@@ -88,11 +96,16 @@ public record OrderChanges(
     }
 
     private static Assignments with(
-            Assignments orders, List<Assignment> tasks, List<Network> known, Function<Overlay, Overlay> overlays) {
+            Assignments orders,
+            List<Assignment> tasks,
+            List<VolumeOrder> volumes,
+            List<Network> known,
+            Function<Overlay, Overlay> overlays) {
         NetworkOrders network = orders.network();
         return new Assignments(
                 orders.generation(),
                 tasks,
+                volumes,
                 new NetworkOrders(
                         network.nodeAddress(),
                         network.dataPathPort(),

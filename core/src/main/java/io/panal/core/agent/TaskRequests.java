@@ -10,6 +10,7 @@ import io.panal.core.model.Node;
 import io.panal.core.model.PortConfig;
 import io.panal.core.model.ServiceExtensions.Hook;
 import io.panal.core.model.TaskSpec;
+import io.panal.core.model.TaskTemplate;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
@@ -32,7 +33,7 @@ public final class TaskRequests {
     /// @throws IllegalArgumentException for the user, if the task has no container or an unknown placeholder
     public static CreateContainer of(Assignment order, Id<Node> node, Node.Description description) {
         ContainerSpec spec = container(order);
-        var template = new TaskTemplate(order, node, description);
+        var template = order.template(node, description);
         ObjectNode request = JsonNodeFactory.instance
                 .objectNode()
                 .put("Image", spec.image())
@@ -176,7 +177,7 @@ public final class TaskRequests {
         labels.put("com.docker.swarm.service.name", order.service().name());
         labels.put("com.docker.swarm.task", "");
         labels.put("com.docker.swarm.task.id", order.task().value());
-        labels.put("com.docker.swarm.task.name", TaskTemplate.taskName(order, node));
+        labels.put("com.docker.swarm.task.name", order.subject(node).name());
         return labels;
     }
 

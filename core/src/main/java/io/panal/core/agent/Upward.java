@@ -63,6 +63,13 @@ public sealed interface Upward {
     /// A message about images that nodes fetch from each other.
     record OfImages(NodeWord word) implements Upward {}
 
+    /// Follows the first orders of a session, and each change.
+    record OfVolumes(VolumeReports reports) implements Upward {
+        public OfVolumes {
+            Objects.requireNonNull(reports, "a message about volumes needs reports");
+        }
+    }
+
     /// The daemon stops, for example for an upgrade, but its containers continue. The leader waits longer for its
     /// return.
     record Pausing() implements Upward {}

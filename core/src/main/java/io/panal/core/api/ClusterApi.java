@@ -24,7 +24,9 @@ public final class ClusterApi {
     public static boolean isClusters(ApiRequest request) {
         List<String> path = request.segments();
         boolean hosts = path.size() == 2 && path.getFirst().equals("swarm") && HOST_SWARM_CALLS.contains(path.get(1));
-        return (CLUSTER_ROOTS.contains(path.getFirst()) && !hosts) || OwnCalls.isOwn(path);
+        return (CLUSTER_ROOTS.contains(path.getFirst()) && !hosts)
+                || OwnCalls.isOwn(path)
+                || PinnedVolumeCalls.isOwn(path);
     }
 
     /// Whether the request asks for a new object, so that it cannot succeed without a commit.
@@ -55,7 +57,8 @@ public final class ClusterApi {
                 case "secrets" -> SecretCalls.secrets(ask, path);
                 case "configs" -> SecretCalls.configs(ask, path);
                 case "networks" -> ClusterNetworkCalls.handle(ask, path);
-                case "panal" -> OwnCalls.handle(ask, path);
+                case "panal" ->
+                    PinnedVolumeCalls.isOwn(path) ? PinnedVolumeCalls.handle(ask, path) : OwnCalls.handle(ask, path);
                 default -> ask.notMine();
             };
         } catch (ApiRefusal refusal) {

@@ -12,6 +12,7 @@ import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
+import io.panal.core.model.Volume;
 import io.panal.core.store.Batch;
 import io.panal.core.store.Change;
 import io.panal.core.store.Kind;
@@ -115,7 +116,7 @@ public final class ClusterEvents {
     private static Optional<Map<String, String>> told(Stored<?> object, Optional<Stored<?>> old) {
         Map<String, String> told = new TreeMap<>();
         switch (object) {
-            case Cluster _, Revision _, Task _, Guest _ -> {
+            case Cluster _, Revision _, Task _, Guest _, Volume _ -> {
                 return Optional.empty();
             }
             case Node node -> {

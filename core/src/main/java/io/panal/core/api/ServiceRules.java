@@ -1,11 +1,11 @@
 package io.panal.core.api;
 
-import io.panal.core.agent.TaskTemplate;
 import io.panal.core.manager.scheduler.Constraint;
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.PortConfig;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.TaskSpec;
+import io.panal.core.model.TaskTemplate;
 import java.math.BigDecimal;
 import java.time.Duration;
 import java.util.Locale;

@@ -12,10 +12,13 @@ import io.panal.core.model.Secret;
 import io.panal.core.model.Service;
 import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
+import io.panal.core.model.Volume;
+import io.panal.core.model.VolumeUse;
 import io.panal.core.store.Batch;
 import io.panal.core.store.Change;
 import io.panal.core.store.Kind;
 import io.panal.core.store.View;
+import io.panal.core.volume.VolumeClaims;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,6 +26,7 @@ import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// Finds out which nodes' orders a committed batch may change.
 final class Changed {
@@ -34,13 +38,27 @@ final class Changed {
             switch (change) {
                 case Change.Put(Task task) -> collector.moved(before.tasks().find(task.id()), task, after);
                 case Change.Put(Stored<?> object) -> {
+                    if (object instanceof Volume volume
+                            && before.volumes().find(volume.id()).isEmpty()) {
+                        VolumeClaims.mounting(volume, after).forEach(task -> collector.add(task, after));
+                    }
                     formerly(object, before, after, collector);
                     collector.add(object, after);
                 }
                 case Change.Delete(String kind, String id) ->
-                    before.find(kind, id).ifPresent(former -> collector.add(former, before));
+                    before.find(kind, id).ifPresent(former -> {
+                        collector.add(former, before);
+                        if (former instanceof Volume volume) {
+                            VolumeClaims.mounting(volume, before).forEach(task -> collector.add(task, before));
+                        }
+                    });
             }
         }
+        // The end of a backup lets the next one to its repository begin.
+        collector.repositories.stream()
+                .flatMap(repository -> Stream.concat(
+                        before.volumeSavedTo(repository).stream(), after.volumeSavedTo(repository).stream()))
+                .forEach(volume -> volume.nodes().forEach(collector::mark));
         return new Dispatcher.Concern(collector.nodes, collector.networks, collector.services, collector.everyNode);
     }
 
@@ -55,6 +73,7 @@ final class Changed {
         private final Map<Id<Node>, List<Id<Task>>> nodes = new LinkedHashMap<>();
         private final NavigableSet<Id<Network>> networks = new TreeSet<>();
         private final NavigableSet<Id<Service>> services = new TreeSet<>();
+        private final NavigableSet<Id<Secret>> repositories = new TreeSet<>();
         private boolean everyNode;
 
         void add(Stored<?> object, View view) {
@@ -75,7 +94,14 @@ final class Changed {
                     mark(guest.node());
                     networks.add(guest.network());
                 }
+                case Volume volume -> {
+                    volume.nodes().forEach(this::mark);
+                    volume.backups().current().ifPresent(run -> repositories.add(run.repository()));
+                }
                 case Service service -> {
+                    VolumeUse.all(service)
+                            .flatMap(use -> view.volumeNamed(use.name()).stream())
+                            .forEach(volume -> add(volume, view));
                     services.add(service.id());
                     service.endpoint().virtualIps().forEach(vip -> networks.add(vip.networkId()));
                     for (Task task : view.tasksOf(service.id())) {
@@ -99,7 +125,8 @@ final class Changed {
             }
         }
 
-        /// Most changes are a node's own reports of a task's progress. They change its order only if its hooks depend
+        /// Most changes are a node's own reports of a task's progress. They change its order only if its
+        /// hooks depend
         /// on which task ran first.
         private static boolean hasSameOrder(Task former, Task next, View view) {
             return former.isAssigned()

@@ -14,6 +14,7 @@ import io.panal.core.manager.turn.Limits;
 import io.panal.core.manager.turn.Moment;
 import io.panal.core.manager.turn.Names;
 import io.panal.core.manager.turn.Turn;
+import io.panal.core.manager.volumes.VolumeSteps;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Stored;
@@ -57,6 +58,7 @@ final class Leadership {
     private Optional<Underway> underway = Optional.empty();
     private Optional<Instant> doubtful = Optional.empty();
     private final Sweep sweep;
+    private final VolumeSteps volumes = new VolumeSteps();
     private Instant overdue = Instant.EPOCH;
     private boolean postponed;
     private int batchChanges;
@@ -101,6 +103,7 @@ final class Leadership {
         dispatcher.leapt(leap, time.jumps());
         doubtful = doubtful.map(until -> until.plus(leap));
         sweep.beginAnew();
+        volumes.beginAnew();
         overdue = Instant.EPOCH;
     }
 
@@ -139,6 +142,7 @@ final class Leadership {
         if (doubtful.isPresent()) {
             doubtful = Optional.empty();
             sweep.beginAnew();
+            volumes.beginAnew();
             dispatcher.forgetOrders();
         } else {
             dispatcher.forgetTaken();
@@ -190,6 +194,7 @@ final class Leadership {
             overdue = Instant.EPOCH;
             batchChanges = refused.answers().isEmpty() ? batchChanges / 2 : 1;
             sweep.beginAnew();
+            volumes.beginAnew();
         });
     }
 
@@ -223,7 +228,12 @@ final class Leadership {
         } else if (underway.isEmpty()) {
             sweep.advance(view, now, agenda);
             agenda.advanceTo(now);
-            if (!requests.isEmpty() || !dispatcher.isIdle() || !agenda.isIdle() || postponed || !overdue.isAfter(now)) {
+            if (!requests.isEmpty()
+                    || !dispatcher.isIdle()
+                    || !agenda.isIdle()
+                    || postponed
+                    || !overdue.isAfter(now)
+                    || !volumes.wakeAt().isAfter(now)) {
                 turn(members, now, effects);
             }
         }
@@ -243,7 +253,7 @@ final class Leadership {
                 effects.add(new ManagerEffect.Reply(asked.request(), answer));
             }
         }
-        overdue = TurnSteps.run(turn, agenda, dispatcher, secrets);
+        overdue = TurnSteps.run(turn, agenda, dispatcher, secrets, volumes);
         postponed = turn.isPostponed();
         if (turn.draft().isEmpty()) {
             reply(answers, effects);
@@ -266,6 +276,7 @@ final class Leadership {
         } else if (underway.isEmpty()) {
             (agenda.isIdle() && !postponed ? agenda.wakeAt() : Optional.of(Instant.EPOCH)).ifPresent(times::add);
             times.add(sweep.wakeAt());
+            times.add(volumes.wakeAt());
             times.add(dispatcher.overdueAt(view));
         }
         return times.stream().min(Instant::compareTo).map(time::clockAt);

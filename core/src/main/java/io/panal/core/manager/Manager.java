@@ -71,6 +71,8 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
             case HeartbeatReceived(Id<Node> node, String session) -> heartbeatReceived(node, session, now, effects);
             case Reported reported ->
                 leadership.ifPresent(own -> own.dispatcher().reported(reported, own.time(now)));
+            case ManagerEvent.VolumesReported reported ->
+                leadership.ifPresent(own -> own.dispatcher().reported(reported));
             case Connected(Id<Node> node, String session, long generation) ->
                 leadership.ifPresent(own -> own.connected(node, session, generation, now));
             case KernelsAnswered(Map<Id<Node>, Duration> ago) -> leadership.ifPresent(own -> own.answered(ago));

@@ -1,6 +1,7 @@
 package io.panal.core.manager;
 
 import io.panal.core.agent.Report;
+import io.panal.core.agent.VolumeReports;
 import io.panal.core.manager.control.Command;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
@@ -50,6 +51,8 @@ public sealed interface ManagerEvent {
             reports = List.copyOf(reports);
         }
     }
+
+    record VolumesReported(Id<Node> node, String session, VolumeReports reports) implements ManagerEvent {}
 
     /// The node's kernel matches the orders of this generation.
     record Connected(Id<Node> node, String session, long generation) implements ManagerEvent {}

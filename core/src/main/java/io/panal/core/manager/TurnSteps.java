@@ -11,6 +11,7 @@ import io.panal.core.manager.scheduler.Scheduler;
 import io.panal.core.manager.turn.Agenda;
 import io.panal.core.manager.turn.Plan;
 import io.panal.core.manager.turn.Turn;
+import io.panal.core.manager.volumes.VolumeSteps;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Config;
 import io.panal.core.model.Guest;
@@ -22,8 +23,10 @@ import io.panal.core.model.Secret;
 import io.panal.core.model.Service;
 import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
+import io.panal.core.model.Volume;
 import io.panal.core.store.Change;
 import io.panal.core.store.View;
+import io.panal.core.volume.VolumeClaims;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,9 +39,10 @@ final class TurnSteps {
     private TurnSteps() {}
 
     /// @return see [Dispatcher#overdueAt]
-    static Instant run(Turn turn, Agenda agenda, Dispatcher dispatcher, Secrets secrets) {
+    static Instant run(Turn turn, Agenda agenda, Dispatcher dispatcher, Secrets secrets, VolumeSteps volumes) {
         dispatcher.reconcile(turn);
         ClusterControl.endRotation(turn);
+        volumes.reconcile(turn, dispatcher.unclaimed());
         turn.draft().changes().forEach(change -> wake(change, turn.draft().base(), turn.view(), agenda));
         Allocator allocator = new Allocator(turn);
         allocator.networks();
@@ -57,6 +61,7 @@ final class TurnSteps {
             turn.apply(plan);
             plan.askAgain().ifPresent(at -> agenda.askAgain(service, at));
         }
+        volumes.pinRunning(turn, dispatcher.unclaimed());
         Set<Id<Revision>> retried = Retries.due(turn, asked, allocator);
         turn.retry(retried);
         allocator.tasks();
@@ -65,7 +70,7 @@ final class TurnSteps {
         NavigableSet<Id<Task>> held = Dependencies.hold(turn);
         // The rest needs none of the scheduler's changes, so the draft's view need not store them.
         View allocated = turn.view();
-        Scheduler.reconcile(turn, held);
+        Scheduler.reconcile(turn, held, dispatcher.unclaimed());
         if (turn.isPostponed()) {
             retried.forEach(revision ->
                     agenda.askAgain(allocated.revisions().require(revision).serviceId(), turn.now()));
@@ -81,7 +86,7 @@ final class TurnSteps {
                 case Service service -> agenda.note(service.id());
                 case Task task when task.isGlobal() -> agenda.note(task.serviceId());
                 case Task task -> agenda.note(task.serviceId(), task.origin().slot());
-                case Cluster _, Node _, Network _, Revision _, Secret _, Config _, Guest _ -> {}
+                case Cluster _, Node _, Network _, Revision _, Secret _, Config _, Guest _, Volume _ -> {}
             }
         }
     }
@@ -89,6 +94,16 @@ final class TurnSteps {
     /// Wakes the services that a change of an object affects.
     private static void wake(Change change, View before, View after, Agenda agenda) {
         switch (change) {
+            case Change.Put(Volume volume) -> {
+                Optional<Volume> former = before.volumes().find(volume.id());
+                // Most changes are of its size or of a copy's progress.
+                if (former.filter(own ->
+                                own.owner().equals(volume.owner()) && phase(own).equals(phase(volume)))
+                        .isEmpty()) {
+                    former.ifPresent(own -> wake(own, after, agenda));
+                    wake(volume, after, agenda);
+                }
+            }
             case Change.Put(Stored<?> object) -> wake(object, after, agenda);
             case Change.Delete(String kind, String id) ->
                 before.find(kind, id).ifPresent(former -> wake(former, before, agenda));
@@ -111,8 +126,16 @@ final class TurnSteps {
             }
             // The limit of the task history may have changed.
             case Cluster _ -> view.services().all().forEach(service -> agenda.wake(service.id()));
+            case Volume volume -> {
+                VolumeClaims.mounting(volume, view).forEach(task -> wake(task, agenda));
+                view.servicesMounting(volume.name()).forEach(service -> agenda.wake(service.id()));
+            }
             case Secret _, Config _, Guest _ -> {}
         }
+    }
+
+    private static Optional<Volume.Phase> phase(Volume volume) {
+        return volume.transfer().map(Volume.Transfer::phase);
     }
 
     private static void wake(Task task, Agenda agenda) {

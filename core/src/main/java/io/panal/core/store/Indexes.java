@@ -14,10 +14,14 @@ import io.panal.core.model.Task;
 import io.panal.core.model.TaskSpec;
 import io.panal.core.model.TaskState;
 import io.panal.core.model.TaskStatus;
+import io.panal.core.model.Volume;
+import io.panal.core.model.VolumeUse;
 import io.panal.core.store.Table.Index;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The indexes of each kind of object, besides the index by id.
@@ -28,6 +32,8 @@ final class Indexes {
     static final String BY_NETWORK = "network";
     static final String BY_PORT = "port";
     static final String BY_FILE = "file";
+    static final String BY_VOLUME = "volume";
+    static final String BY_TRANSFER = "transfer";
     /// The names of the services whose updates restart a service.
     static final String BY_FOLLOWED = "followed";
     static final String BY_FAILURE = "failure";
@@ -75,6 +81,11 @@ final class Indexes {
                         new Index<>(BY_NETWORK, Indexes::networks),
                         new Index<>(BY_PORT, Indexes::ports),
                         new Index<>(BY_FILE, Indexes::files),
+                        new Index<>(
+                                BY_VOLUME,
+                                service -> VolumeUse.all(service)
+                                        .map(VolumeUse::name)
+                                        .collect(Collectors.toCollection(TreeSet::new))),
                         new Index<>(BY_FOLLOWED, Indexes::followed),
                         new Index<>(BY_STANDING, Indexes::standing))));
         tables.put(
@@ -118,6 +129,25 @@ final class Indexes {
                                         .map(own -> own.network().value())
                                         .toList()),
                         new Index<>(BY_STANDING, Indexes::standing))));
+        tables.put(
+                Kind.VOLUME.name(),
+                Table.<Volume>empty(List.of(
+                        new Index<>(BY_NAME, volume -> List.of(volume.name())),
+                        new Index<>(
+                                BY_NODE,
+                                volume -> volume.nodes().stream().map(Id::value).toList()),
+                        new Index<>(
+                                BY_FILE,
+                                volume -> volume
+                                        .backups()
+                                        .current()
+                                        .map(run -> run.repository().value())
+                                        .stream()
+                                        .toList()),
+                        new Index<>(
+                                BY_TRANSFER,
+                                volume -> volume.transfer().map(Volume.Transfer::id).stream()
+                                        .toList()))));
         return Kind.ALL.stream()
                 .<Table<?>>map(kind -> tables.getOrDefault(kind.name(), Table.empty(List.of())))
                 .toList();

@@ -10,6 +10,7 @@ import io.panal.core.model.Secret;
 import io.panal.core.model.Service;
 import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
+import io.panal.core.model.Volume;
 import java.util.List;
 
 /// A kind of object: its name in stored data, and its class.
@@ -23,10 +24,11 @@ public record Kind<T extends Stored<T>>(String name, Class<T> type) {
     public static final Kind<Secret> SECRET = new Kind<>("secret", Secret.class);
     public static final Kind<Config> CONFIG = new Kind<>("config", Config.class);
     public static final Kind<Guest> GUEST = new Kind<>("guest", Guest.class);
+    public static final Kind<Volume> VOLUME = new Kind<>("volume", Volume.class);
 
     /// In the order in which snapshots contain them.
     public static final List<Kind<?>> ALL =
-            List.of(CLUSTER, NODE, NETWORK, SERVICE, REVISION, TASK, SECRET, CONFIG, GUEST);
+            List.of(CLUSTER, NODE, NETWORK, SERVICE, REVISION, TASK, SECRET, CONFIG, GUEST, VOLUME);
 
     /// This kind's place in [#ALL].
     int position() {
@@ -57,6 +59,7 @@ public record Kind<T extends Stored<T>>(String name, Class<T> type) {
             case Secret _ -> SECRET;
             case Config _ -> CONFIG;
             case Guest _ -> GUEST;
+            case Volume _ -> VOLUME;
         };
     }
 }

@@ -13,6 +13,7 @@ import io.panal.core.model.Secret;
 import io.panal.core.model.Service;
 import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
+import io.panal.core.model.Volume;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -107,6 +108,45 @@ public final class View {
 
     public Table<Guest> guests() {
         return table(Kind.GUEST);
+    }
+
+    public Table<Volume> volumes() {
+        return table(Kind.VOLUME);
+    }
+
+    public Optional<Volume> volumeNamed(String name) {
+        return volumes().under(Indexes.BY_NAME, name).stream().findFirst();
+    }
+
+    /// The volumes that a node owns, has owned or is receiving; see [Volume#nodes].
+    public Collection<Volume> volumesOn(Id<Node> node) {
+        return volumes().under(Indexes.BY_NODE, node.value());
+    }
+
+    /// The ids of the moves and restores that are under way.
+    public Stream<String> transfers() {
+        return volumes().keys(Indexes.BY_TRANSFER);
+    }
+
+    public Collection<Volume> volumesIn(String transfer) {
+        return volumes().under(Indexes.BY_TRANSFER, transfer);
+    }
+
+    /// Of the volumes with a backup to a repository, the one whose turn it is: that which has waited longest.
+    public Optional<Volume> volumeSavedTo(Id<Secret> repository) {
+        return volumes().under(Indexes.BY_FILE, repository.value()).stream()
+                .min(Comparator.comparing(
+                        volume -> volume.backups().current().orElseThrow().startedAt()));
+    }
+
+    /// The services that mount a named local volume, pinned or not.
+    public Collection<Service> servicesMounting(String volume) {
+        return services().under(Indexes.BY_VOLUME, volume);
+    }
+
+    /// The names of all named local volumes that services mount.
+    public Stream<String> volumesMounted() {
+        return services().keys(Indexes.BY_VOLUME);
     }
 
     /// The addresses in use.

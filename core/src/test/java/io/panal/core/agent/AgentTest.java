@@ -87,6 +87,7 @@ class AgentTest {
                 new Assignments(
                         ++generation,
                         tasks,
+                        List.of(),
                         NetworkOrders.NONE,
                         List.of(),
                         Duration.ofSeconds(5),

@@ -48,7 +48,7 @@ class FileTemplateTest {
                 new Node.Engine("28", Map.of(), List.of()),
                 new Node.TlsInfo("", "", ""),
                 List.of());
-        var template = new FileTemplate(new TaskTemplate(order, new Id<>("n1"), here), container, FILES);
+        var template = new FileTemplate(order.template(new Id<>("n1"), here), container, FILES);
         return new String(Base64.getDecoder().decode(template.filled(coded(text))), StandardCharsets.UTF_8);
     }
 

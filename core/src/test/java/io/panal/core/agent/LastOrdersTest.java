@@ -49,6 +49,7 @@ class LastOrdersTest {
         return new Assignments(
                 generation,
                 tasks,
+                List.of(),
                 new NetworkOrders("192.168.0.1", 4789, overlays, guests(), known()),
                 some("manager"),
                 Duration.ofSeconds(1 + chance.nextInt(3)),
@@ -171,6 +172,7 @@ class LastOrdersTest {
                 List.of());
         return new Assignments(
                 generation,
+                List.of(),
                 List.of(),
                 new NetworkOrders("192.168.0.1", 4789, List.of(overlay), List.of(), List.of()),
                 List.of(),

@@ -42,7 +42,8 @@ class TaskRequestsTest {
                 false,
                 false,
                 Map.of(),
-                "");
+                "",
+                List.of());
         return TaskRequests.of(
                 order,
                 new Id<>("n1"),

@@ -3,7 +3,9 @@ package io.panal.kernel.disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -72,6 +74,17 @@ public record DurableFile(Path path) {
         if (Files.deleteIfExists(path)) {
             flush(directory());
         }
+    }
+
+    /// Renames a file or directory within its file system, so that the new name survives a power failure.
+    ///
+    /// @throws IOException also if the new name exists
+    public static void rename(Path from, Path to) throws IOException {
+        if (Files.exists(to, LinkOption.NOFOLLOW_LINKS)) {
+            throw new FileAlreadyExistsException(to.toString());
+        }
+        Files.move(from, to, StandardCopyOption.ATOMIC_MOVE);
+        flush(new DurableFile(to).directory());
     }
 
     private Path directory() {

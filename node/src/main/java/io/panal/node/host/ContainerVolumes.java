@@ -21,6 +21,45 @@ public final class ContainerVolumes {
     private final Volumes volumes;
     private final EventFeed events;
 
+    private volatile Optional<Pins> pins = Optional.empty();
+
+    /// The swarm's part in this host's volumes.
+    public interface Pins {
+        /// Why a user may not remove a volume; empty if they may.
+        Optional<String> refusal(String name) throws IOException;
+
+        /// A user removes a volume on purpose.
+        void removing(String name) throws IOException;
+
+        /// A named volume was created or removed. Must not block.
+        void changed();
+    }
+
+    /// @param swarm empty while this node is in no swarm
+    public void pinnedBy(Optional<Pins> swarm) {
+        pins = swarm;
+    }
+
+    /// Why a user may not remove a volume that no container uses; empty if they may.
+    public Optional<String> refusal(String name) throws IOException {
+        Optional<Pins> swarm = pins;
+        return swarm.isEmpty() ? Optional.empty() : swarm.get().refusal(name);
+    }
+
+    /// As [#remove], for a user: the swarm then forgets the volume too.
+    public void removeOnPurpose(String name) throws IOException {
+        Optional<Pins> swarm = pins;
+        if (swarm.isPresent()) {
+            swarm.get().removing(name);
+        }
+        remove(name);
+    }
+
+    private void publish(String action, String name) {
+        events.publishVolume(action, name);
+        pins.filter(_ -> !isUnnamed(name)).ifPresent(Pins::changed);
+    }
+
     public ContainerVolumes(Volumes volumes, EventFeed events) {
         this.volumes = volumes;
         this.events = events;
@@ -51,7 +90,7 @@ public final class ContainerVolumes {
         }
         Volumes.Volume volume = volumes.ensure(wish, all);
         if (!known) {
-            events.publishVolume("create", name);
+            publish("create", name);
         }
         return volume;
     }
@@ -60,7 +99,7 @@ public final class ContainerVolumes {
     public void remove(String name) throws IOException {
         if (volumes.find(name).isPresent()) {
             volumes.remove(name);
-            events.publishVolume("destroy", name);
+            publish("destroy", name);
         }
     }
 

@@ -13,6 +13,7 @@ import io.panal.core.agent.Downward;
 import io.panal.core.agent.LastOrders;
 import io.panal.core.agent.Report;
 import io.panal.core.agent.Upward;
+import io.panal.core.agent.VolumeReports;
 import io.panal.core.codec.Codec;
 import io.panal.core.manager.Manager;
 import io.panal.core.manager.ManagerEffect;
@@ -59,6 +60,9 @@ public final class ManagerRuntime implements AutoCloseable {
 
     /// The record stays in the state as long as the container exists.
     private static final int ATTACHMENT_BYTES_MAX = 16 << 10;
+
+    /// Enough for ten thousand volumes.
+    private static final int VOLUMES_BYTES_MAX = 1 << 20;
 
     /// Limits one node's open requests, so that it cannot fill the leader's queue.
     private static final int REQUESTS_PER_NODE = 200;
@@ -247,6 +251,11 @@ public final class ManagerRuntime implements AutoCloseable {
                 pass(from, new ManagerEvent.HeartbeatReceived(node, session.session()), message.length);
             case Upward.Reports(List<Report> reports) ->
                 pass(from, new ManagerEvent.Reported(node, session.session(), reports), message.length);
+            case Upward.OfVolumes _
+            when message.length > VOLUMES_BYTES_MAX ->
+                from.close("a node's reports about volumes may have at most %d KiB".formatted(VOLUMES_BYTES_MAX >> 10));
+            case Upward.OfVolumes(VolumeReports reports) ->
+                pass(from, new ManagerEvent.VolumesReported(node, session.session(), reports), message.length);
             case Upward.Connected(long generation) ->
                 pass(from, new ManagerEvent.Connected(node, session.session(), generation), message.length);
             case Upward.Hosts hosts

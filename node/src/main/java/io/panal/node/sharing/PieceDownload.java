@@ -44,14 +44,16 @@ final class PieceDownload extends InputStream {
         }
     }
 
-    /// Opens a connection to the swarm's own registry on its node.
+    /// Opens a connection to the swarm's own registry on its node, or to the sender of a volume.
     ///
-    /// @param purpose [Sharing#REGISTRY] or [Sharing#PUSH]
-    /// @throws IOException if no node, or the wrong one, answers, or if it has no registry
-    static Socket connectToRegistry(Identity identity, LeaderWord.Lender keeper, String purpose) throws IOException {
+    /// @param purpose [Sharing#REGISTRY], [Sharing#PUSH], or [SharingProtocol#VOLUME] and a request
+    /// @throws IOException if no node, or the wrong one, answers, or if it refuses
+    static Socket connect(Identity identity, LeaderWord.Lender keeper, String purpose) throws IOException {
         SSLSocket socket = ask(identity, keeper, new SharingProtocol.Question(purpose, 0));
         try {
-            // Reads without a buffer, because the following bytes belong to the registry.
+            // The source of a volume may wait for its orders first.
+            socket.setSoTimeout(purpose.startsWith(SharingProtocol.VOLUME) ? 3 * SILENCE_MILLIS : SILENCE_MILLIS);
+            // Reads without a buffer, because the following bytes belong to the caller.
             long _ = SharingProtocol.readLength(new DataInputStream(socket.getInputStream()));
             socket.setSoTimeout(0);
             return socket;

@@ -7,6 +7,8 @@ import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.NodeName;
 import io.panal.consensus.link.NodeLog;
 import io.panal.containers.store.ImageStore;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
 import io.panal.core.sharing.Sharing;
 import io.panal.images.registry.RegistryServer;
 import io.panal.kernel.listener.Acceptor;
@@ -28,7 +30,7 @@ import java.util.function.Supplier;
 import javax.net.ssl.SSLSocket;
 import javax.net.ssl.SSLSocketFactory;
 
-/// Serves pieces of this node's images to other nodes.
+/// Serves pieces of this node's images to other nodes, and volumes that move to them.
 final class PieceServer implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(PieceServer.class.getName());
     /// The most that a connection holds during its handshake; a transfer holds three times as much.
@@ -38,11 +40,12 @@ final class PieceServer implements AutoCloseable {
     private static final Duration PERMIT_PATIENCE = Duration.ofSeconds(3);
     /// Time limit without progress in a transfer.
     private static final Duration STALL_LIMIT = Duration.ofSeconds(15);
-    /// In place of a byte count: the registry has its own limits for silent clients.
+    /// In place of a byte count: the registry and the sender of a volume have their own limits for silent clients.
     private static final long UNLIMITED = -1;
 
     private final ImageStore store;
     private final Supplier<Optional<RegistryServer>> registry;
+    private final Supplier<Optional<SharedImages.Volumes>> volumes;
     private final SSLSocketFactory sockets;
     private final FetchPermits permits = new FetchPermits();
     private final NodeLog nodeLog = new NodeLog(LOG);
@@ -53,10 +56,12 @@ final class PieceServer implements AutoCloseable {
     private PieceServer(
             ImageStore store,
             Supplier<Optional<RegistryServer>> registry,
+            Supplier<Optional<SharedImages.Volumes>> volumes,
             Identity identity,
             ServerSocketChannel socket) {
         this.store = store;
         this.registry = registry;
+        this.volumes = volumes;
         this.sockets = SharingProtocol.sockets(identity);
         var strangers = new Budget(Budget.memoryBytes() / HANDSHAKE_BYTES);
         this.acceptor = Acceptor.start(socket, strangers, (client, share) -> watch(client.socket(), share));
@@ -65,9 +70,14 @@ final class PieceServer implements AutoCloseable {
     /// @param registry the swarm's registry while this host keeps it
     /// @param port 0 chooses a free one
     /// @throws IOException if the port is in use
-    static PieceServer open(ImageStore store, Supplier<Optional<RegistryServer>> registry, Identity identity, int port)
+    static PieceServer open(
+            ImageStore store,
+            Supplier<Optional<RegistryServer>> registry,
+            Supplier<Optional<SharedImages.Volumes>> volumes,
+            Identity identity,
+            int port)
             throws IOException {
-        return new PieceServer(store, registry, identity, Acceptor.bind(new InetSocketAddress(port)));
+        return new PieceServer(store, registry, volumes, identity, Acceptor.bind(new InetSocketAddress(port)));
     }
 
     int port() {
@@ -115,6 +125,12 @@ final class PieceServer implements AutoCloseable {
         DataOutputStream out = new DataOutputStream(new BufferedOutputStream(socket.getOutputStream(), CHUNK));
         SharingProtocol.Question question =
                 SharingProtocol.Question.read(new DataInputStream(new BufferedInputStream(socket.getInputStream())));
+        if (question.piece().startsWith(SharingProtocol.VOLUME)) {
+            taken.set(UNLIMITED);
+            sendVolume(
+                    socket, out, new Id<>(peer.nodeId()), question.piece().substring(SharingProtocol.VOLUME.length()));
+            return;
+        }
         if (!permits.take(peer.nodeId(), question.piece(), PERMIT_PATIENCE)) {
             nodeLog.log(WARNING, "refused to send part of an image node=" + peer, () -> "piece=" + question.piece());
             SharingProtocol.refuse(out, "the leader has not allowed node %s to fetch it".formatted(peer.nodeId()));
@@ -131,6 +147,23 @@ final class PieceServer implements AutoCloseable {
             taken.set(UNLIMITED);
             connectRegistry(socket, out, here.get().address(), share);
         }
+    }
+
+    private void sendVolume(SSLSocket client, DataOutputStream out, Id<Node> peer, String request)
+            throws IOException, InterruptedException {
+        // Without an answer, the other node tries again: this daemon is starting or ending.
+        SharedImages.Volumes keeper =
+                volumes.get().orElseThrow(() -> new IOException("this node keeps no volumes now"));
+        SharedImages.VolumeAnswer answer;
+        try {
+            answer = keeper.answer(peer, request);
+        } catch (IOException refused) {
+            SharingProtocol.refuse(out, String.valueOf(refused.getMessage()));
+            return;
+        }
+        SharingProtocol.writeLength(out, 0);
+        out.flush();
+        answer.send(client);
     }
 
     private static void permitPush(SSLSocket client, DataOutputStream out, RegistryServer here) throws IOException {

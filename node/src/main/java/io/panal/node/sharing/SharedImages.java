@@ -53,6 +53,7 @@ public final class SharedImages implements AutoCloseable {
     private final Map<Long, LeaderWord.Source> answers = new HashMap<>();
     private final Set<Long> asked = new TreeSet<>();
     private volatile Optional<Registry> registry = Optional.empty();
+    private volatile Optional<Volumes> volumes = Optional.empty();
 
     /// Sends messages to the swarm's leader.
     public interface Leader {
@@ -74,6 +75,42 @@ public final class SharedImages implements AutoCloseable {
 
         /// The registry's server on this host; empty if another node keeps it.
         Optional<RegistryServer> server();
+    }
+
+    /// Decides whether another node gets a volume of this one.
+    public interface Volumes {
+        /// @throws IOException if it does not, with the reason for the user
+        VolumeAnswer answer(Id<Node> peer, String request) throws IOException, InterruptedException;
+    }
+
+    /// Sends a volume.
+    public interface VolumeAnswer {
+        void send(Socket to) throws IOException, InterruptedException;
+    }
+
+    /// The other node has answered, and refused the request.
+    public static final class RefusedException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        RefusedException(String why) {
+            super(why);
+        }
+    }
+
+    /// Volumes use the port and the certificates that images use.
+    ///
+    /// @param part empty refuses all requests
+    public void setVolumes(Optional<Volumes> part) {
+        volumes = part;
+    }
+
+    /// Opens the connection on which another node sends a volume.
+    ///
+    /// @param address the node's, without port
+    /// @throws RefusedException with that node's reason
+    public Socket connectToVolume(Id<Node> node, String address, String request) throws IOException {
+        return PieceDownload.connect(
+                identity(), new LeaderWord.Lender(node, address, PORT), SharingProtocol.VOLUME + request);
     }
 
     private record Membership(Identity identity, Leader leader, Optional<PieceServer> server) {}
@@ -107,7 +144,8 @@ public final class SharedImages implements AutoCloseable {
 
     private Optional<PieceServer> startServer(ImageStore images, Identity identity) {
         try {
-            return Optional.of(PieceServer.open(images, () -> registry.flatMap(Registry::server), identity, port));
+            return Optional.of(
+                    PieceServer.open(images, () -> registry.flatMap(Registry::server), () -> volumes, identity, port));
         } catch (IOException inUse) {
             LOG.log(
                     WARNING,
@@ -225,7 +263,7 @@ public final class SharedImages implements AutoCloseable {
     ///
     /// @throws IOException if there is none, with a message for the user
     public Socket connectToRegistry() throws IOException, InterruptedException {
-        return PieceDownload.connectToRegistry(identity(), keeper(false), Sharing.REGISTRY);
+        return PieceDownload.connect(identity(), keeper(false), Sharing.REGISTRY);
     }
 
     /// Announces a push of this daemon to the swarm's own registry.
@@ -241,7 +279,7 @@ public final class SharedImages implements AutoCloseable {
         if (here.isPresent()) {
             return here.get().permit(push);
         }
-        try (Socket keeper = PieceDownload.connectToRegistry(identity, keeper(true), Sharing.PUSH)) {
+        try (Socket keeper = PieceDownload.connect(identity, keeper(true), Sharing.PUSH)) {
             return SharingProtocol.announce(keeper, push);
         }
     }

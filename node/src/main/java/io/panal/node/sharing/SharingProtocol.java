@@ -17,6 +17,9 @@ import javax.net.ssl.SSLSocketFactory;
 /// client sends a digest and an offset; the server answers with the number of bytes and the bytes, or with the reason
 /// for a refusal.
 final class SharingProtocol {
+    /// Instead of a digest, this begins the request for a volume.
+    static final String VOLUME = "volume ";
+
     private static final String[] PROTOCOLS = {"TLSv1.3"};
     private static final int GIVEN = 0;
     private static final int REFUSED = 1;
@@ -80,7 +83,7 @@ final class SharingProtocol {
     static long readLength(DataInputStream in) throws IOException {
         if (in.readByte() != GIVEN) {
             // The reason goes to the log, and the other node may be compromised.
-            throw new IOException("%.500s".formatted(in.readUTF()).replaceAll("\\p{Cc}", "?"));
+            throw new SharedImages.RefusedException("%.500s".formatted(in.readUTF()).replaceAll("\\p{Cc}", "?"));
         }
         return in.readLong();
     }

@@ -117,6 +117,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
             }
         });
         images.swarmEntered(identity, word -> outgoing.add(new Upward.OfImages(word)));
+        work.volumes().start(reports -> outgoing.add(new Upward.OfVolumes(reports)));
         var _ = loop.start();
         sender.start();
         link.start();
@@ -160,6 +161,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
                 scheduleHeartbeats();
                 attachments.sessionOpened();
                 images.sessionOpened();
+                work.volumes().sessionOpened();
             }
             case Downward.Orders whole -> applyOrders(whole.session(), last.heard(whole), message.length);
             case Downward.Changes news -> applyOrders(news.session(), last.heard(news), message.length);
@@ -176,6 +178,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
         }
         orders.accept(assignments);
         attachments.ordered(assignments.network());
+        work.volumes().ordered(assignments.volumes());
         try {
             if (loop.offer(new AgentEvent.Ordered(session, assignments), bytes, ManagerRuntime.ROOM_PATIENCE)) {
                 firstOrders.countDown();

@@ -18,7 +18,6 @@ import io.panal.core.agent.AgentEvent;
 import io.panal.core.agent.Assignment;
 import io.panal.core.agent.NetworkOrders;
 import io.panal.core.agent.TaskRequests;
-import io.panal.core.agent.TaskTemplate;
 import io.panal.core.host.CreateContainer;
 import io.panal.core.model.Id;
 import io.panal.core.model.PortConfig;
@@ -32,6 +31,7 @@ import io.panal.network.local.LocalNetworks;
 import io.panal.network.plan.TaskNetwork;
 import io.panal.node.host.ContainerCreation;
 import io.panal.node.host.ContainerServices;
+import io.panal.node.volumes.VolumeKeeper;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -59,6 +59,7 @@ public final class TaskWork implements AutoCloseable {
     private final Dataplane dataplane;
     private final LocalNetworks networks;
     private final ImageSource images;
+    private final VolumeKeeper volumes;
     private final TaskFiles files;
     private final ContainerCreation creation;
     private final TaskDirectories here;
@@ -84,6 +85,7 @@ public final class TaskWork implements AutoCloseable {
             ContainerServices host,
             Dataplane dataplane,
             ImageSource images,
+            VolumeKeeper volumes,
             TaskDirectories here,
             Consumer<AgentEvent> agent) {
         this.containers = host.containers();
@@ -91,11 +93,17 @@ public final class TaskWork implements AutoCloseable {
         this.dataplane = dataplane;
         this.network = new NetworkWork(dataplane, networks);
         this.images = images;
+        this.volumes = volumes;
         this.files = new TaskFiles(here.run().resolve("files"));
         this.creation = new ContainerCreation(host);
         this.here = here;
         this.agent = agent;
         this.hooks = new TaskHooks(containers, creation);
+    }
+
+    /// The part that follows the orders about volumes. It ends with this one.
+    public VolumeKeeper volumes() {
+        return volumes;
     }
 
     /// Reports to the agent which tasks of the swarm exist on this host.
@@ -215,6 +223,7 @@ public final class TaskWork implements AutoCloseable {
         try {
             String image = images.ensure(TaskRequests.container(order).image(), order.registryAuth());
             Assignment hooked = withHookImages(order);
+            volumes.await(order.volumes());
             runtime.enter();
             try {
                 Assignment numbered = withPorts(hooked);
@@ -264,7 +273,7 @@ public final class TaskWork implements AutoCloseable {
                 request,
                 new ContainerCreation.Prepared(
                         id,
-                        TaskTemplate.taskName(order, here.node()),
+                        order.subject(here.node()).name(),
                         owner,
                         image,
                         attached.map(own ->
@@ -443,6 +452,7 @@ public final class TaskWork implements AutoCloseable {
     public void close() {
         threads.shutdownNow();
         network.close();
+        volumes.close();
         LOG.log(INFO, "work ended");
     }
 }

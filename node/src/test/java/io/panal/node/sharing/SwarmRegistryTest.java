@@ -141,7 +141,7 @@ class SwarmRegistryTest {
         town.keepRegistry("keeper");
         awaitOpen(keeper);
 
-        assertThatThrownBy(() -> PieceDownload.connectToRegistry(
+        assertThatThrownBy(() -> PieceDownload.connect(
                         town.identity("curious"),
                         new LeaderWord.Lender(new Id<>("keeper"), "127.0.0.1", keeper.port),
                         Sharing.REGISTRY))

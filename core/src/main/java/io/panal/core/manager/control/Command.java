@@ -90,6 +90,9 @@ public sealed interface Command {
         }
     }
 
+    /// @param name the volume's
+    record ChangeVolume(String name, VolumeRequest request) implements Command {}
+
     record CreateSecret(Id<Secret> id, Secret.SecretSpec spec) implements Command {}
 
     /// Changes only the labels.

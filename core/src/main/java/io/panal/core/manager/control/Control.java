@@ -34,6 +34,7 @@ public final class Control {
             case Command.RemoveNetwork remove -> NetworkControl.remove(remove, turn);
             case Command.HostGuest host -> GuestControl.host(host, turn);
             case Command.DropGuests drop -> GuestControl.drop(drop, turn);
+            case Command.ChangeVolume change -> VolumeControl.apply(change, turn);
             case Command.CreateSecret create -> FileControl.create(create, turn);
             case Command.CreateConfig create -> FileControl.create(create, turn);
             case Command.UpdateSecret update ->

@@ -4,13 +4,17 @@ import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Config;
 import io.panal.core.model.Id;
 import io.panal.core.model.Secret;
+import io.panal.core.model.Service;
 import io.panal.core.model.Stored;
 import io.panal.core.store.Kind;
+import io.panal.core.store.View;
+import io.panal.core.volume.VolumeSettings;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /// Commands for secrets and configs.
 final class FileControl {
@@ -84,12 +88,23 @@ final class FileControl {
         return Answers.done(id);
     }
 
+    /// The services whose volumes name a secret as their repository.
+    private static Stream<Service> backedUpTo(Id<?> secret, View view) {
+        return view.volumes().all().stream()
+                .filter(volume -> VolumeSettings.secret(
+                                volume.labels().getOrDefault(VolumeSettings.BACKUP + "to", ""), volume.labels(), view)
+                        .filter(found -> found.id().equals(secret))
+                        .isPresent())
+                .flatMap(volume -> view.servicesMounting(volume.name()).stream());
+    }
+
     /// @param name of the object to remove; empty if it does not exist
     static <T extends Stored<T>> Answer remove(String kind, Optional<String> name, Id<T> id, Kind<T> table, Turn turn) {
         if (name.isEmpty()) {
             return Answers.missing(kind, id);
         }
-        List<String> users = turn.view().servicesWith(id).stream()
+        List<String> users = Stream.concat(turn.view().servicesWith(id).stream(), backedUpTo(id, turn.view()))
+                .distinct()
                 .map(service -> service.spec().name())
                 .sorted()
                 .toList();

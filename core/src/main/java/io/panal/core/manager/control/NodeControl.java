@@ -7,6 +7,7 @@ import io.panal.core.model.Node.Role;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
 import io.panal.core.model.TaskStatus;
+import io.panal.core.model.Volume;
 import io.panal.core.store.Kind;
 import io.panal.core.store.View;
 import java.util.List;
@@ -137,6 +138,19 @@ final class NodeControl {
             return Answers.precondition(("node %s is a cluster manager and is a member of the raft cluster."
                             + " It must be demoted to worker before removal")
                     .formatted(node.id()));
+        }
+        List<String> volumes = turn.view().volumesOn(node.id()).stream()
+                .filter(volume -> volume.isOwnedBy(node.id()))
+                .map(Volume::name)
+                .sorted()
+                .toList();
+        if (!command.force() && !volumes.isEmpty()) {
+            return Answers.precondition(
+                    "node %s has the data of %s %s: move it with `panal volume move`, or use --force to lose it"
+                            .formatted(
+                                    node.hostname(),
+                                    volumes.size() == 1 ? "volume" : "volumes",
+                                    String.join(", ", volumes)));
         }
         if (!command.force() && node.status().state() == Node.State.READY) {
             return Answers.precondition("node %s is not down and can't be removed".formatted(node.id()));

@@ -39,6 +39,11 @@ public final class Repetition {
                     Command.RemoveConfig _,
                     Command.UpdateNode _,
                     Command.RemoveNode _ -> true;
+            case Command.ChangeVolume(String _, VolumeRequest request) ->
+                switch (request) {
+                    case VolumeRequest.Move _, VolumeRequest.Restore _, VolumeRequest.BackUp _ -> true;
+                    case VolumeRequest.Cancel _, VolumeRequest.Forget _, VolumeRequest.Remove _ -> false;
+                };
             case Command.CreateCluster _,
                     Command.ForceNewCluster _,
                     Command.UpdateCluster _,
@@ -107,6 +112,7 @@ public final class Repetition {
                         changed.id(),
                         found -> found.spec().labels().equals(changed.labels()));
             case Command.HostGuest _,
+                    Command.ChangeVolume _,
                     Command.DropGuests _,
                     Command.CreateCluster _,
                     Command.ForceNewCluster _,

@@ -13,6 +13,7 @@ import io.panal.core.model.Service.UpdateStatus;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;
 import io.panal.core.store.Kind;
+import io.panal.core.store.View;
 import java.util.Optional;
 
 /// Commands for services.
@@ -32,10 +33,21 @@ final class ServiceControl {
                             .formatted(spec.name()));
         }
         Revisions.Choice revision = Revisions.forSpec(command.id(), spec, command.registryAuth(), turn.view(), turn);
-        revision.fresh().ifPresent(turn::put);
         Service service = Service.created(command.id(), spec, revision.id(), turn.now());
-        turn.put(spec.extensions().schedule().isPresent() ? service.scheduled(turn.shown()) : service);
-        return Answers.done(command.id());
+        return stored(
+                spec.extensions().schedule().isPresent() ? service.scheduled(turn.shown()) : service, revision, turn);
+    }
+
+    /// The names of volumes may contain the service's id, so they are checked last.
+    private static Answer stored(Service service, Revisions.Choice revision, Turn turn) {
+        View before = turn.view();
+        Optional<String> why = VolumeChecks.refusal(service, before);
+        if (why.isPresent()) {
+            return Answers.invalid(why.get());
+        }
+        revision.fresh().ifPresent(turn::put);
+        turn.put(service);
+        return new Answer.Done(service.id().value(), 0, VolumeChecks.warnings(service, before));
     }
 
     private static Optional<Answer> portRefusal(ServiceSpec spec, Id<Service> self, Turn turn) {
@@ -79,9 +91,7 @@ final class ServiceControl {
             return refusal.get();
         }
         Revisions.Choice revision = Revisions.forSpec(service.id(), spec, command.registryAuth(), turn.view(), turn);
-        revision.fresh().ifPresent(turn::put);
-        turn.put(again(service.respecified(spec, revision.id()), turn));
-        return Answers.done(service.id());
+        return stored(again(service.respecified(spec, revision.id()), turn), revision, turn);
     }
 
     /// An updated job runs again from the beginning: at the next time of its schedule if it has one, or now if the

@@ -117,6 +117,7 @@ final class AgentSession {
         Assignments next = new Assignments(
                 told.map(Assignments::generation).orElse(0L) + 1,
                 wanted.tasks(),
+                wanted.volumes(),
                 wanted.network(),
                 wanted.managers(),
                 wanted.heartbeat(),
@@ -143,6 +144,7 @@ final class AgentSession {
     /// Whether two sets of orders are the same except for the network.
     private static boolean isSame(Assignments one, Assignments other) {
         return one.tasks().equals(other.tasks())
+                && one.volumes().equals(other.volumes())
                 && one.managers().equals(other.managers())
                 && one.heartbeat().equals(other.heartbeat())
                 && one.role() == other.role()

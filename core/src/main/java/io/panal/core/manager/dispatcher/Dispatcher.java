@@ -3,6 +3,7 @@ package io.panal.core.manager.dispatcher;
 import io.panal.core.Jumps;
 import io.panal.core.agent.Assignments;
 import io.panal.core.manager.ManagerEffect;
+import io.panal.core.manager.ManagerEvent;
 import io.panal.core.manager.ManagerEvent.Reported;
 import io.panal.core.manager.ManagerEvent.SessionOpened;
 import io.panal.core.manager.control.GuestControl;
@@ -18,6 +19,7 @@ import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
 import io.panal.core.model.TaskStatus;
 import io.panal.core.store.View;
+import io.panal.core.volume.UnclaimedVolumes;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -62,6 +64,7 @@ public final class Dispatcher {
     /// Nodes whose hosts are dead, according to the last event about their kernels.
     private final NavigableSet<Id<Node>> dead = new TreeSet<>();
     private final Inbox inbox = new Inbox();
+    private final UnclaimedVolumes unclaimed = new UnclaimedVolumes();
     private final List<ManagerEffect> partings = new ArrayList<>();
     private final Endpoints endpoints = new Endpoints();
     private Instant watched;
@@ -180,6 +183,17 @@ public final class Dispatcher {
         if (isCurrent(event.node(), event.session())) {
             inbox.add(event);
         }
+    }
+
+    public void reported(ManagerEvent.VolumesReported event) {
+        if (isCurrent(event.node(), event.session())) {
+            unclaimed.reported(event.node(), event.reports().unclaimed());
+            inbox.add(event.node(), event.reports().reports());
+        }
+    }
+
+    public UnclaimedVolumes unclaimed() {
+        return unclaimed;
     }
 
     private void part(Id<Node> node, String why) {

@@ -1,9 +1,11 @@
 package io.panal.core.manager.dispatcher;
 
 import io.panal.core.agent.Report;
+import io.panal.core.agent.VolumeReports;
 import io.panal.core.manager.ManagerEvent.Reported;
 import io.panal.core.manager.ManagerEvent.SessionOpened;
 import io.panal.core.manager.turn.Turn;
+import io.panal.core.manager.volumes.VolumeNews;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.PortConfig;
@@ -31,7 +33,14 @@ final class Inbox {
     private final Deque<Reported> reports = new ArrayDeque<>();
     private final List<SessionOpened> arrivalsTaken = new ArrayList<>();
     private final List<Reported> reportsTaken = new ArrayList<>();
+    private final NavigableMap<Id<Node>, List<VolumeReports.Report>> volumes = new TreeMap<>();
+    private final NavigableMap<Id<Node>, List<VolumeReports.Report>> volumesTaken = new TreeMap<>();
     private int waiting;
+
+    /// Replaces the node's former reports about volumes.
+    void add(Id<Node> node, List<VolumeReports.Report> latest) {
+        volumes.put(node, latest);
+    }
 
     void add(SessionOpened arrival) {
         arrivals.put(arrival.node(), arrival);
@@ -48,7 +57,7 @@ final class Inbox {
     }
 
     boolean isEmpty() {
-        return arrivals.isEmpty() && reports.isEmpty();
+        return arrivals.isEmpty() && reports.isEmpty() && volumes.isEmpty();
     }
 
     /// Adds as many reports to the draft as the turn has room for.
@@ -58,6 +67,13 @@ final class Inbox {
             SessionOpened arrival = arrivals.pollFirstEntry().getValue();
             arrivalsTaken.add(arrival);
             register(arrival, turn);
+        }
+        while (!volumes.isEmpty() && !turn.isFull()) {
+            var latest = volumes.firstEntry();
+            if (VolumeNews.apply(latest.getKey(), latest.getValue(), turn)) {
+                volumes.remove(latest.getKey());
+            }
+            volumesTaken.put(latest.getKey(), latest.getValue());
         }
         var seen = new Seen(turn.view(), new LinkedHashMap<>());
         while (!reports.isEmpty() && !turn.isFull()) {
@@ -82,11 +98,13 @@ final class Inbox {
     void forgetTaken() {
         arrivalsTaken.clear();
         reportsTaken.clear();
+        volumesTaken.clear();
     }
 
     /// The last turn's reports may not be committed; the next turn adds them again.
     void takeAgain() {
         arrivalsTaken.forEach(arrival -> arrivals.putIfAbsent(arrival.node(), arrival));
+        volumesTaken.forEach(volumes::putIfAbsent);
         for (Reported heard : reportsTaken.reversed()) {
             reports.addFirst(heard);
             waiting += heard.reports().size();

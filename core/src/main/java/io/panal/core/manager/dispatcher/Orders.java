@@ -11,6 +11,7 @@ import io.panal.core.model.Service;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
 import io.panal.core.store.View;
+import io.panal.core.volume.VolumeClaims;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -42,6 +43,7 @@ final class Orders {
         return new Assignments(
                 0,
                 tasks.assignments(),
+                VolumeOrders.of(node.id(), view),
                 endpoints.of(node, tasks.networks(), view),
                 managers,
                 heartbeat(view),
@@ -81,7 +83,17 @@ final class Orders {
                                 .filter(network -> network.spec().driver().equals("host"))
                                 .isPresent()),
                 task.isLive() ? TaskPayloads.of(task, revision, view) : Map.of(),
-                revision.registryAuth());
+                revision.registryAuth(),
+                claims(task, view));
+    }
+
+    private static List<Assignment.Claim> claims(Task task, View view) {
+        return view.volumes().size() == 0
+                ? List.of()
+                : VolumeClaims.wanted(task, view).stream()
+                        .filter(use -> view.volumeNamed(use.name()).isPresent())
+                        .map(use -> new Assignment.Claim(use.name(), use.isWritable()))
+                        .toList();
     }
 
     /// Nodes do not distinguish jobs from other services: a task that should complete is ordered to run. A task

@@ -1,13 +1,13 @@
 package io.panal.core.manager.dispatcher;
 
 import io.panal.core.agent.FileTemplate;
-import io.panal.core.agent.TaskTemplate;
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Revision;
 import io.panal.core.model.Service;
 import io.panal.core.model.Task;
+import io.panal.core.model.TaskTemplate;
 import io.panal.core.store.View;
 import java.util.List;
 import java.util.Map;

@@ -6,6 +6,7 @@ import io.panal.core.model.Node;
 import io.panal.core.model.Revision;
 import io.panal.core.model.Task;
 import io.panal.core.store.View;
+import io.panal.core.volume.VolumeClaims;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -22,7 +23,9 @@ final class Placement {
         this.view = view;
     }
 
-    /// Whether a task's node is gone, down or drained, or no longer meets the task's constraints.
+    /// Whether a task's node is gone, down or drained, or no longer meets the task's constraints; or whether
+    /// the task
+    /// must follow a volume. On a drained node, it runs on while its volumes are copied.
     boolean isMisplaced(Task task) {
         Optional<Id<Node>> at = task.nodeId();
         if (at.isEmpty()) {
@@ -31,8 +34,21 @@ final class Placement {
         Optional<Node> node = view.nodes().find(at.get());
         return node.isEmpty()
                 || node.get().status().state() == Node.State.DOWN
-                || node.get().spec().availability() == Node.Availability.DRAIN
+                || mustFollow(task)
+                || (node.get().spec().availability() == Node.Availability.DRAIN && !isBeingCopied(task))
                 || !Constraint.allMatch(constraintsOf(task.origin().revision()), node.get());
+    }
+
+    /// Whether a volume of the task is no longer on its node, or is about to leave it.
+    boolean mustFollow(Task task) {
+        return task.isAssigned()
+                && VolumeClaims.of(task, view).stream()
+                        .anyMatch(volume -> volume.isHeld() || !volume.owner().equals(task.nodeId()));
+    }
+
+    private boolean isBeingCopied(Task task) {
+        return VolumeClaims.of(task, view).stream()
+                .anyMatch(volume -> volume.transfer().isPresent());
     }
 
     /// Whether a task's node is unreachable, so that the leader does not wait for the task's end.

@@ -5,6 +5,7 @@ import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Service;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
+import io.panal.core.model.VolumeUse;
 import io.panal.core.store.Kind;
 import io.panal.core.store.Numbers;
 import java.util.ArrayList;
@@ -33,7 +34,11 @@ final class Replicated {
             open(service, replicas - taken.count(), taken, turn, plan);
         } else if (taken.count() > replicas) {
             Collection<Slot> slots = Slot.of(turn.view().tasksOf(service.id())).values();
-            surplus(slots, replicas).forEach(slot -> close(slot.tasks(), plan));
+            boolean ownVolumes = VolumeUse.of(service, service.spec().taskTemplate(), 1).stream()
+                    .anyMatch(VolumeUse::isOfSlot);
+            // Slots with volumes of their own are removed from the end, so that it is known whose data stays in use.
+            List<Slot> surplus = ownVolumes ? slots.stream().skip(replicas).toList() : surplus(slots, replicas);
+            surplus.forEach(slot -> close(slot.tasks(), plan));
         }
         return plan.plan();
     }

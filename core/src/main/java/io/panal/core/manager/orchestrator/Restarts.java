@@ -86,7 +86,9 @@ final class Restarts {
 
     private void replace(Service service, Slot slot, Task lost, Plan.Builder plan) {
         boolean isHomeless = slot.key().isNode() && placement.isMisplaced(lost);
-        if (isHomeless || !allows(lost)) {
+        // A task that stops for its volume has not ended by itself, so the restart policy does not apply.
+        boolean follows = !lost.isEnded() && placement.mustFollow(lost);
+        if (isHomeless || !(follows || allows(lost))) {
             return;
         }
         RestartPolicy policy = policyOf(lost);

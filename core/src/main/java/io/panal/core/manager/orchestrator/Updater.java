@@ -13,6 +13,7 @@ import io.panal.core.model.ServiceSpec.UpdateConfig;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
 import io.panal.core.store.View;
+import io.panal.core.volume.VolumeClaims;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -134,6 +135,10 @@ final class Updater {
     /// Stops the old task even in start-first order if the new one fits only on the same node and both need the
     /// same port there.
     private void makeRoom(Slot slot) {
+        // The service was scaled down during a start-first update.
+        if (slot.wanted().stream().allMatch(this::writesVolume) && plan.hasRoom()) {
+            slot.wanted().stream().filter(outdated::is).forEach(old -> plan.put(old.wanted(TaskState.SHUTDOWN)));
+        }
         Optional<Task> refused = slot.wanted().stream()
                 .filter(task -> !outdated.is(task)
                         && task.status().state() == TaskState.PENDING
@@ -146,6 +151,13 @@ final class Updater {
                     .filter(old -> Succession.needsPlaceOf(old, refused.get(), view))
                     .forEach(old -> plan.put(old.wanted(TaskState.SHUTDOWN)));
         }
+    }
+
+    /// Two tasks of a slot never write to a pinned volume at the same time, so such a slot is updated stop-first.
+    private boolean writesVolume(Task task) {
+        return VolumeClaims.wanted(task, view).stream()
+                .anyMatch(
+                        use -> use.isWritable() && view.volumeNamed(use.name()).isPresent());
     }
 
     /// Whether the slot's task is outdated, or was when the slot finished.
@@ -297,7 +309,9 @@ final class Updater {
     private void replace(Slot slot, Order order) {
         List<Task> wanted = slot.wanted();
         boolean isFilled = wanted.stream().anyMatch(task -> !outdated.is(task));
-        boolean startFirst = order == Order.START_FIRST && wanted.stream().anyMatch(Task::isAssigned);
+        boolean startFirst = order == Order.START_FIRST
+                && wanted.stream().anyMatch(Task::isAssigned)
+                && wanted.stream().noneMatch(this::writesVolume);
         if (!isFilled) {
             TaskState desired = startFirst ? TaskState.RUNNING : TaskState.READY;
             plan.put(Tasks.inSlot(turn, service, slot.key(), desired).startingAfter(turn.now()));

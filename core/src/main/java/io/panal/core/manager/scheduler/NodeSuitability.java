@@ -37,6 +37,25 @@ public final class NodeSuitability {
                 .toList();
     }
 
+    /// Why a node refuses a task, as a clause that can follow "which"; empty if it accepts the task.
+    static Optional<String> clause(Need need, Node node, Candidate candidate, View view) {
+        var suitability = new NodeSuitability(view, need);
+        return candidate.refusal(need).map(refusal -> switch (refusal) {
+            case NOT_AVAILABLE -> unavailable(node);
+            case RESOURCES, HOST_PORT ->
+                "has no room for the task (%s)".formatted(suitability.told(refusal, node, candidate));
+            case PLUGIN, CONSTRAINTS, PLATFORM, MAX_REPLICAS -> suitability.told(refusal, node, candidate);
+        });
+    }
+
+    /// For a node that takes no tasks.
+    static String unavailable(Node node) {
+        if (node.status().state() != Node.State.READY) {
+            return "is down";
+        }
+        return node.spec().availability() == Node.Availability.DRAIN ? "is drained" : "is paused";
+    }
+
     private Optional<String> reason(Node node) {
         Candidate candidate = Candidate.of(node, need, view);
         return candidate.refusal(need).map(refusal -> told(refusal, node, candidate));

@@ -7,6 +7,7 @@ import io.panal.core.model.Revision;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
 import io.panal.core.store.View;
+import io.panal.core.volume.UnclaimedVolumes;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,12 +24,15 @@ import java.util.TreeMap;
 public final class Scheduler {
     private final Turn turn;
 
-    private Scheduler(Turn turn) {
+    private final PinnedTasks pinned;
+
+    private Scheduler(Turn turn, UnclaimedVolumes unclaimed) {
         this.turn = turn;
+        this.pinned = new PinnedTasks(turn, unclaimed);
     }
 
     /// @param held tasks that must not get a node yet
-    public static void reconcile(Turn turn, NavigableSet<Id<Task>> held) {
+    public static void reconcile(Turn turn, NavigableSet<Id<Task>> held, UnclaimedVolumes unclaimed) {
         NavigableMap<Id<Revision>, List<Task>> waiting = new TreeMap<>();
         for (Task task : turn.waiting()) {
             if (task.status().state() == TaskState.PENDING && !held.contains(task.id()) && turn.takes(task)) {
@@ -37,7 +41,7 @@ public final class Scheduler {
             }
         }
         if (!waiting.isEmpty()) {
-            new Scheduler(turn).schedule(waiting);
+            new Scheduler(turn, unclaimed).schedule(waiting);
         }
     }
 
@@ -64,10 +68,40 @@ public final class Scheduler {
             List<Task> homeless = group.getValue().stream()
                     .filter(task -> task.nodeId().isEmpty())
                     .toList();
-            if (!homeless.isEmpty()) {
-                spread(homeless, need);
+            List<Task> free = withoutPinned(homeless, need);
+            if (!free.isEmpty()) {
+                spread(free, need);
             }
         }
+    }
+
+    /// Places the tasks whose volumes decide their node, and returns the others.
+    private List<Task> withoutPinned(List<Task> tasks, Need need) {
+        if (need.revision()
+                .spec()
+                .containerSpec()
+                .filter(own -> !own.mounts().isEmpty())
+                .isEmpty()) {
+            return tasks;
+        }
+        View view = turn.view();
+        List<Task> free = new ArrayList<>();
+        for (Task task : tasks) {
+            if (pinned.names(task, view).isEmpty()) {
+                free.add(task);
+            } else if (turn.takes(task) && !pinned.place(task, need, () -> best(need))) {
+                refuse(
+                        task,
+                        Refusal.explained(refusals(need, turn.view().nodes().all(), turn.view())));
+            }
+        }
+        return free;
+    }
+
+    private Optional<Id<Node>> best(Need need) {
+        return new Spread(need, turn.view(), failures(need.revision().id()))
+                .take()
+                .map(Candidate::id);
     }
 
     /// The nodes on which a revision has failed too often recently, with the number of failures.

@@ -21,6 +21,7 @@ import io.panal.core.model.TaskStatus;
 import io.panal.core.store.Batch;
 import io.panal.core.store.Change;
 import io.panal.core.store.View;
+import io.panal.core.volume.UnclaimedVolumes;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -85,7 +86,7 @@ class SchedulerTest {
     private View scheduled() {
         View view = View.EMPTY.after(new Batch(NOW, state));
         Turn turn = new Turn(view, new Moment(NOW, Jumps.NONE), new Names(1), Limits.DEFAULT);
-        Scheduler.reconcile(turn, new TreeSet<>());
+        Scheduler.reconcile(turn, new TreeSet<>(), new UnclaimedVolumes());
         return turn.view();
     }
 

@@ -113,7 +113,11 @@ public final class VolumeCalls {
         if (!users.isEmpty()) {
             throw new HttpRefusal(409, "remove %s: volume is in use - [%s]".formatted(name, String.join(", ", users)));
         }
-        own.remove(name);
+        Optional<String> pinned = own.refusal(name);
+        if (pinned.isPresent()) {
+            throw new HttpRefusal(409, "remove %s: %s".formatted(name, pinned.get()));
+        }
+        own.removeOnPurpose(name);
         JsonBodies.empty(call, 204);
     }
 
@@ -128,9 +132,10 @@ public final class VolumeCalls {
         for (Volumes.Volume volume : volumes.list()) {
             if (users(volume).isEmpty()
                     && (all || ContainerVolumes.isUnnamed(volume.name()))
-                    && pruned.fits(volume.labels(), Instant.EPOCH)) {
+                    && pruned.fits(volume.labels(), Instant.EPOCH)
+                    && own.refusal(volume.name()).isEmpty()) {
                 reclaimed += volume.bytes();
-                own.remove(volume.name());
+                own.removeOnPurpose(volume.name());
                 deleted.add(volume.name());
             }
         }

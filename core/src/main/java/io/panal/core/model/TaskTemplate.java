@@ -1,9 +1,5 @@
-package io.panal.core.agent;
+package io.panal.core.model;
 
-import io.panal.core.model.Id;
-import io.panal.core.model.Node;
-import io.panal.core.model.Service;
-import io.panal.core.model.Task;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -32,23 +28,37 @@ public final class TaskTemplate {
     private final Map<String, String> values = new TreeMap<>();
     private final Map<String, String> labels;
 
-    public TaskTemplate(Assignment order, Id<Node> node, Node.Description description) {
-        this(order.service().labels(), node, description);
-        values.put(".Service.ID", order.service().id().value());
-        values.put(".Service.Name", order.service().name());
-        values.put(".Task.ID", order.task().value());
-        values.put(".Task.Name", taskName(order, node));
-        values.put(".Task.Slot", order.slot() <= 0 ? node.value() : Integer.toString(order.slot()));
+    /// A task, as far as placeholders name it.
+    ///
+    /// @param place its slot, or the id of its node if it has no numbered slot
+    public record Subject(Id<Service> service, String serviceName, Id<Task> task, String place) {
+        /// Returns `web.1.ID`.
+        public String name() {
+            return "%s.%s.%s".formatted(serviceName, place, task);
+        }
+    }
+
+    /// @param labels the service's
+    public TaskTemplate(Subject task, Map<String, String> labels, Id<Node> node, Node.Description description) {
+        this(labels);
+        values.put(".Service.ID", task.service().value());
+        values.put(".Service.Name", task.serviceName());
+        values.put(".Task.ID", task.task().value());
+        values.put(".Task.Name", task.name());
+        values.put(".Task.Slot", task.place());
+        values.put(".Node.ID", node.value());
+        values.put(".Node.Hostname", description.hostname());
+        values.put(".Node.Platform.Architecture", description.platform().architecture());
+        values.put(".Node.Platform.OS", description.platform().os());
     }
 
     /// For managers, which have the task and its node as objects of the state.
     public TaskTemplate(Service service, Task task, Id<Node> node, Node.Description description) {
-        this(service.spec().labels(), node, description);
-        values.put(".Service.ID", service.id().value());
-        values.put(".Service.Name", service.spec().name());
-        values.put(".Task.ID", task.id().value());
-        values.put(".Task.Name", service.spec().name() + "." + task.place() + "." + task.id());
-        values.put(".Task.Slot", task.place());
+        this(
+                new Subject(service.id(), service.spec().name(), task.id(), task.place()),
+                service.spec().labels(),
+                node,
+                description);
     }
 
     private TaskTemplate(Map<String, String> labels) {
@@ -63,21 +73,17 @@ public final class TaskTemplate {
         return template;
     }
 
-    private TaskTemplate(Map<String, String> labels, Id<Node> node, Node.Description description) {
-        this(labels);
-        values.put(".Node.ID", node.value());
-        values.put(".Node.Hostname", description.hostname());
-        values.put(".Node.Platform.Architecture", description.platform().architecture());
-        values.put(".Node.Platform.OS", description.platform().os());
-    }
-
-    /// Returns `web.1.ID`, or for a global service the node's id instead of the slot.
-    public static String taskName(Assignment order, Id<Node> node) {
-        return "%s.%s.%s"
-                .formatted(
-                        order.service().name(),
-                        order.slot() <= 0 ? node.value() : Integer.toString(order.slot()),
-                        order.task());
+    /// Knows only the values that all tasks of a slot share, on whichever node they run.
+    ///
+    /// @param slot below 1 if the slot has no lasting number
+    static TaskTemplate ofSlot(Service service, int slot) {
+        var template = new TaskTemplate(service.spec().labels());
+        template.values.put(".Service.ID", service.id().value());
+        template.values.put(".Service.Name", service.spec().name());
+        if (slot > 0) {
+            template.values.put(".Task.Slot", Integer.toString(slot));
+        }
+        return template;
     }
 
     /// @return empty if a placeholder is unknown or not closed

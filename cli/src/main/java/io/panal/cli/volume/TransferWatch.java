@@ -1,0 +1,162 @@
+package io.panal.cli.volume;
+
+import io.panal.cli.client.EngineClient;
+import io.panal.cli.command.CommandFailure;
+import io.panal.cli.command.Session;
+import io.panal.cli.json.JsonObject;
+import io.panal.cli.progress.Display;
+import io.panal.cli.progress.Watch;
+import io.panal.core.text.Sizes;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/// Shows the progress of a move or a restore, until the services run with the new copy.
+final class TransferWatch {
+    private static final int INTERRUPTED = 130;
+
+    /// Long enough for the managers to elect a leader, and for a daemon to start again.
+    private static final Duration MANAGERS_PATIENCE = Duration.ofSeconds(60);
+
+    private static final Duration START_PATIENCE = Duration.ofMinutes(3);
+
+    private final Session session;
+    private final String name;
+    private final String id;
+    private final String kind;
+    private final Display display;
+    private Duration answeredAt;
+    private Duration underWayAt;
+
+    /// @param id of the transfer
+    /// @param kind `move` or `restore`
+    TransferWatch(Session session, String name, String id, String kind, boolean quiet) {
+        this.session = session;
+        this.name = name;
+        this.id = id;
+        this.kind = kind;
+        this.display = new Display(session.out(), session.isTerminal(), quiet);
+        this.answeredAt = session.elapsed();
+        this.underWayAt = answeredAt;
+    }
+
+    /// @throws CommandFailure if the transfer has failed, or its services do not run afterwards
+    void await() throws CommandFailure, IOException {
+        Watch.until(
+                session,
+                this::look,
+                INTERRUPTED,
+                () -> session.err()
+                        .println(
+                                "\nThe %s continues in the background. `panal volume ls` shows it, and `panal volume cancel %s` ends it."
+                                        .formatted(kind, name)));
+    }
+
+    private boolean look() throws CommandFailure {
+        try {
+            boolean isDone = look(session.engine());
+            answeredAt = session.elapsed();
+            return isDone;
+        } catch (IOException silent) {
+            if (session.elapsed().minus(answeredAt).compareTo(MANAGERS_PATIENCE) > 0) {
+                throw CommandFailure.because(
+                        "the manager does not answer (%s); the %s may still succeed: look at `panal volume ls` on another manager"
+                                .formatted(silent.getMessage(), kind));
+            }
+            display.line("manager", "waiting for the manager");
+            return false;
+        }
+    }
+
+    private boolean look(EngineClient engine) throws CommandFailure, IOException {
+        List<JsonObject> own = engine.list("/panal/volumes").stream()
+                .filter(volume -> volume.text("Transfer.ID").equals(id)
+                        || volume.text("LastTransfer.ID").equals(id))
+                .toList();
+        if (own.isEmpty()) {
+            throw CommandFailure.because(
+                    "volume %s was moved again or removed meanwhile: look at `panal volume ls`".formatted(name));
+        }
+        for (JsonObject volume : own) {
+            if (volume.text("LastTransfer.ID").equals(id)
+                    && !volume.text("LastTransfer.Error").isEmpty()) {
+                String where = volume.text("Hostname").isEmpty()
+                        ? ""
+                        : "; volume %s stays on %s as it was".formatted(volume.text("Name"), volume.text("Hostname"));
+                throw CommandFailure.because(
+                        "the %s failed: %s%s".formatted(kind, volume.text("LastTransfer.Error"), where));
+            }
+        }
+        if (own.stream().anyMatch(volume -> volume.text("Transfer.ID").equals(id))) {
+            own.forEach(this::show);
+            underWayAt = session.elapsed();
+            return false;
+        }
+        return hasArrived(own);
+    }
+
+    private void show(JsonObject volume) {
+        String own = volume.text("Name");
+        long total = volume.number("Transfer.TotalBytes");
+        long done = volume.number("Transfer.DoneBytes");
+        String step = switch (volume.text("Transfer.Phase")) {
+            case "copying" ->
+                (kind.equals("move") ? "copying to " : "restoring on ") + volume.text("Transfer.Hostname");
+            case "stopping" -> "stopping its services";
+            default -> "copying the last changes, and verifying";
+        };
+        display.line(
+                own,
+                total > 0
+                        ? "%s: %s of %s".formatted(step, Sizes.decimal(Math.min(done, total)), Sizes.decimal(total))
+                        : step);
+    }
+
+    private boolean hasArrived(List<JsonObject> volumes) throws CommandFailure {
+        Optional<String> open = Optional.empty();
+        for (JsonObject volume : volumes) {
+            String where = "volume %s is on %s now".formatted(volume.text("Name"), volume.text("Hostname"));
+            if (!volume.text("Problem").isEmpty()) {
+                throw CommandFailure.because("the %s was completed, but %s".formatted(kind, volume.text("Problem")));
+            }
+            Optional<String> awaited = awaited(volume);
+            display.line(volume.text("Name"), awaited.orElse("ready on " + volume.text("Hostname")));
+            open = open.or(() -> awaited.map(why -> "%s, but not in use yet (%s)".formatted(where, why)));
+        }
+        boolean isLoading =
+                volumes.stream().anyMatch(volume -> volume.text("Notice").startsWith("loading"));
+        underWayAt = isLoading ? session.elapsed() : underWayAt;
+        if (open.isPresent() && session.elapsed().minus(underWayAt).compareTo(START_PATIENCE) > 0) {
+            throw CommandFailure.because(open.get() + ": `panal service why SERVICE` says more");
+        }
+        if (open.isEmpty()) {
+            volumes.forEach(volume -> session.out()
+                    .println("Volume %s is on %s.".formatted(volume.text("Name"), volume.text("Hostname"))));
+        }
+        return open.isEmpty();
+    }
+
+    /// @return empty if the volume is ready, and its services run
+    private static Optional<String> awaited(JsonObject volume) throws CommandFailure {
+        if (!volume.text("State").equals("ready") || !volume.text("Notice").isEmpty()) {
+            return Optional.of(
+                    volume.text("Notice").isEmpty() ? "waiting for " + volume.text("Hostname") : volume.text("Notice"));
+        }
+        for (JsonObject task : volume.trees("Tasks")) {
+            String state = task.text("State");
+            if (task.isTrue("IsBlocked")) {
+                throw CommandFailure.because("volume %s is on %s now, but service %s cannot start: %s"
+                        .formatted(
+                                volume.text("Name"),
+                                volume.text("Hostname"),
+                                task.text("Service"),
+                                task.text("Error")));
+            }
+            if (!state.equals("running") && !state.equals("complete")) {
+                return Optional.of("starting " + task.text("Service"));
+            }
+        }
+        return Optional.empty();
+    }
+}

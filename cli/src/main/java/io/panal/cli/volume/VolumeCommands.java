@@ -1,0 +1,74 @@
+package io.panal.cli.volume;
+
+import io.panal.cli.client.EngineClient;
+import io.panal.cli.client.RequestPath;
+import io.panal.cli.command.CommandUsage;
+import io.panal.cli.command.Subcommand;
+import io.panal.cli.json.JsonObject;
+import io.panal.cli.shown.Inspection;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/// The commands behind `volume`.
+public final class VolumeCommands {
+    static final String PATH = "/panal/volumes/";
+
+    private static final List<String> NAMES = List.of("cancel", "forget", "inspect", "ls", "move", "rm");
+
+    private VolumeCommands() {}
+
+    public static Subcommand group() {
+        return new Subcommand.Group("panal volume", "Manage the swarm's volumes", NAMES, VolumeCommands::find);
+    }
+
+    private static Optional<Subcommand> find(String name) {
+        return Optional.ofNullable(
+                switch (name) {
+                    case "cancel" -> cancel();
+                    case "forget" -> VolumeRemove.forget();
+                    case "inspect" -> inspect();
+                    case "ls", "list" -> VolumeList.command();
+                    case "move" -> VolumeMove.command();
+                    case "rm", "remove" -> VolumeRemove.remove();
+                    default -> null;
+                });
+    }
+
+    private static Subcommand inspect() {
+        var usage = CommandUsage.of(
+                "panal volume inspect",
+                "[OPTIONS] VOLUME [VOLUME...]",
+                "Display detailed information on one or more volumes",
+                CommandUsage.INSPECT_FORMAT,
+                CommandUsage.Arity.SOME);
+        return new Subcommand.Leaf(usage, (arguments, session) -> {
+            EngineClient engine = session.engine();
+            return Inspection.run(
+                    arguments.operands(),
+                    arguments.text("format"),
+                    Inspection.Kind.ANY,
+                    name -> volume(engine, name),
+                    session);
+        });
+    }
+
+    private static Subcommand cancel() {
+        var usage = CommandUsage.of(
+                "panal volume cancel",
+                "VOLUME",
+                "End a move, a restore or a backup that is under way",
+                "",
+                CommandUsage.Arity.ONE);
+        return new Subcommand.Leaf(usage, (arguments, session) -> {
+            session.engine()
+                    .post(RequestPath.of(PATH, arguments.operand(0), "/cancel").toString(), null);
+            session.out().println("Cancelled. Volume %s stays as it was.".formatted(arguments.operand(0)));
+            return 0;
+        });
+    }
+
+    static JsonObject volume(EngineClient engine, String name) throws IOException {
+        return engine.get(RequestPath.of(PATH, name).toString());
+    }
+}

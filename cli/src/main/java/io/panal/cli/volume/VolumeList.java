@@ -1,0 +1,93 @@
+package io.panal.cli.volume;
+
+import io.panal.cli.command.Arguments;
+import io.panal.cli.command.CommandFailure;
+import io.panal.cli.command.CommandUsage;
+import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
+import io.panal.cli.json.JsonObject;
+import io.panal.cli.shown.Text;
+import io.panal.cli.table.ListKind;
+import io.panal.core.text.Sizes;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// `volume ls`.
+final class VolumeList implements Subcommand.Action {
+    private static final CommandUsage USAGE = new CommandUsage(
+            "panal volume ls",
+            "[OPTIONS]",
+            "List the swarm's pinned volumes",
+            List.of("panal volume ls", "panal volume list"),
+            CommandUsage.TABLE_FORMAT + "-q, --quiet   Only display volume names\n",
+            CommandUsage.Arity.NONE);
+
+    private static final ListKind LISTING = new ListKind(
+            "*volume.volumeContext",
+            "table {{.Name}}\t{{.Node}}\t{{.Status}}\t{{.Size}}\t{{.Services}}\t{{.LastBackup}}",
+            Map.of(
+                    "Name",
+                    "NAME",
+                    "Node",
+                    "NODE",
+                    "Status",
+                    "STATUS",
+                    "Size",
+                    "SIZE",
+                    "Services",
+                    "SERVICES",
+                    "LastBackup",
+                    "LAST BACKUP",
+                    "Epoch",
+                    "EPOCH"));
+
+    private VolumeList() {}
+
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new VolumeList());
+    }
+
+    @Override
+    public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
+        List<Map<String, @Nullable Object>> rows = new ArrayList<>();
+        for (JsonObject volume : session.engine().list("/panal/volumes")) {
+            Map<String, @Nullable Object> row = new HashMap<>();
+            row.put("Name", volume.text("Name"));
+            row.put("Node", volume.text("Hostname"));
+            row.put("Status", status(volume));
+            row.put("Size", Sizes.decimal(volume.number("SizeBytes")));
+            row.put("Services", String.join(", ", volume.texts("Services")));
+            row.put("LastBackup", lastBackup(volume, session.now()));
+            row.put("Epoch", volume.number("Epoch"));
+            rows.add(row);
+        }
+        String format = arguments.text("format");
+        boolean isTable = format.isEmpty() || format.equals("table");
+        session.out().print(LISTING.render(arguments.isOn("quiet") && isTable ? "{{.Name}}" : format, rows));
+        return 0;
+    }
+
+    private static String status(JsonObject volume) {
+        if (volume.has("Transfer")) {
+            return (volume.text("Transfer.Kind").equals("move") ? "Moving to " : "Restoring on ")
+                    + volume.text("Transfer.Hostname");
+        }
+        return switch (volume.text("State")) {
+            case "down" -> "Node down";
+            case "expected" -> "Preparing";
+            case "ready" ->
+                !volume.text("Notice").isEmpty() ? "Not ready" : volume.has("Backup") ? "Backing up" : "Ready";
+            case String other -> Text.capital(other);
+        };
+    }
+
+    private static String lastBackup(JsonObject volume, Instant now) {
+        String good = volume.has("LastGoodBackup") ? Text.ago(volume.text("LastGoodBackup.At"), now) : "Never";
+        return volume.text("LastBackup.Error").isEmpty() ? good : good + " (the latest failed)";
+    }
+}

@@ -1,0 +1,43 @@
+package io.panal.cli.volume;
+
+import io.panal.cli.client.RequestPath;
+import io.panal.cli.command.Arguments;
+import io.panal.cli.command.CommandFailure;
+import io.panal.cli.command.CommandUsage;
+import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
+import java.io.IOException;
+
+/// `volume move`.
+final class VolumeMove implements Subcommand.Action {
+    private static final CommandUsage USAGE = CommandUsage.of(
+            "panal volume move",
+            "[OPTIONS] VOLUME NODE",
+            "Move a volume and its services to another node",
+            "-d, --detach   Exit immediately instead of waiting for the move\n-q, --quiet   Suppress progress output\n",
+            CommandUsage.Arity.TWO);
+
+    private VolumeMove() {}
+
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new VolumeMove());
+    }
+
+    @Override
+    public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
+        String name = arguments.operand(0);
+        String id = session.engine()
+                .post(
+                        RequestPath.of(VolumeCommands.PATH, name, "/move")
+                                .with("node", arguments.operand(1))
+                                .toString(),
+                        null)
+                .text("ID");
+        if (arguments.isOn("detach")) {
+            session.out().println("Volume %s is moving. `panal volume ls` shows how far it has come.".formatted(name));
+        } else {
+            new TransferWatch(session, name, id, "move", arguments.isOn("quiet")).await();
+        }
+        return 0;
+    }
+}

@@ -1,0 +1,104 @@
+package io.panal.cli.volume;
+
+import io.panal.cli.client.EngineClient;
+import io.panal.cli.client.RequestPath;
+import io.panal.cli.command.Arguments;
+import io.panal.cli.command.CommandFailure;
+import io.panal.cli.command.CommandUsage;
+import io.panal.cli.command.Confirmation;
+import io.panal.cli.command.OneByOne;
+import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
+import io.panal.cli.json.JsonObject;
+import io.panal.cli.progress.Watch;
+import io.panal.core.text.Sizes;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/// `volume rm` and `volume forget`.
+final class VolumeRemove {
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    private VolumeRemove() {}
+
+    static Subcommand remove() {
+        var usage = new CommandUsage(
+                "panal volume rm",
+                "VOLUME [VOLUME...]",
+                "Delete volumes with their files, on whichever node they are",
+                List.of("panal volume rm", "panal volume remove"),
+                "",
+                CommandUsage.Arity.SOME);
+        return new Subcommand.Leaf(
+                usage, (arguments, session) -> OneByOne.run(arguments.operands(), name -> remove(name, session)));
+    }
+
+    private static void remove(String name, Session session) throws CommandFailure, IOException {
+        EngineClient engine = session.engine();
+        engine.delete(RequestPath.of(VolumeCommands.PATH, name).toString());
+        Duration begin = session.elapsed();
+        Watch.until(
+                session,
+                () -> {
+                    Optional<JsonObject> left = engine.list("/panal/volumes").stream()
+                            .filter(volume -> volume.text("Name").equals(name)
+                                    && !volume.text("NodeID").isEmpty())
+                            .findFirst();
+                    boolean isHindered = left.filter(
+                                    volume -> !volume.text("Notice").isEmpty()
+                                            || !volume.text("State").equals("removing"))
+                            .isPresent();
+                    if (isHindered && session.elapsed().minus(begin).compareTo(PATIENCE) > 0) {
+                        throw CommandFailure.because("volume %s is not deleted yet, and will be as soon as possible: %s"
+                                .formatted(
+                                        name,
+                                        left.get().text("Notice").isEmpty()
+                                                ? left.get().text("Problem")
+                                                : left.get().text("Notice")));
+                    }
+                    return left.isEmpty();
+                },
+                130,
+                () -> session.err().println("\nThe removal continues in the background."));
+        session.out().println(name);
+    }
+
+    static Subcommand forget() {
+        var usage = CommandUsage.of(
+                "panal volume forget",
+                "[OPTIONS] VOLUME",
+                "Give up a volume's data, so that its services can start on another node",
+                "-f, --force   Do not prompt for confirmation\n",
+                CommandUsage.Arity.ONE);
+        return new Subcommand.Leaf(usage, VolumeRemove::forget);
+    }
+
+    private static int forget(Arguments arguments, Session session) throws CommandFailure, IOException {
+        String name = arguments.operand(0);
+        JsonObject volume = VolumeCommands.volume(session.engine(), name);
+        String question = """
+                WARNING! The swarm will no longer use the %2$s of volume %1$s on %3$s.
+                Its services start with an empty volume, unless a node has another volume of this name.
+                If that node is only cut off, they still run there too: switch it off first.
+                Are you sure you want to continue? [y/N]\s""".formatted(name, Sizes.decimal(volume.number("SizeBytes")), volume.text("Hostname"));
+        if (!arguments.isOn("force") && !volume.text("NodeID").isEmpty() && !Confirmation.given(session, question)) {
+            throw CommandFailure.because("volume %s stays as it was".formatted(name));
+        }
+        session.engine()
+                .post(
+                        RequestPath.of(VolumeCommands.PATH, name, "/forget")
+                                .with("version", volume.number("Epoch"))
+                                .toString(),
+                        null);
+        session.out()
+                .println(
+                        volume.text("State").equals("node removed")
+                                        || volume.text("State").equals("missing")
+                                ? "The swarm has given up the data of volume %s.".formatted(name)
+                                : "The swarm has given up the data of volume %1$s. %2$s keeps its files as volume %1$s.replaced-TIME."
+                                        .formatted(name, volume.text("Hostname")));
+        return 0;
+    }
+}

@@ -1,0 +1,69 @@
+package io.panal.core.agent;
+
+import io.panal.core.model.Volume;
+
+/// Decides a node's next step for a volume that it owns or has owned. Each step is one change on the disk that
+/// happens wholly or not at all, so a node that is killed continues with the same answer.
+public final class Custody {
+    private Custody() {}
+
+    /// What the node has.
+    ///
+    /// @param epoch of the copy under the volume's name; 0 if that is not a copy of this volume
+    /// @param isFrozen whether no container may start with it
+    /// @param hasArrival whether the whole copy of the order's transfer waits on this node
+    /// @param wasRemoved whether a user removed the copy of the order's epoch with `docker volume rm`
+    public record Held(
+            VolumeReports.Content content, long epoch, boolean isFrozen, boolean hasArrival, boolean wasRemoved) {}
+
+    /// A change to make, or the result if none is needed.
+    public enum Step {
+        /// Create the volume if there is none, and mark it with the order's epoch.
+        CLAIM,
+        /// Give the copy that has arrived the volume's name and the order's epoch.
+        INSTALL,
+        /// Give the local volume another name, once no container runs with it.
+        SET_ASIDE,
+        DELETE,
+        FREEZE,
+        THAW,
+        KEPT,
+        MISSING,
+        GONE,
+        RELEASED,
+        NOTHING
+    }
+
+    public static Step next(VolumeOrder order, Held held) {
+        boolean isOld = held.epoch() > 0 && held.epoch() < order.epoch();
+        return switch (order.role()) {
+            case VolumeOrder.Own own -> asOwner(own, order.epoch(), held);
+            case VolumeOrder.Hold _ -> isOld && !held.isFrozen() ? Step.FREEZE : Step.NOTHING;
+            case VolumeOrder.Release _ -> isOld ? Step.SET_ASIDE : Step.RELEASED;
+            case VolumeOrder.Receive _ -> Step.NOTHING;
+        };
+    }
+
+    private static Step asOwner(VolumeOrder.Own own, long epoch, Held held) {
+        if (own.state() == Volume.State.REMOVING) {
+            return held.epoch() > 0 ? Step.DELETE : Step.GONE;
+        }
+        if (held.epoch() >= epoch) {
+            boolean isLast = own.send().filter(VolumeOrder.Send::isLast).isPresent();
+            return isLast == held.isFrozen() ? Step.KEPT : isLast ? Step.FREEZE : Step.THAW;
+        }
+        if (held.wasRemoved()) {
+            return Step.GONE;
+        }
+        if (held.hasArrival()) {
+            return held.content() == VolumeReports.Content.NOTHING ? Step.INSTALL : Step.SET_ASIDE;
+        }
+        if (own.state() != Volume.State.EXPECTED || !own.arrival().isEmpty()) {
+            return Step.MISSING;
+        }
+        if (held.content() == VolumeReports.Content.SHARED) {
+            return Step.GONE;
+        }
+        return held.epoch() > 0 ? Step.SET_ASIDE : Step.CLAIM;
+    }
+}

@@ -1,0 +1,109 @@
+package io.panal.core.agent;
+
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.panal.core.model.Id;
+import io.panal.core.model.Volume;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.TreeMap;
+
+/// All that a node has to say about volumes. Each message replaces the one before.
+///
+/// The node may be faulty or malicious: the leader takes a report only from the node that has the order for it.
+///
+/// @param unclaimed the node's other named volumes
+public record VolumeReports(List<Report> reports, Map<String, Content> unclaimed) {
+    /// The most unclaimed volumes that a node reports.
+    public static final int UNCLAIMED_MAX = 2000;
+
+    /// The most reports of a node.
+    public static final int REPORTS_MAX = 10_000;
+
+    private static final int NAME_CHARACTERS_MAX = 255;
+    private static final int TEXT_CHARACTERS_MAX = 1024;
+
+    public VolumeReports {
+        if (reports.size() > REPORTS_MAX || unclaimed.size() > UNCLAIMED_MAX || unclaimed.keySet().stream().anyMatch(name -> name.length() > NAME_CHARACTERS_MAX)) {
+            throw new IllegalArgumentException("a node reports more volumes than the leader can remember");
+        }
+        reports = List.copyOf(reports);
+        unclaimed = Collections.unmodifiableMap(new TreeMap<>(unclaimed));
+    }
+
+    /// What a node has under a name.
+    public enum Content {
+        NOTHING,
+        EMPTY,
+        FILLED,
+        /// A volume with a file system of its own, or with the label that switches pinning off.
+        SHARED
+    }
+
+    /// @param epoch of the order that it answers
+    public record Report(Id<Volume> volume, long epoch, News news) {
+        public Report {
+            Objects.requireNonNull(volume, "a report needs a volume");
+            Objects.requireNonNull(news, "a report needs news");
+        }
+    }
+
+    /// What has become of an order.
+    @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
+    public sealed interface News {}
+
+    /// The owner has the data.
+    ///
+    /// @param ownEpoch of its copy
+    /// @param sizeBytes negative before it was measured
+    /// @param notice what must still happen before the data is whole; empty if nothing
+    public record Kept(long ownEpoch, long sizeBytes, String notice) implements News {
+        public Kept {
+            notice = cut(notice);
+        }
+    }
+
+    /// The owner cannot follow its order yet.
+    public record Waiting(String why) implements News {
+        public Waiting {
+            why = cut(why);
+        }
+    }
+
+    /// The owner does not have the data.
+    public record Missing() implements News {}
+
+    /// The volume was removed on purpose, or is not one to pin.
+    public record Gone() implements News {}
+
+    /// A former owner no longer has a copy under the volume's name.
+    public record Released() implements News {}
+
+    /// The target's progress in one phase of a transfer.
+    public record Copied(String transfer, Volume.Phase phase, Volume.Progress progress) implements News {
+        public Copied {
+            Objects.requireNonNull(progress, "a report of a copy needs its progress");
+        }
+    }
+
+    /// @param run the id of the backup
+    public record Saved(String run, String snapshot) implements News {
+        public Saved {
+            snapshot = cut(snapshot);
+        }
+    }
+
+    /// @param work the id of a transfer or a backup
+    public record Failed(String work, String why) implements News {
+        public Failed {
+            why = why.isBlank() ? "the node gave no reason" : cut(why);
+        }
+    }
+
+    /// Users see these texts in their terminals.
+    private static String cut(String text) {
+        return (text.length() <= TEXT_CHARACTERS_MAX ? text : text.substring(0, TEXT_CHARACTERS_MAX) + "...")
+                .replaceAll("\\p{Cc}+", " ");
+    }
+}

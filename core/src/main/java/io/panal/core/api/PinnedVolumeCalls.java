@@ -1,0 +1,184 @@
+package io.panal.core.api;
+
+import io.panal.core.codec.Codec;
+import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.VolumeRequest;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.Service;
+import io.panal.core.model.Task;
+import io.panal.core.model.Volume;
+import io.panal.core.store.View;
+import io.panal.core.volume.VolumeClaims;
+import io.panal.core.volume.VolumeSettings;
+import io.panal.core.volume.VolumeWaits;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/// `/panal/volumes`: the swarm's pinned volumes. Docker has no such requests.
+///
+/// `POST NAME/move?node=`, `NAME/restore?node=&repository=&source=&snapshot=` and `NAME/backup?repository=` answer
+/// with the `ID` of the work that has begun. The volume shows it as `Transfer` or `Backup`, and then as `LastTransfer`
+/// or `LastBackup`.
+final class PinnedVolumeCalls {
+    private PinnedVolumeCalls() {}
+
+    static boolean isOwn(List<String> path) {
+        return path.size() >= 2
+                && path.getFirst().equals("panal")
+                && path.get(1).equals("volumes");
+    }
+
+    static ApiResult handle(Ask ask, List<String> path) {
+        View view = ask.view();
+        return switch (ask.request().method() + " " + path.size()) {
+            case "GET 2" ->
+                new ApiResult.Listed(view.volumes().all().stream()
+                        .sorted(Comparator.comparing(Volume::name))
+                        .map(volume -> shown(volume, view)));
+            case "GET 3" -> ApiResult.Answered.json(200, shown(require(view, path.get(2)), view));
+            case "DELETE 3" -> submit(path.get(2), new VolumeRequest.Remove());
+            case "POST 4" ->
+                request(ask, path.get(2), path.get(3))
+                        .map(request -> submit(path.get(2), request))
+                        .orElseGet(ask::notMine);
+            default -> ask.notMine();
+        };
+    }
+
+    private static Volume require(View view, String name) {
+        return view.volumeNamed(name)
+                .orElseThrow(() -> new ApiRefusal(
+                        404, "volume %s not found: `panal volume ls` lists the pinned volumes".formatted(name)));
+    }
+
+    private static Optional<VolumeRequest> request(Ask ask, String name, String verb) {
+        Query query = ask.query();
+        Function<String, Optional<String>> given = key -> query.first(key).filter(text -> !text.isEmpty());
+        return switch (verb) {
+            case "move" ->
+                Optional.of(new VolumeRequest.Move(
+                        ask.freshName().get(),
+                        Lookup.node(ask.view(), query.text("node")).id()));
+            case "restore" ->
+                Optional.of(new VolumeRequest.Restore(
+                        ask.freshName().get(),
+                        given.apply("node")
+                                .map(node -> Lookup.node(ask.view(), node).id()),
+                        query.text("repository"),
+                        given.apply("source").orElse(name),
+                        given.apply("snapshot").orElse("latest")));
+            case "backup" ->
+                Optional.of(new VolumeRequest.BackUp(ask.freshName().get(), query.text("repository")));
+            case "cancel" -> Optional.of(new VolumeRequest.Cancel());
+            case "forget" -> Optional.of(new VolumeRequest.Forget(Bodies.version(ask.request(), "volume")));
+            default -> Optional.empty();
+        };
+    }
+
+    private static ApiResult submit(String name, VolumeRequest request) {
+        return new ApiResult.Submit(
+                new Command.ChangeVolume(name, request), done -> ApiResult.Answered.json(200, Map.of("ID", done.id())));
+    }
+
+    /// `State` is `ready`, `expected`, `missing`, `removing`, `down`, `node removed` or `no node`. `Problem`
+    /// says why
+    /// the data cannot be read, and `Notice` what the owner waits for.
+    private static ObjectNode shown(Volume volume, View view) {
+        ObjectNode node = JsonNodeFactory.instance
+                .objectNode()
+                .put("ID", volume.id().value())
+                .put("Name", volume.name())
+                .put("NodeID", volume.owner().map(Id::value).orElse(""))
+                .put("Hostname", volume.home().hostname())
+                .put("Epoch", volume.home().epoch())
+                .put("State", state(volume, view))
+                .put("Problem", VolumeWaits.unreachable(volume, view).orElse(""))
+                .put("Notice", volume.condition().notice())
+                .put("SizeBytes", volume.condition().sizeBytes());
+        node.set("CreatedAt", Codec.JSON.tree(volume.meta().createdAt()));
+        node.set("Labels", Codec.JSON.tree(volume.labels()));
+        node.set("Services", names(view.servicesMounting(volume.name())));
+        node.set("PinnedServices", names(VolumeClaims.users(volume.name(), view)));
+        addTasks(node.putArray("Tasks"), volume, view);
+        volume.transfer()
+                .ifPresent(transfer -> node.putObject("Transfer")
+                        .put("ID", transfer.id())
+                        .put("Kind", transfer.backup().isEmpty() ? "move" : "restore")
+                        .put("NodeID", transfer.target().value())
+                        .put("Hostname", VolumeWaits.hostname(transfer.target(), view))
+                        .put("Phase", transfer.phase().name().toLowerCase(Locale.ROOT))
+                        .put("DoneBytes", transfer.progress().doneBytes())
+                        .put("TotalBytes", transfer.progress().totalBytes()));
+        volume.backups()
+                .current()
+                .ifPresent(run -> node.putObject("Backup")
+                        .put("ID", run.id())
+                        .set("StartedAt", Codec.JSON.tree(run.startedAt())));
+        volume.transfers().last().ifPresent(last -> node.set("LastTransfer", shown(last, "NodeID")));
+        volume.backups().last().ifPresent(last -> node.set("LastBackup", shown(last, "Snapshot")));
+        volume.backups().lastGood().ifPresent(last -> node.set("LastGoodBackup", shown(last, "Snapshot")));
+        volume.backups()
+                .settledUntil()
+                .flatMap(until -> VolumeSettings.of(volume).schedule().flatMap(cron -> cron.next(until)))
+                .ifPresent(next -> node.set("NextBackupAt", Codec.JSON.tree(next)));
+        return node;
+    }
+
+    /// The tasks that should run with the volume. One `IsBlocked` if another of its volumes is not on the same
+    /// node.
+    private static void addTasks(ArrayNode list, Volume volume, View view) {
+        for (Service service : VolumeClaims.users(volume.name(), view)) {
+            for (Task task : view.tasksOf(service.id())) {
+                List<Volume> own = task.isWanted() ? VolumeClaims.of(task, view) : List.of();
+                if (own.contains(volume)) {
+                    list.addObject()
+                            .put("ID", task.id().value())
+                            .put("Service", service.spec().name())
+                            .put("State", task.status().state().word())
+                            .put("Error", task.status().err())
+                            .put(
+                                    "IsBlocked",
+                                    own.stream()
+                                            .anyMatch(other -> !other.owner().equals(volume.owner())));
+                }
+            }
+        }
+    }
+
+    private static JsonNode names(Collection<Service> services) {
+        return Codec.JSON.tree(
+                services.stream().map(service -> service.spec().name()).sorted().toList());
+    }
+
+    private static ObjectNode shown(Volume.Outcome outcome, String result) {
+        return JsonNodeFactory.instance
+                .objectNode()
+                .put("ID", outcome.id())
+                .put("Error", outcome.error())
+                .put(result, outcome.result())
+                .set("At", Codec.JSON.tree(outcome.at()));
+    }
+
+    private static String state(Volume volume, View view) {
+        Optional<Node> owner = volume.owner().flatMap(view.nodes()::find);
+        if (owner.isEmpty()) {
+            return volume.owner().isEmpty() ? "no node" : "node removed";
+        }
+        if (owner.get().status().state() != Node.State.READY) {
+            return "down";
+        }
+        return volume.condition().state() == Volume.State.PRESENT
+                ? "ready"
+                : volume.condition().state().name().toLowerCase(Locale.ROOT);
+    }
+}

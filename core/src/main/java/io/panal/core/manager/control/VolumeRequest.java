@@ -1,0 +1,40 @@
+package io.panal.core.manager.control;
+
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import java.util.Optional;
+
+/// What a user asks of a pinned volume.
+@JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
+public sealed interface VolumeRequest {
+    /// Moves it, and all volumes that share a task with it.
+    ///
+    /// @param id of the transfer
+    record Move(String id, Id<Node> target) implements VolumeRequest {}
+
+    /// Replaces it by a backup. The volume need not exist.
+    ///
+    /// @param id of the transfer
+    /// @param target if empty, its owner or the best other node
+    /// @param repository the secret's name; if empty, that in the volume's labels
+    /// @param source the name under which the backup was saved
+    /// @param snapshot its id, or `latest`
+    record Restore(String id, Optional<Id<Node>> target, String repository, String source, String snapshot)
+            implements VolumeRequest {}
+
+    /// @param id of the backup
+    /// @param repository the secret's name; if empty, that in the volume's labels
+    record BackUp(String id, String repository) implements VolumeRequest {}
+
+    /// Ends its move, restore or backup.
+    record Cancel() implements VolumeRequest {}
+
+    /// Gives its data up, so that its tasks can start on another node.
+    ///
+    /// @param epoch the one that the user has seen
+    record Forget(long epoch) implements VolumeRequest {}
+
+    /// Deletes it with its files.
+    record Remove() implements VolumeRequest {}
+}

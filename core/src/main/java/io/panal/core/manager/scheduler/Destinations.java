@@ -1,0 +1,62 @@
+package io.panal.core.manager.scheduler;
+
+import io.panal.core.model.Node;
+import io.panal.core.model.Service;
+import io.panal.core.model.Volume;
+import io.panal.core.store.Load;
+import io.panal.core.store.View;
+import io.panal.core.volume.VolumeClaims;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/// Chooses nodes for volumes, with regard to all services that must run where they are.
+public final class Destinations {
+    private Destinations() {}
+
+    /// Why the group's services cannot run on a node; empty if they can.
+    public static Optional<String> refusal(VolumeClaims.Group group, Node node, View view) {
+        if (!Filters.takesTasks(node)) {
+            return Optional.of(
+                    "node %s %s: choose another node".formatted(node.hostname(), NodeSuitability.unavailable(node)));
+        }
+        Load load = view.loads().of(node.id());
+        for (Service service : group.services()) {
+            Need need = Need.of(view.revisions().require(service.revision()));
+            Optional<String> why = NodeSuitability.clause(
+                    need, node, new Candidate(node, load, 0, view.loads().share(service.id(), node.id())), view);
+            if (why.isPresent()) {
+                return Optional.of("service %s cannot run on %s, which %s: choose another node, or change the service"
+                        .formatted(service.spec().name(), node.hostname(), why.get()));
+            }
+            load = load.moved(need.reserved(), 1, 1);
+        }
+        return Optional.empty();
+    }
+
+    /// The best node for a group: one that has some of its volumes, otherwise one that receives few and runs few
+    /// tasks.
+    ///
+    /// @param avoided the id of a node to choose only if there is no other
+    /// @return empty if no node suits all its services
+    public static Optional<Node> forGroup(VolumeClaims.Group group, String avoided, View view) {
+        return among(view.nodes().all(), group, avoided, view);
+    }
+
+    static Optional<Node> among(Collection<Node> nodes, VolumeClaims.Group group, String avoided, View view) {
+        List<Volume> volumes = group.volumes(view);
+        return nodes.stream()
+                .filter(node -> refusal(group, node, view).isEmpty())
+                .min(Comparator.comparing(
+                                (Node node) -> volumes.stream().noneMatch(volume -> volume.isOwnedBy(node.id())))
+                        .thenComparing(node -> node.id().value().equals(avoided))
+                        .thenComparingLong(node -> view.loads().of(node.id()).tasks() + arriving(node, view)));
+    }
+
+    private static long arriving(Node node, View view) {
+        return view.volumesOn(node.id()).stream()
+                .filter(volume -> volume.transfer().isPresent() && !volume.isOwnedBy(node.id()))
+                .count();
+    }
+}

@@ -1,0 +1,131 @@
+package io.panal.core.manager.scheduler;
+
+import io.panal.core.agent.VolumeReports;
+import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.Task;
+import io.panal.core.model.Volume;
+import io.panal.core.model.VolumeUse;
+import io.panal.core.store.View;
+import io.panal.core.volume.UnclaimedVolumes;
+import io.panal.core.volume.VolumeClaims;
+import io.panal.core.volume.VolumeWaits;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/// Assigns a task with named local volumes to their node, and pins those that have none yet.
+final class PinnedTasks {
+    private final Turn turn;
+    private final UnclaimedVolumes unclaimed;
+
+    PinnedTasks(Turn turn, UnclaimedVolumes unclaimed) {
+        this.turn = turn;
+        this.unclaimed = unclaimed;
+    }
+
+    /// The names of the volumes that decide a task's node; empty if it may run anywhere.
+    List<String> names(Task task, View view) {
+        return VolumeClaims.wanted(task, view).stream()
+                .map(VolumeUse::name)
+                .filter(name -> view.volumeNamed(name).isPresent() || !unclaimed.isShared(name, view))
+                .distinct()
+                .toList();
+    }
+
+    /// @param anywhere chooses a node for a task whose volumes have none
+    /// @return false if nothing binds the task, and no node suits it
+    boolean place(Task task, Need need, Supplier<Optional<Id<Node>>> anywhere) {
+        List<String> names = names(task, turn.view());
+        Optional<Volume> bound =
+                volumes(names).stream().filter(PinnedTasks::isBound).findFirst();
+        Optional<Node> node = bound.isEmpty()
+                ? first(names, anywhere)
+                : bound.flatMap(Volume::owner).flatMap(turn.view().nodes()::find);
+        if (bound.isEmpty() && node.isEmpty()) {
+            return false;
+        }
+        // A new volume waits for a node that is down, because the others may be restored elsewhere.
+        node.filter(own -> bound.isEmpty() || !own.isDown()).ifPresent(own -> pin(names, own));
+        List<Volume> volumes =
+                volumes(names).stream().filter(PinnedTasks::isBound).toList();
+        Optional<String> why = obstacle(volumes, need, turn.view());
+        if (why.isEmpty()) {
+            turn.put(task.assignedTo(volumes.getFirst().owner().orElseThrow(), turn.now()));
+        } else if (!task.status().err().equals(why.get())) {
+            turn.put(task.waitingBecause(why.get(), turn.now()));
+        }
+        return true;
+    }
+
+    private static boolean isBound(Volume volume) {
+        return volume.owner().isPresent() || volume.transfer().isPresent();
+    }
+
+    private List<Volume> volumes(List<String> names) {
+        return names.stream()
+                .flatMap(name -> turn.view().volumeNamed(name).stream())
+                .toList();
+    }
+
+    private Optional<String> obstacle(List<Volume> volumes, Need need, View view) {
+        for (Volume volume : volumes) {
+            Optional<String> lost = VolumeWaits.unreachable(volume, view);
+            if (volume.isHeld() || (lost.isPresent() && volume.transfer().isPresent())) {
+                return Optional.of(VolumeWaits.underWay(volume, view));
+            }
+            if (lost.isPresent()) {
+                return lost.map(why -> why + elsewhere(volume, view));
+            }
+        }
+        Volume first = volumes.getFirst();
+        Node owner = view.nodes().require(first.owner().orElseThrow());
+        return volumes.stream()
+                .filter(other -> !other.isOwnedBy(owner.id()))
+                .findFirst()
+                .map(other -> VolumeWaits.apart(first, other))
+                .or(() -> NodeSuitability.clause(need, owner, Candidate.of(owner, need, view), view)
+                        .map(why -> VolumeWaits.unsuitable(first, why, view)));
+    }
+
+    /// A host that has left the swarm and joined it again is a new node, with the volumes of the old one.
+    private String elsewhere(Volume volume, View view) {
+        return unclaimed.holders(List.of(volume.name()), VolumeReports.Content.FILLED, view).stream()
+                .findFirst()
+                .map(node -> "; the task then uses the volume of this name that %s has".formatted(node.hostname()))
+                .orElse("");
+    }
+
+    /// The first node of volumes: where other volumes of their services are, or where files of such a name are,
+    /// even
+    /// if the task cannot run there; otherwise a node that suits all their services.
+    private Optional<Node> first(List<String> names, Supplier<Optional<Id<Node>>> anywhere) {
+        View view = turn.view();
+        VolumeClaims.Group group = VolumeClaims.group(names.getFirst(), view);
+        List<Node> filled = unclaimed.holders(names, VolumeReports.Content.FILLED, view);
+        if (!filled.isEmpty()) {
+            return Destinations.among(filled, group, "", view).or(() -> Optional.of(filled.getFirst()));
+        }
+        return group.volumes(view).stream()
+                .flatMap(volume -> volume.owner().flatMap(view.nodes()::find).stream())
+                .findFirst()
+                .or(() -> Destinations.among(
+                        unclaimed.holders(names, VolumeReports.Content.EMPTY, view), group, "", view))
+                .or(() -> group.services().size() > 1 ? Destinations.forGroup(group, "", view) : Optional.empty())
+                .or(() -> anywhere.get().flatMap(view.nodes()::find));
+    }
+
+    /// A volume whose files are on another node stays there, so that the task does not start with an empty one.
+    private void pin(List<String> names, Node node) {
+        for (String name : names) {
+            View view = turn.view();
+            Volume volume = view.volumeNamed(name)
+                    .orElseGet(() -> Volume.named(turn.newId(), name, VolumeClaims.labels(name, view)));
+            if (volume.owner().isEmpty() && volume.transfer().isEmpty()) {
+                List<Node> filled = unclaimed.holders(List.of(name), VolumeReports.Content.FILLED, view);
+                turn.put(volume.pinnedTo(filled.isEmpty() || filled.contains(node) ? node : filled.getFirst()));
+            }
+        }
+    }
+}

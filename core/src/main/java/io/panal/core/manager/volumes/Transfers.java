@@ -1,0 +1,219 @@
+package io.panal.core.manager.volumes;
+
+import io.panal.core.manager.scheduler.Destinations;
+import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.Volume;
+import io.panal.core.store.View;
+import io.panal.core.volume.VolumeClaims;
+import io.panal.core.volume.VolumeSettings;
+import io.panal.core.volume.VolumeWaits;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/// Begins moves and restores, and takes them from phase to phase.
+public final class Transfers {
+    /// A drain waits so long before it tries a move again that has failed.
+    private static final Duration RETRY = Duration.ofSeconds(50);
+
+    private Transfers() {}
+
+    /// The volumes that must move to a node so that all of a group are there.
+    public static List<Volume> away(VolumeClaims.Group group, Id<Node> target, View view) {
+        return group.volumes(view).stream()
+                .filter(volume -> volume.owner().isPresent() && !volume.isOwnedBy(target))
+                .toList();
+    }
+
+    /// Why a volume cannot leave its node now; empty if it can.
+    public static Optional<String> obstacle(Volume volume, View view) {
+        if (volume.transfer().isPresent()) {
+            return Optional.of("%s: wait for that, or end it with `panal volume cancel %s`"
+                    .formatted(VolumeWaits.underWay(volume, view), volume.name()));
+        }
+        return VolumeWaits.unreachable(volume, view)
+                .or(() -> unfinished(volume))
+                .or(() -> VolumeClaims.mounting(volume, view).stream()
+                        .filter(task ->
+                                task.isWanted() && !VolumeClaims.of(task, view).contains(volume))
+                        .findFirst()
+                        .map(task ->
+                                "service %s mounts volume %s on %s, and would not follow it: it is global, has several replicas, or has switched pinning off; stop that service first"
+                                        .formatted(
+                                                view.services()
+                                                        .require(task.serviceId())
+                                                        .spec()
+                                                        .name(),
+                                                volume.name(),
+                                                volume.home().hostname())));
+    }
+
+    /// Why the owner's copy is not whole yet; empty if it is.
+    public static Optional<String> unfinished(Volume volume) {
+        Volume.Condition condition = volume.condition();
+        return condition.state() == Volume.State.PRESENT && condition.notice().isEmpty()
+                ? Optional.empty()
+                : Optional.of("volume %s is not ready on %s yet%s: try again later"
+                        .formatted(
+                                volume.name(),
+                                volume.home().hostname(),
+                                condition.notice().isEmpty() ? "" : " (" + condition.notice() + ")"));
+    }
+
+    /// Begins to move a volume whose node is drained, if its labels allow that, or records why it cannot move.
+    static void drain(Volume volume, Turn turn) {
+        View view = turn.view();
+        boolean isDrained = volume.owner()
+                .flatMap(view.nodes()::find)
+                .filter(node -> node.spec().availability() == Node.Availability.DRAIN
+                        && node.status().state() == Node.State.READY)
+                .isPresent();
+        if (!isDrained
+                || volume.transfer().isPresent()
+                || unfinished(volume).isPresent()
+                || !VolumeSettings.of(volume).movesAtDrain()) {
+            return;
+        }
+        Optional<Volume.Outcome> failed = volume.transfers().last().filter(last -> !last.isGood());
+        if (failed.filter(last -> !last.result().isEmpty()
+                        && turn.dated(last.at()).plus(RETRY).isAfter(turn.now()))
+                .isPresent()) {
+            return;
+        }
+        VolumeClaims.Group group = VolumeClaims.group(volume.name(), view);
+        Optional<Node> target =
+                Destinations.forGroup(group, failed.map(Volume.Outcome::result).orElse(""), view);
+        List<Volume> moving = target.map(node -> away(group, node.id(), view)).orElse(List.of());
+        Optional<String> refusal = target.isEmpty()
+                ? Optional.of("no other node suits the services of volume %s: add a node, or change their constraints"
+                        .formatted(volume.name()))
+                : moving.stream()
+                        .flatMap(each -> obstacle(each, view).or(() -> unwilling(each, volume)).stream())
+                        .findFirst();
+        if (refusal.isEmpty()) {
+            begin(
+                    moving,
+                    Volume.Transfer.begun(
+                            turn.newId().value(), target.orElseThrow().id(), Optional.empty()),
+                    turn);
+        } else if (!failed.map(Volume.Outcome::error).equals(refusal)) {
+            turn.put(volume.transferEnded(new Volume.Outcome(turn.newId().value(), turn.now(), refusal.get(), "")));
+        }
+    }
+
+    private static Optional<String> unwilling(Volume companion, Volume volume) {
+        return VolumeSettings.of(companion).movesAtDrain()
+                ? Optional.empty()
+                : Optional.of("volume %s must move together with %s, and lacks the label %s=drain"
+                        .formatted(companion.name(), volume.name(), VolumeSettings.MOVE));
+    }
+
+    public static void begin(List<Volume> volumes, Volume.Transfer transfer, Turn turn) {
+        volumes.forEach(volume -> turn.put(volume.withTransfer(transfer)));
+    }
+
+    /// Ends a transfer of all its volumes. Their owners stay, and their tasks start there again.
+    public static void abort(String id, String why, Turn turn) {
+        List.copyOf(turn.view().volumesIn(id)).forEach(volume -> turn.put(volume.transferEnded(why, turn.now())));
+    }
+
+    /// Takes a transfer to its next phase if the present one is over.
+    static void advance(String id, Turn turn) {
+        View view = turn.view();
+        List<Volume> volumes = List.copyOf(view.volumesIn(id));
+        if (volumes.isEmpty()) {
+            return;
+        }
+        Volume.Transfer transfer = volumes.getFirst().transfer().orElseThrow();
+        boolean isDone = volumes.stream()
+                .allMatch(volume -> volume.transfer().orElseThrow().progress().isDone());
+        Optional<String> failure =
+                failure(volumes, transfer, view).or(() -> isDone ? change(volumes, transfer, view) : Optional.empty());
+        if (failure.isPresent()) {
+            abort(id, failure.get(), turn);
+            return;
+        }
+        switch (transfer.phase()) {
+            case COPYING -> {
+                if (isDone
+                        && volumes.stream()
+                                .allMatch(volume -> volume.backups().current().isEmpty())) {
+                    begin(volumes, transfer.in(Volume.Phase.STOPPING), turn);
+                    advance(id, turn);
+                }
+            }
+            case STOPPING -> {
+                if (volumes.stream().allMatch(volume -> isStopped(volume, view))) {
+                    stopped(volumes, transfer, turn);
+                }
+            }
+            case FINISHING -> {
+                if (isDone) {
+                    commit(volumes, transfer, turn);
+                }
+            }
+        }
+    }
+
+    /// A restore does not wait for a node that is lost: the user has decided that its data no longer counts.
+    private static boolean isStopped(Volume volume, View view) {
+        return !isUp(volume.owner(), view)
+                || VolumeClaims.mounting(volume, view).stream()
+                        .noneMatch(task -> VolumeClaims.of(task, view).contains(volume));
+    }
+
+    private static void stopped(List<Volume> volumes, Volume.Transfer transfer, Turn turn) {
+        if (transfer.backup().isPresent()) {
+            commit(volumes, transfer, turn);
+        } else {
+            begin(volumes, transfer.in(Volume.Phase.FINISHING), turn);
+        }
+    }
+
+    private static void commit(List<Volume> volumes, Volume.Transfer transfer, Turn turn) {
+        Node target = turn.view().nodes().require(transfer.target());
+        volumes.forEach(volume -> turn.put(volume.handedOver(target, turn.now())));
+    }
+
+    private static boolean isUp(Optional<Id<Node>> node, View view) {
+        return node.flatMap(view.nodes()::find).filter(found -> !found.isDown()).isPresent();
+    }
+
+    private static Optional<String> failure(List<Volume> volumes, Volume.Transfer transfer, View view) {
+        if (!isUp(Optional.of(transfer.target()), view)) {
+            return Optional.of("the target %s went down: try again when it is back, or choose another node"
+                    .formatted(VolumeWaits.hostname(transfer.target(), view)));
+        }
+        return transfer.backup().isPresent()
+                ? Optional.empty()
+                : volumes.stream()
+                        .filter(volume -> !isUp(volume.owner(), view)
+                                || volume.condition().state() != Volume.State.PRESENT)
+                        .findFirst()
+                        .map(volume -> "the source %s went down or lost volume %s: try again when it is back"
+                                .formatted(volume.home().hostname(), volume.name()));
+    }
+
+    /// What has changed since the move began, so that its services could not run on the target.
+    private static Optional<String> change(List<Volume> volumes, Volume.Transfer transfer, View view) {
+        if (transfer.backup().isPresent()) {
+            return Optional.empty();
+        }
+        Node target = view.nodes().require(transfer.target());
+        for (Volume volume : volumes) {
+            VolumeClaims.Group group = VolumeClaims.group(volume.name(), view);
+            Optional<String> why = away(group, target.id(), view).stream()
+                    .filter(other -> !volumes.contains(other))
+                    .findFirst()
+                    .map(other -> "volume %s must now move together with %s: try again"
+                            .formatted(other.name(), volume.name()))
+                    .or(() -> Destinations.refusal(group, target, view));
+            if (why.isPresent()) {
+                return why;
+            }
+        }
+        return Optional.empty();
+    }
+}

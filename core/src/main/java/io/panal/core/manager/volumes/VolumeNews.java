@@ -1,0 +1,87 @@
+package io.panal.core.manager.volumes;
+
+import io.panal.core.agent.VolumeReports;
+import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.Volume;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/// Adds a node's reports about volumes to the state. Reports about other epochs, and about work that the node was
+/// not given, are ignored.
+public final class VolumeNews {
+    /// A node's copy is never this far ahead, and a larger number could overflow.
+    private static final long EPOCHS_AHEAD_MAX = 1_000_000;
+
+    private VolumeNews() {}
+
+    /// @return false if the turn had no room for all
+    public static boolean apply(Id<Node> node, List<VolumeReports.Report> reports, Turn turn) {
+        for (VolumeReports.Report report : reports) {
+            if (turn.isFull()) {
+                return false;
+            }
+            turn.view()
+                    .volumes()
+                    .find(report.volume())
+                    .filter(volume -> volume.home().epoch() == report.epoch())
+                    .ifPresent(volume -> {
+                        Volume next = told(volume, node, report.news(), turn.now());
+                        if (!next.equals(volume)) {
+                            turn.put(next);
+                        }
+                    });
+        }
+        return true;
+    }
+
+    private static Volume told(Volume volume, Id<Node> node, VolumeReports.News news, Instant now) {
+        Optional<Volume.Transfer> received =
+                volume.transfer().filter(own -> own.target().equals(node));
+        return switch (news) {
+            case VolumeReports.Released _ -> volume.releasedBy(node);
+            case VolumeReports.Copied copied ->
+                received.filter(own -> own.id().equals(copied.transfer()) && own.phase() == copied.phase())
+                        .map(own -> volume.withTransfer(own.withProgress(copied.progress())))
+                        .orElse(volume);
+            case VolumeReports.Failed(String work, String why)
+            when received.filter(own -> own.id().equals(work)).isPresent() -> volume.transferEnded(why, now);
+            case VolumeReports.News other -> volume.isOwnedBy(node) ? toldByOwner(volume, node, other, now) : volume;
+        };
+    }
+
+    private static Volume toldByOwner(Volume volume, Id<Node> node, VolumeReports.News news, Instant now) {
+        Volume.Condition known = volume.condition();
+        boolean isRemoving = known.state() == Volume.State.REMOVING;
+        return switch (news) {
+            case VolumeReports.Kept(long epoch, long bytes, String notice) ->
+                isRemoving || epoch > volume.home().epoch() + EPOCHS_AHEAD_MAX
+                        ? volume
+                        : volume.caughtUp(epoch)
+                                .withCondition(new Volume.Condition(
+                                        Volume.State.PRESENT, bytes < 0 ? known.sizeBytes() : bytes, notice));
+            case VolumeReports.Waiting(String why) ->
+                volume.withCondition(new Volume.Condition(known.state(), known.sizeBytes(), why));
+            case VolumeReports.Missing _ ->
+                isRemoving
+                        ? volume
+                        : volume.withCondition(new Volume.Condition(Volume.State.MISSING, known.sizeBytes(), ""));
+            case VolumeReports.Gone _ -> volume.givenUp().releasedBy(node);
+            case VolumeReports.Saved(String run, String snapshot) ->
+                ended(volume, new Volume.Outcome(run, now, "", snapshot));
+            case VolumeReports.Failed(String run, String why) -> ended(volume, new Volume.Outcome(run, now, why, ""));
+            case VolumeReports.Released _, VolumeReports.Copied _ -> volume;
+        };
+    }
+
+    private static Volume ended(Volume volume, Volume.Outcome outcome) {
+        return volume.backups()
+                        .current()
+                        .filter(run -> run.id().equals(outcome.id()))
+                        .isPresent()
+                ? volume.withBackups(volume.backups().ended(outcome))
+                : volume;
+    }
+}

@@ -1,0 +1,162 @@
+package io.panal.core.manager.volumes;
+
+import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Node;
+import io.panal.core.model.Service;
+import io.panal.core.model.Stored;
+import io.panal.core.model.Task;
+import io.panal.core.model.Volume;
+import io.panal.core.model.VolumeUse;
+import io.panal.core.store.Change;
+import io.panal.core.store.Kind;
+import io.panal.core.store.View;
+import io.panal.core.volume.UnclaimedVolumes;
+import io.panal.core.volume.VolumeClaims;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/// The part of a turn that concerns volumes. It examines those that the turn's changes affect, those in transfer,
+/// and once a minute all.
+public final class VolumeSteps {
+    private final NavigableSet<String> open = new TreeSet<>();
+    private Instant sweepAt = Instant.EPOCH;
+
+    /// Examines all volumes in the next turn, because the changes of the last one may be lost.
+    public void beginAnew() {
+        sweepAt = Instant.EPOCH;
+    }
+
+    /// When the next turn is needed.
+    public Instant wakeAt() {
+        return open.isEmpty() ? sweepAt : Instant.EPOCH;
+    }
+
+    /// Runs before the services are examined, so that a task on a drained node runs on while its volume is copied.
+    public void reconcile(Turn turn, UnclaimedVolumes unclaimed) {
+        if (!sweepAt.isAfter(turn.now())) {
+            turn.view().volumes().all().forEach(volume -> open.add(volume.name()));
+            turn.view().volumesMounted().forEach(open::add);
+            sweepAt = turn.before(turn.shown().truncatedTo(ChronoUnit.MINUTES).plus(Duration.ofMinutes(1)));
+        }
+        if (open.isEmpty()
+                && turn.view().volumes().size() == 0
+                && turn.view().volumesMounted().findAny().isEmpty()) {
+            return;
+        }
+        for (Change change : turn.draft().changes()) {
+            note(change, turn);
+        }
+        for (String transfer : turn.view().transfers().toList()) {
+            if (!turn.isFull()) {
+                Transfers.advance(transfer, turn);
+            }
+        }
+        while (!open.isEmpty() && !turn.isFull()) {
+            examine(open.removeFirst(), turn, unclaimed);
+        }
+    }
+
+    private void note(Change change, Turn turn) {
+        View before = turn.draft().base();
+        switch (change) {
+            case Change.Put(Volume volume) -> {
+                open.add(volume.name());
+                // The volumes that moved together with one that has failed.
+                volume.transfers()
+                        .last()
+                        .filter(last -> !last.isGood())
+                        .ifPresent(last -> Transfers.abort(last.id(), last.error(), turn));
+            }
+            case Change.Put(Task _) -> {}
+            case Change.Put(Stored<?> object) -> {
+                note(object, before);
+                before.find(Kind.of(object).name(), object.id().value()).ifPresent(former -> note(former, before));
+            }
+            case Change.Delete(String kind, String id) ->
+                before.find(kind, id).ifPresent(former -> note(former, before));
+        }
+    }
+
+    private void note(Stored<?> object, View view) {
+        if (object instanceof Node node) {
+            view.volumesOn(node.id()).forEach(volume -> open.add(volume.name()));
+        } else if (object instanceof Service service) {
+            VolumeUse.all(service).forEach(use -> open.add(use.name()));
+        }
+    }
+
+    /// Runs after the services were examined: a service that was scaled down to one task has lost the others by
+    /// then.
+    public void pinRunning(Turn turn, UnclaimedVolumes unclaimed) {
+        if (turn.view().volumesMounted().findAny().isPresent()) {
+            for (Change change : turn.draft().changes()) {
+                if (change instanceof Change.Put(Service service)) {
+                    VolumeUse.all(service).forEach(use -> pin(use.name(), turn, unclaimed));
+                }
+            }
+        }
+    }
+
+    /// Pins a volume to the node where its task already runs.
+    private static void pin(String name, Turn turn, UnclaimedVolumes unclaimed) {
+        View view = turn.view();
+        if (view.volumeNamed(name).isPresent() || turn.isFull()) {
+            return;
+        }
+        for (Service service : VolumeClaims.users(name, view)) {
+            List<Task> live = view.tasksOf(service.id()).stream()
+                    .filter(task -> task.isLive() && task.isAssigned())
+                    .filter(task -> VolumeClaims.wanted(task, view).stream()
+                            .anyMatch(use -> use.name().equals(name)))
+                    .toList();
+            Optional<Node> node =
+                    live.size() == 1 ? live.getFirst().nodeId().flatMap(view.nodes()::find) : Optional.empty();
+            if (node.isPresent() && !unclaimed.isShared(name, view)) {
+                turn.put(Volume.named(turn.newId(), name, VolumeClaims.labels(name, view))
+                        .pinnedTo(node.get()));
+                return;
+            }
+        }
+    }
+
+    private static void examine(String name, Turn turn, UnclaimedVolumes unclaimed) {
+        View view = turn.view();
+        Optional<Volume> found = view.volumeNamed(name);
+        if (found.isEmpty()) {
+            pin(name, turn, unclaimed);
+            return;
+        }
+        Volume next = found.get();
+        for (Volume.Former former : next.home().former()) {
+            next = view.nodes().find(former.node()).isEmpty() ? next.releasedBy(former.node()) : next;
+        }
+        boolean isUsed = !view.servicesMounting(name).isEmpty();
+        if (next.nodes().isEmpty() && isForgettable(next, turn, unclaimed)) {
+            turn.delete(Kind.VOLUME, next.id());
+            return;
+        }
+        next = isUsed ? next.withLabels(VolumeClaims.labels(name, view)) : next;
+        next = next.withBackups(BackupRuns.next(next, turn));
+        if (!next.equals(found.get())) {
+            turn.put(next);
+        }
+        Transfers.drain(next, turn);
+    }
+
+    /// A volume without an owner stays while services wait for one, and for a while after a restore has failed, so
+    /// that its client can read why.
+    private static boolean isForgettable(Volume volume, Turn turn, UnclaimedVolumes unclaimed) {
+        boolean hasJustFailed = volume.transfers()
+                .last()
+                .filter(last -> !last.isGood()
+                        && turn.dated(last.at()).plus(Duration.ofMinutes(1)).isAfter(turn.now()))
+                .isPresent();
+        return unclaimed.isShared(volume.name(), turn.view())
+                || (VolumeClaims.users(volume.name(), turn.view()).isEmpty() && !hasJustFailed);
+    }
+}

@@ -1,0 +1,270 @@
+package io.panal.core.model;
+
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// A named local volume that belongs to one node. Tasks that mount it run only there.
+///
+/// @param name unique in the swarm, and the volume's name on its node
+/// @param labels of the mounts that name it; kept when their services are removed
+/// @param condition as its owner reports it
+public record Volume(
+        Id<Volume> id,
+        Meta meta,
+        String name,
+        Map<String, String> labels,
+        Home home,
+        Condition condition,
+        Transfers transfers,
+        Backups backups)
+        implements Stored<Volume> {
+
+    public Volume {
+        labels = Labels.sorted(labels);
+    }
+
+    /// Where the data is.
+    ///
+    /// @param node the owner; empty after a user has given the data up, until a task needs the volume again
+    /// @param hostname the owner's, for messages after it was removed from the swarm
+    /// @param epoch from 1; grows whenever other data becomes the volume. No task starts on a copy of a lower epoch
+    /// @param arrival the id of the transfer whose copy is the data of this epoch; empty if the owner creates it
+    /// @param former nodes that may still have a copy of a lower epoch under the volume's name
+    public record Home(Optional<Id<Node>> node, String hostname, long epoch, String arrival, List<Former> former) {
+        public Home {
+            former = List.copyOf(former);
+        }
+
+        /// The next epoch. The present owner becomes a former one.
+        Home next(Optional<Node> owner, String transfer, boolean isMoved) {
+            Optional<Id<Node>> at = owner.map(Node::id);
+            List<Former> all = Stream.concat(
+                            former.stream().map(own -> new Former(own.node(), own.isMoved() && isMoved)),
+                            node.stream().map(own -> new Former(own, isMoved)))
+                    .filter(own -> !at.equals(Optional.of(own.node())))
+                    .toList();
+            return new Home(at, owner.map(Node::hostname).orElse(""), epoch + 1, transfer, all);
+        }
+    }
+
+    /// @param isMoved whether a checked copy took over all its data, so that the node may delete its own later
+    public record Former(Id<Node> node, boolean isMoved) {}
+
+    /// @param sizeBytes of its files when they were last measured
+    /// @param notice what the owner still waits for; empty if nothing
+    public record Condition(State state, long sizeBytes, String notice) {}
+
+    /// Whether the owner has the data of the present epoch.
+    public enum State {
+        /// The owner has not confirmed it yet.
+        EXPECTED,
+        PRESENT,
+        MISSING,
+        /// A user has removed the volume, and the owner has not deleted its files yet.
+        REMOVING
+    }
+
+    /// @param last how the last move or restore ended
+    public record Transfers(Optional<Transfer> current, Optional<Outcome> last) {}
+
+    /// A move or a restore: the target makes a copy, which becomes the volume by one entry of the log.
+    ///
+    /// @param id the same for all volumes that move together
+    /// @param backup the source of a restore; empty for a move
+    public record Transfer(String id, Id<Node> target, Optional<Backup> backup, Phase phase, Progress progress) {
+        public static Transfer begun(String id, Id<Node> target, Optional<Backup> backup) {
+            return new Transfer(id, target, backup, Phase.COPYING, Progress.NONE);
+        }
+
+        public Transfer in(Phase next) {
+            return new Transfer(id, target, backup, next, Progress.NONE);
+        }
+
+        public Transfer withProgress(Progress next) {
+            return new Transfer(id, target, backup, phase, next);
+        }
+    }
+
+    /// The steps of a transfer, in their order. Until its end, the owner stays the same.
+    public enum Phase {
+        /// The target copies while the tasks run.
+        COPYING,
+        /// The tasks stop.
+        STOPPING,
+        /// Nothing uses the volume. The target copies the rest, verifies it, and writes it to its disk.
+        FINISHING
+    }
+
+    /// @param totalBytes 0 if unknown
+    /// @param isDone whether the target has done its work of the present phase
+    public record Progress(long doneBytes, long totalBytes, boolean isDone) {
+        public static final Progress NONE = new Progress(0, 0, false);
+    }
+
+    /// A snapshot in a repository of restic.
+    ///
+    /// @param repository the secret with its address and password
+    /// @param volume the name under which it was saved
+    /// @param snapshot its id, or `latest`
+    public record Backup(Id<Secret> repository, String volume, String snapshot) {}
+
+    /// The end of a transfer or a backup.
+    ///
+    /// @param error empty if it succeeded
+    /// @param result the id of a transfer's target, or of a backup's snapshot
+    public record Outcome(String id, Instant at, String error, String result) {
+        public boolean isGood() {
+            return error.isEmpty();
+        }
+    }
+
+    /// @param settledUntil the time of day up to which scheduled backups were started; empty without a schedule
+    public record Backups(
+            Optional<Run> current, Optional<Outcome> last, Optional<Outcome> lastGood, Optional<Instant> settledUntil) {
+        static final Backups NONE = new Backups(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+
+        public Backups running(Run run) {
+            return new Backups(Optional.of(run), last, lastGood, settledUntil);
+        }
+
+        public Backups ended(Outcome outcome) {
+            return new Backups(
+                    Optional.empty(),
+                    Optional.of(outcome),
+                    outcome.isGood() ? Optional.of(outcome) : lastGood,
+                    settledUntil);
+        }
+
+        public Backups settled(Optional<Instant> until) {
+            return new Backups(current, last, lastGood, until);
+        }
+    }
+
+    /// A backup that the owner is making.
+    ///
+    /// @param repository the secret with the repository's address and password
+    public record Run(String id, Id<Secret> repository, Instant startedAt) {}
+
+    /// A volume that has no owner yet.
+    public static Volume named(Id<Volume> id, String name, Map<String, String> labels) {
+        return new Volume(
+                id,
+                Meta.UNSTAMPED,
+                name,
+                labels,
+                new Home(Optional.empty(), "", 0, "", List.of()),
+                new Condition(State.EXPECTED, 0, ""),
+                new Transfers(Optional.empty(), Optional.empty()),
+                Backups.NONE);
+    }
+
+    public Optional<Id<Node>> owner() {
+        return home.node();
+    }
+
+    public boolean isOwnedBy(Id<Node> node) {
+        return owner().filter(node::equals).isPresent();
+    }
+
+    public Optional<Transfer> transfer() {
+        return transfers.current();
+    }
+
+    /// Whether a transfer needs all its tasks to be stopped.
+    public boolean isHeld() {
+        return transfer().filter(own -> own.phase() != Phase.COPYING).isPresent();
+    }
+
+    /// The nodes that get orders about it: its owner, former owners, and a transfer's target.
+    public List<Id<Node>> nodes() {
+        return Stream.of(
+                        owner().stream(),
+                        home.former().stream().map(Former::node),
+                        transfer().stream().map(Transfer::target))
+                .flatMap(each -> each)
+                .distinct()
+                .toList();
+    }
+
+    /// Gives it to a node, which uses its own volume of this name, or creates an empty one.
+    ///
+    /// @throws IllegalStateException if it has an owner
+    public Volume pinnedTo(Node node) {
+        if (owner().isPresent()) {
+            throw new IllegalStateException("volume %s belongs to %s".formatted(name, owner().get()));
+        }
+        return at(home.next(Optional.of(node), "", false), 0);
+    }
+
+    /// It has no owner any more. The former one keeps its copy under another name.
+    public Volume givenUp() {
+        return at(home.next(Optional.empty(), "", false), 0);
+    }
+
+    /// The copy of the present transfer becomes the volume.
+    public Volume handedOver(Node target, Instant now) {
+        Transfer done = transfer().orElseThrow();
+        Home next = home.next(Optional.of(target), done.id(), done.backup().isEmpty());
+        return at(next, condition.sizeBytes()).transferEnded("", now);
+    }
+
+    private Volume at(Home next, long sizeBytes) {
+        return new Volume(
+                id, meta, name, labels, next, new Condition(State.EXPECTED, sizeBytes, ""), transfers, backups);
+    }
+
+    /// The owner's copy has a higher epoch, because the swarm's state was restored from an older backup.
+    public Volume caughtUp(long epoch) {
+        return withHome(
+                new Home(home.node(), home.hostname(), Math.max(epoch, home.epoch()), home.arrival(), home.former()));
+    }
+
+    /// A former owner has set its copy aside, or is no longer in the swarm.
+    public Volume releasedBy(Id<Node> node) {
+        List<Former> rest =
+                home.former().stream().filter(own -> !own.node().equals(node)).toList();
+        return withHome(new Home(home.node(), home.hostname(), home.epoch(), home.arrival(), rest));
+    }
+
+    private Volume withHome(Home next) {
+        return new Volume(id, meta, name, labels, next, condition, transfers, backups);
+    }
+
+    public Volume withTransfer(Transfer next) {
+        return withTransfers(new Transfers(Optional.of(next), transfers.last()));
+    }
+
+    /// @param error empty if the transfer has succeeded
+    public Volume transferEnded(String error, Instant now) {
+        Transfer over = transfer().orElseThrow();
+        return transferEnded(new Outcome(over.id(), now, error, over.target().value()));
+    }
+
+    public Volume transferEnded(Outcome outcome) {
+        return withTransfers(new Transfers(Optional.empty(), Optional.of(outcome)));
+    }
+
+    private Volume withTransfers(Transfers next) {
+        return new Volume(id, meta, name, labels, home, condition, next, backups);
+    }
+
+    public Volume withCondition(Condition next) {
+        return new Volume(id, meta, name, labels, home, next, transfers, backups);
+    }
+
+    public Volume withBackups(Backups next) {
+        return new Volume(id, meta, name, labels, home, condition, transfers, next);
+    }
+
+    public Volume withLabels(Map<String, String> next) {
+        return new Volume(id, meta, name, next, home, condition, transfers, backups);
+    }
+
+    @Override
+    public Volume stamped(Meta stamp) {
+        return new Volume(id, stamp, name, labels, home, condition, transfers, backups);
+    }
+}

@@ -1,0 +1,92 @@
+package io.panal.core.model;
+
+import io.panal.core.text.Booleans;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// A slot's mount of a named local volume.
+///
+/// Volumes with a driver or its options, such as NFS, are no such volumes. Neither are those whose name depends on
+/// the task or its node.
+///
+/// @param name with its placeholders filled in
+/// @param isOfSlot whether the name contains the slot's number
+/// @param isPinned whether the slot's tasks must run where the volume is. They need not if the service has several
+///     tasks that mount this name, which then get a volume on each node, as in Docker; or if the label [#PIN] says so
+public record VolumeUse(
+        String name, Map<String, String> labels, boolean isWritable, boolean isOfSlot, boolean isPinned) {
+    /// The label of a volume that switches pinning off, with the value `false`.
+    public static final String PIN = "io.panal.volume.pin";
+
+    /// @param spec the service's present template, or that of one of its tasks
+    public static List<VolumeUse> of(Service service, TaskSpec spec, int slot) {
+        List<ContainerSpec.Mount> mounts =
+                spec.containerSpec().map(ContainerSpec::mounts).orElse(List.of());
+        return mounts.isEmpty()
+                ? List.of()
+                : mounts.stream()
+                        .filter(VolumeUse::isNamedAndLocal)
+                        .flatMap(mount -> of(service, mount, slot).stream())
+                        .toList();
+    }
+
+    /// The uses of each slot that the service wants; only one list if all slots have the same.
+    public static List<List<VolumeUse>> bySlot(Service service) {
+        TaskSpec spec = service.spec().taskTemplate();
+        List<VolumeUse> first = of(service, spec, 1);
+        if (first.stream().noneMatch(VolumeUse::isOfSlot)
+                || !(service.spec().mode() instanceof ServiceSpec.Mode.Replicated mode)) {
+            return List.of(first);
+        }
+        return IntStream.rangeClosed(1, Math.clamp(mode.count(), 1, Integer.MAX_VALUE))
+                .mapToObj(slot -> of(service, spec, slot))
+                .toList();
+    }
+
+    /// The uses of all slots that the service wants.
+    public static Stream<VolumeUse> all(Service service) {
+        return bySlot(service).stream().flatMap(List::stream);
+    }
+
+    /// Whether the labels of a volume allow it to be pinned.
+    public static boolean allowsPinning(Map<String, String> labels) {
+        return Booleans.parse(labels.getOrDefault(PIN, "true")).orElse(true);
+    }
+
+    private static boolean isNamedAndLocal(ContainerSpec.Mount mount) {
+        return mount.type().equals("volume")
+                && !mount.source().isEmpty()
+                && mount.volumeOptions()
+                        .flatMap(ContainerSpec.Mount.VolumeOptions::driverConfig)
+                        .filter(driver -> !driver.options().isEmpty()
+                                || !List.of("", "local").contains(driver.name()))
+                        .isEmpty();
+    }
+
+    private static Optional<VolumeUse> of(Service service, ContainerSpec.Mount mount, int slot) {
+        Map<String, String> labels = mount.volumeOptions()
+                .map(ContainerSpec.Mount.VolumeOptions::labels)
+                .orElse(Map.of());
+        boolean hasSlots = service.spec().mode() instanceof ServiceSpec.Mode.Replicated;
+        Optional<String> common = mount.source().contains("{{")
+                ? TaskTemplate.ofSlot(service, 0).expand(mount.source())
+                : Optional.of(mount.source());
+        boolean isPinned = allowsPinning(labels)
+                && (common.isEmpty() || hasOneTask(service.spec().mode()));
+        return common.or(() -> TaskTemplate.ofSlot(service, hasSlots ? slot : 0).expand(mount.source()))
+                .filter(name -> !name.isEmpty())
+                .map(name -> new VolumeUse(name, labels, !mount.readOnly(), common.isEmpty(), isPinned));
+    }
+
+    private static boolean hasOneTask(ServiceSpec.Mode mode) {
+        return switch (mode) {
+            case ServiceSpec.Mode.Replicated replicated -> replicated.count() <= 1;
+            case ServiceSpec.Mode.ReplicatedJob job ->
+                job.maxConcurrent().or(job::totalCompletions).orElse(1L) <= 1;
+            case ServiceSpec.Mode.Global _, ServiceSpec.Mode.GlobalJob _ -> false;
+        };
+    }
+}

@@ -1,0 +1,150 @@
+package io.panal.core.volume;
+
+import io.panal.core.model.Secret;
+import io.panal.core.model.Volume;
+import io.panal.core.model.VolumeUse;
+import io.panal.core.schedule.Cron;
+import io.panal.core.store.View;
+import io.panal.core.text.Booleans;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// What the labels of a volume say about moves and backups.
+///
+/// @param movesAtDrain whether the volume leaves a node that is drained
+/// @param repository the name of the secret with restic's settings; empty if there is none
+/// @param method how a backup becomes consistent; empty for a snapshot on btrfs, and a pause elsewhere
+/// @param dump the shell command whose output is saved; empty if there is none
+/// @param load the shell command that reads such an output after a restore; empty if there is none
+/// @param keep restic's `--keep-KEY N`; empty to keep all snapshots
+public record VolumeSettings(
+        boolean movesAtDrain,
+        String repository,
+        Optional<Cron> schedule,
+        Optional<Method> method,
+        String dump,
+        String load,
+        Map<String, Integer> keep) {
+    public static final String MOVE = "io.panal.volume.move";
+    public static final String BACKUP = "io.panal.backup.";
+
+    private static final List<String> BACKUP_KEYS = List.of("to", "schedule", "timezone", "by", "dump", "load", "keep");
+    private static final Pattern KEEP = Pattern.compile("(last|hourly|daily|weekly|monthly|yearly)=([1-9][0-9]{0,5})");
+    private static final VolumeSettings NONE =
+            new VolumeSettings(false, "", Optional.empty(), Optional.empty(), "", "", Map.of());
+
+    /// How a backup becomes consistent.
+    public enum Method {
+        PAUSE,
+        DUMP,
+        SNAPSHOT,
+        /// Not at all: files are read while they change.
+        LIVE
+    }
+
+    /// A label is unknown or invalid. Users see the message.
+    public static final class Malformed extends RuntimeException {
+        private static final long serialVersionUID = 1;
+
+        Malformed(String label, String why) {
+            super("label %s: %s".formatted(label, why));
+        }
+    }
+
+    /// @throws Malformed if a label that begins with `io.panal.volume.` or `io.panal.backup.` is unknown or invalid
+    public static VolumeSettings of(Map<String, String> labels) {
+        labels.keySet().forEach(VolumeSettings::refuseUnknown);
+        if (Booleans.parse(labels.getOrDefault(VolumeUse.PIN, "true")).isEmpty()) {
+            throw new Malformed(VolumeUse.PIN, "write true or false");
+        }
+        String move = labels.getOrDefault(MOVE, "never");
+        if (!List.of("never", "drain").contains(move)) {
+            throw new Malformed(MOVE, "write never or drain");
+        }
+        return new VolumeSettings(
+                move.equals("drain"),
+                backup(labels, "to"),
+                schedule(labels),
+                method(labels),
+                backup(labels, "dump"),
+                backup(labels, "load"),
+                keep(backup(labels, "keep")));
+    }
+
+    /// Labels that cannot be read say nothing: the leader that accepted them may have known newer time zones.
+    public static VolumeSettings of(Volume volume) {
+        try {
+            return of(volume.labels());
+        } catch (Malformed _) {
+            return NONE;
+        }
+    }
+
+    /// Finds a repository's secret by the name that a user wrote: first that of the volume's stack, as in a compose
+    /// file.
+    public static Optional<Secret> secret(String name, Map<String, String> labels, View view) {
+        return Optional.ofNullable(labels.get("com.docker.stack.namespace"))
+                .flatMap(stack -> view.secretNamed(stack + "_" + name))
+                .or(() -> view.secretNamed(name));
+    }
+
+    private static String backup(Map<String, String> labels, String key) {
+        return labels.getOrDefault(BACKUP + key, "").strip();
+    }
+
+    private static void refuseUnknown(String label) {
+        if (label.startsWith("io.panal.volume.")
+                && !List.of(VolumeUse.PIN, MOVE).contains(label)) {
+            throw new Malformed(label, "it is unknown; after io.panal.volume. write pin or move");
+        }
+        if (label.startsWith(BACKUP) && !BACKUP_KEYS.contains(label.substring(BACKUP.length()))) {
+            throw new Malformed(
+                    label, "it is unknown; after %s write one of %s".formatted(BACKUP, String.join(", ", BACKUP_KEYS)));
+        }
+    }
+
+    private static Optional<Cron> schedule(Map<String, String> labels) {
+        if (backup(labels, "schedule").isEmpty()) {
+            return Optional.empty();
+        }
+        if (backup(labels, "to").isEmpty()) {
+            throw new Malformed(BACKUP + "schedule", "name the repository's secret too, in " + BACKUP + "to");
+        }
+        try {
+            return Optional.of(Cron.of(backup(labels, "schedule"), backup(labels, "timezone")));
+        } catch (Cron.Malformed wrong) {
+            throw new Malformed(BACKUP + "schedule", String.valueOf(wrong.getMessage()));
+        }
+    }
+
+    private static Optional<Method> method(Map<String, String> labels) {
+        boolean hasDump = !backup(labels, "dump").isEmpty();
+        String by = backup(labels, "by").isEmpty() && hasDump ? "dump" : backup(labels, "by");
+        if (!List.of("", "pause", "dump", "snapshot", "live").contains(by)) {
+            throw new Malformed(BACKUP + "by", "write pause, dump, snapshot or live");
+        }
+        if (by.equals("dump") != hasDump) {
+            throw new Malformed(BACKUP + "by", "the method dump and a command in " + BACKUP + "dump need each other");
+        }
+        return by.isEmpty() ? Optional.empty() : Optional.of(Method.valueOf(by.toUpperCase(Locale.ROOT)));
+    }
+
+    private static Map<String, Integer> keep(String text) {
+        Map<String, Integer> keep = new TreeMap<>();
+        for (String rule : text.isEmpty() ? List.<String>of() : List.of(text.split(",", -1))) {
+            Matcher parts = KEEP.matcher(rule.strip());
+            if (!parts.matches()) {
+                throw new Malformed(
+                        BACKUP + "keep",
+                        "write numbers above 0 for last, hourly, daily, weekly, monthly or yearly, as in last=3,daily=7");
+            }
+            keep.put(parts.group(1), Integer.valueOf(parts.group(2)));
+        }
+        return keep;
+    }
+}

@@ -1,0 +1,79 @@
+package io.panal.core.volume;
+
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.Volume;
+import io.panal.core.store.View;
+import java.util.Optional;
+
+/// Says why a volume cannot be used, and what to do.
+public final class VolumeWaits {
+    private VolumeWaits() {}
+
+    /// Why nobody can read the volume's data; empty if its owner can.
+    public static Optional<String> unreachable(Volume volume, View view) {
+        if (volume.owner().isEmpty()) {
+            return Optional.of("volume %s is on no node: its data was given up or removed".formatted(volume.name()));
+        }
+        Optional<Node> owner = volume.owner().flatMap(view.nodes()::find);
+        if (owner.isEmpty()) {
+            return Optional.of(lost(volume, "is on %s, which was removed from the swarm:"));
+        }
+        if (owner.get().status().state() != Node.State.READY) {
+            return Optional.of(lost(volume, "is on %s, which is down: wait for the node, or"));
+        }
+        return switch (volume.condition().state()) {
+            case MISSING -> Optional.of(lost(volume, "is missing on %s: bring its directory back, or"));
+            case REMOVING -> Optional.of("volume %s is being removed".formatted(volume.name()));
+            case EXPECTED, PRESENT -> Optional.empty();
+        };
+    }
+
+    private static String lost(Volume volume, String what) {
+        return "volume %1$s %2$s restore a backup with `panal volume restore %1$s`, or give the data up with `panal volume forget %1$s`"
+                .formatted(volume.name(), what.formatted(volume.home().hostname()));
+    }
+
+    /// The transfer of a volume that has one.
+    public static String underWay(Volume volume, View view) {
+        Volume.Transfer transfer = volume.transfer().orElseThrow();
+        return "volume %s is %s %s"
+                .formatted(
+                        volume.name(),
+                        transfer.backup().isEmpty() ? "moving to" : "being restored on",
+                        hostname(transfer.target(), view));
+    }
+
+    /// Why a task cannot run on the owner, which is up.
+    ///
+    /// @param why a clause about the node: `is drained`
+    public static String unsuitable(Volume volume, String why, View view) {
+        String where = "volume %s is on %s, which %s"
+                .formatted(volume.name(), volume.home().hostname(), why);
+        if (volume.transfer().isPresent()) {
+            return underWay(volume, view);
+        }
+        String failed = volume.transfers()
+                .last()
+                .filter(last -> !last.isGood())
+                .map(last -> " (it could not move: %s)".formatted(last.error()))
+                .orElse("");
+        return "%1$s%2$s: move it with `panal volume move %3$s NODE`, or give the data up with `panal volume forget %3$s`"
+                .formatted(where, failed, volume.name());
+    }
+
+    /// Two volumes of one task have different owners.
+    public static String apart(Volume one, Volume other) {
+        return "volume %1$s is on %2$s, but volume %3$s is on %4$s: bring them together with `panal volume move %1$s %4$s`"
+                .formatted(
+                        one.name(),
+                        one.home().hostname(),
+                        other.name(),
+                        other.home().hostname());
+    }
+
+    /// The node's id if it is not in the swarm.
+    public static String hostname(Id<Node> node, View view) {
+        return view.nodes().find(node).map(Node::hostname).orElse(node.value());
+    }
+}

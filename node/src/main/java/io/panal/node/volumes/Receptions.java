@@ -1,0 +1,143 @@
+package io.panal.node.volumes;
+
+import static java.lang.System.Logger.Level.INFO;
+
+import io.panal.containers.specification.Volumes;
+import io.panal.core.agent.VolumeOrder;
+import io.panal.core.agent.VolumeReports;
+import io.panal.core.model.Volume;
+import io.panal.kernel.time.Deadline;
+import io.panal.node.sharing.SharedImages;
+import io.panal.node.transfer.CopyRefusedException;
+import io.panal.node.transfer.Pass;
+import io.panal.node.transfer.Progress;
+import io.panal.node.transfer.VolumeReceiver;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.function.Consumer;
+
+/// Makes the copy of a transfer on its target.
+final class Receptions {
+    private static final System.Logger LOG = System.getLogger(Receptions.class.getName());
+
+    /// Long enough for the source's daemon to start again.
+    private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final int BREAKS_MAX = 3;
+
+    private final VolumeKeeper.Parts parts;
+    private final VolumeCopies copies;
+
+    /// A drain may begin hundreds of moves. Last passes do not wait, because their services are stopped.
+    private final Semaphore firstPasses = new Semaphore(2, true);
+
+    Receptions(VolumeKeeper.Parts parts, VolumeCopies copies) {
+        this.parts = parts;
+        this.copies = copies;
+    }
+
+    /// The work of one phase. It may be repeated after any interruption.
+    VolumeReports.News receive(VolumeOrder order, VolumeOrder.Receive receive, Consumer<VolumeReports.News> news)
+            throws IOException, InterruptedException {
+        Path incoming = copies.incoming(order.volume(), receive.transfer());
+        Progress progress = (done, total) -> news.accept(
+                new VolumeReports.Copied(receive.transfer(), receive.phase(), new Volume.Progress(done, total, false)));
+        if (!copies.isWhole(incoming)) {
+            if (!Volumes.isName(order.name())) {
+                throw new IOException("\"%s\" is no name for a volume".formatted(order.name()));
+            }
+            if (copies.content(order.name()) == VolumeReports.Content.SHARED) {
+                throw new IOException(
+                        "the target has a volume %s that is not to be pinned: remove it there, or choose another node"
+                                .formatted(order.name()));
+            }
+            Files.createDirectories(incoming);
+            if (receive.phase() == Volume.Phase.COPYING) {
+                first(order, receive, incoming, progress);
+            } else if (receive.source() instanceof VolumeOrder.FromNode source) {
+                fetch(order, new Senders.Request(order.volume(), receive.transfer(), Pass.LAST), source, progress);
+                copies.markWhole(incoming);
+            }
+        }
+        return new VolumeReports.Copied(receive.transfer(), receive.phase(), new Volume.Progress(0, 0, true));
+    }
+
+    private void first(VolumeOrder order, VolumeOrder.Receive receive, Path incoming, Progress progress)
+            throws IOException, InterruptedException {
+        for (VolumeOrder.Image image : receive.images()) {
+            try {
+                String _ = parts.images().ensure(image.reference(), image.registryAuth());
+            } catch (IOException failed) {
+                throw new IOException(
+                        "the target cannot get image %s (%s): push it to a registry, or choose another node"
+                                .formatted(image.reference(), failed.getMessage()),
+                        failed);
+            }
+        }
+        firstPasses.acquire();
+        try {
+            switch (receive.source()) {
+                case VolumeOrder.FromNode source ->
+                    fetch(order, new Senders.Request(order.volume(), receive.transfer(), Pass.FIRST), source, progress);
+                case VolumeOrder.FromBackup source -> {
+                    parts.backups().restore(source, order.labels(), incoming, progress);
+                    copies.markWhole(incoming);
+                }
+            }
+        } finally {
+            firstPasses.release();
+        }
+    }
+
+    private void fetch(VolumeOrder order, Senders.Request request, VolumeOrder.FromNode source, Progress progress)
+            throws IOException, InterruptedException {
+        // Otherwise the copy could not take the volume's name after the service has stopped.
+        copies.refuseRunning(order.name(), _ -> true);
+        for (int breaks = 1; ; breaks++) {
+            Socket socket = connect(source, request);
+            try (socket) {
+                VolumeReceiver.receive(
+                        request.pass(), socket, copies.incoming(request.volume(), request.transfer()), progress);
+                return;
+            } catch (CopyRefusedException refused) {
+                throw refused;
+            } catch (IOException broken) {
+                if (Thread.currentThread().isInterrupted() || breaks == BREAKS_MAX) {
+                    throw new IOException(
+                            "the copy broke off (%s): check both nodes and their network, and try again"
+                                    .formatted(broken.getMessage()),
+                            broken);
+                }
+                LOG.log(
+                        INFO,
+                        () -> "copy of a volume continues name=%s reason=%s"
+                                .formatted(order.name(), broken.getMessage()));
+            }
+        }
+    }
+
+    private Socket connect(VolumeOrder.FromNode source, Senders.Request request)
+            throws IOException, InterruptedException {
+        Deadline end = Deadline.after(PATIENCE);
+        while (true) {
+            try {
+                return parts.shared().connectToVolume(source.node(), source.address(), request.text());
+            } catch (SharedImages.RefusedException refused) {
+                throw refused;
+            } catch (IOException failed) {
+                if (end.isOver()) {
+                    throw new IOException(
+                            "the source does not answer at %s, TCP port %d (%s): open that port between the nodes, and try again"
+                                    .formatted(source.address(), SharedImages.PORT, failed.getMessage()),
+                            failed);
+                }
+                Thread.sleep(PAUSE);
+            }
+        }
+    }
+}

@@ -1,0 +1,112 @@
+package io.panal.node.volumes;
+
+import static java.lang.System.Logger.Level.WARNING;
+
+import io.panal.containers.plan.Owner;
+import io.panal.core.model.Id;
+import io.panal.core.model.Volume;
+import io.panal.kernel.listener.Acceptor;
+import io.panal.node.sharing.SharedImages;
+import io.panal.node.transfer.Pass;
+import io.panal.node.transfer.VolumeSender;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Sends this node's volumes to the targets of their moves. Thread-safe.
+final class Senders {
+    private static final System.Logger LOG = System.getLogger(Senders.class.getName());
+
+    private final VolumeCopies copies;
+    private final Map<Path, Sending> sendings = new ConcurrentHashMap<>();
+
+    /// What a target asks for.
+    record Request(Id<Volume> volume, String transfer, Pass pass) {
+        private static final Pattern FORM = Pattern.compile("(\\w+) (\\w+) (FIRST|LAST)");
+
+        static Request parse(String text) throws IOException {
+            Matcher parts = FORM.matcher(text);
+            if (!parts.matches()) {
+                throw new IOException("the request for a volume cannot be read: do all nodes run the same version?");
+            }
+            return new Request(new Id<>(parts.group(1)), parts.group(2), Pass.valueOf(parts.group(3)));
+        }
+
+        String text() {
+            return "%s %s %s".formatted(volume, transfer, pass);
+        }
+    }
+
+    /// One move of one volume. A new connection ends the one before, whose other end has given up.
+    private static final class Sending {
+        private final VolumeSender sender;
+        private final ReentrantLock turn = new ReentrantLock();
+        private final AtomicReference<Optional<Socket>> latest = new AtomicReference<>(Optional.empty());
+
+        Sending(VolumeSender sender) {
+            this.sender = sender;
+        }
+
+        void send(Pass pass, Socket to) throws IOException, InterruptedException {
+            latest.getAndSet(Optional.of(to)).ifPresent(Acceptor::drop);
+            turn.lockInterruptibly();
+            try {
+                sender.send(pass, to);
+            } finally {
+                turn.unlock();
+            }
+        }
+
+        void close() {
+            latest.get().ifPresent(Acceptor::drop);
+            turn.lock();
+            try {
+                sender.close();
+            } catch (IOException failed) {
+                LOG.log(WARNING, "could not remove the temporary files of a move", failed);
+            } finally {
+                turn.unlock();
+            }
+        }
+    }
+
+    Senders(VolumeCopies copies) {
+        this.copies = copies;
+    }
+
+    /// @param name of the volume, whose order allows the request
+    /// @throws IOException if a container runs with the volume that would not follow it
+    SharedImages.VolumeAnswer answer(String name, Request request) throws IOException {
+        copies.refuseRunning(
+                name,
+                container ->
+                        request.pass() == Pass.LAST || container.plan().origin().owner() instanceof Owner.User);
+        Sending sending = sendings.computeIfAbsent(
+                copies.outgoing(request.volume(), request.transfer()),
+                scratch -> new Sending(new VolumeSender(copies.data(name), scratch)));
+        return socket -> sending.send(request.pass(), socket);
+    }
+
+    boolean uses(Path scratch) {
+        return sendings.containsKey(scratch);
+    }
+
+    /// Ends all other moves, without waiting.
+    ///
+    /// @param wanted directories of [VolumeCopies#outgoing]
+    void keepOnly(Set<Path> wanted) {
+        sendings.forEach((scratch, sending) -> {
+            if (!wanted.contains(scratch) && sendings.remove(scratch, sending)) {
+                Thread _ = Thread.ofVirtual().name("volume-sent").start(sending::close);
+            }
+        });
+    }
+}

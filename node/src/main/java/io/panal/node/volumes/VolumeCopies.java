@@ -1,0 +1,282 @@
+package io.panal.node.volumes;
+
+import static java.lang.System.Logger.Level.INFO;
+
+import io.panal.containers.plan.Container;
+import io.panal.containers.plan.ContainersException;
+import io.panal.containers.specification.Subvolumes;
+import io.panal.containers.specification.Volumes;
+import io.panal.core.agent.Custody;
+import io.panal.core.agent.VolumeOrder;
+import io.panal.core.agent.VolumeReports;
+import io.panal.core.codec.Codec;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.Volume;
+import io.panal.core.model.VolumeUse;
+import io.panal.kernel.disk.DurableFile;
+import io.panal.node.host.ContainerServices;
+import io.panal.node.host.ContainerVolumes;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/// This node's copies of pinned volumes on its disk. Each change survives a power failure wholly or not at all.
+///
+/// Beside a volume's files, `claim` says which volume of the swarm and which epoch they are. Under the parent of all
+/// volumes, `.incoming` has the copies of transfers, and `.removed` names the volumes that users have removed.
+public final class VolumeCopies {
+    private static final System.Logger LOG = System.getLogger(VolumeCopies.class.getName());
+    private static final Duration KEPT = Duration.ofDays(1);
+    private static final DateTimeFormatter STAMP =
+            DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
+    private static final String CLAIM = "claim";
+    private static final String EXPIRY = "expiry";
+    private static final String WHOLE = "whole";
+
+    private final Volumes volumes;
+    private final ContainerServices host;
+    private final Id<Node> node;
+
+    /// Counts only under this name and for this node: a host that joins again is another node.
+    record Claim(Id<Node> node, Id<Volume> volume, String name, long epoch) {}
+
+    /// Counts only under this name, because it is written before the volume gets it.
+    private record Expiry(String name, Instant at) {}
+
+    /// @param node this one
+    VolumeCopies(Volumes volumes, ContainerServices host, Id<Node> node) {
+        this.volumes = volumes;
+        this.host = host;
+        this.node = node;
+    }
+
+    /// Lets containers use all volumes again, after this node has left its swarm.
+    public static void thawAll(Volumes volumes) throws IOException {
+        for (String name : names(volumes.root())) {
+            new DurableFile(Volumes.frozenMark(volumes.root().resolve(name).resolve("_data"))).remove();
+        }
+    }
+
+    private static List<String> names(Path directory) throws IOException {
+        if (!Files.isDirectory(directory)) {
+            return List.of();
+        }
+        try (Stream<Path> all = Files.list(directory)) {
+            return all.map(path -> String.valueOf(path.getFileName()))
+                    .filter(name -> !name.startsWith("."))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    /// The directory of a volume's files.
+    Path data(String name) {
+        return volumes.root().resolve(name).resolve("_data");
+    }
+
+    private DurableFile file(String volume, String name) {
+        return new DurableFile(volumes.root().resolve(volume).resolve(name));
+    }
+
+    private DurableFile removal(Id<Volume> volume, long epoch) {
+        return new DurableFile(volumes.root().resolve(".removed").resolve(volume + "-" + epoch));
+    }
+
+    /// Where the copy of a transfer is made, as `_data`.
+    Path incoming(Id<Volume> volume, String transfer) {
+        return volumes.root().resolve(".incoming").resolve(volume + "-" + transfer);
+    }
+
+    /// For the files that sending a volume needs.
+    Path outgoing(Id<Volume> volume, String transfer) {
+        return volumes.root().resolve(".outgoing").resolve(volume + "-" + transfer);
+    }
+
+    Optional<Claim> claim(String name) throws IOException {
+        return file(name, CLAIM)
+                .load()
+                .map(bytes -> Codec.JSON.read(bytes, Claim.class))
+                .filter(claim ->
+                        claim.node().equals(node) && claim.name().equals(name) && Files.isDirectory(data(name)));
+    }
+
+    Custody.Held held(VolumeOrder order) throws IOException {
+        String arrival = order.role() instanceof VolumeOrder.Own own ? own.arrival() : "";
+        return new Custody.Held(
+                content(order.name()),
+                claim(order.name())
+                        .filter(claim -> claim.volume().equals(order.volume()))
+                        .map(Claim::epoch)
+                        .orElse(0L),
+                Files.exists(Volumes.frozenMark(data(order.name()))),
+                !arrival.isEmpty() && isWhole(incoming(order.volume(), arrival)),
+                Files.exists(removal(order.volume(), order.epoch()).path()));
+    }
+
+    VolumeReports.Content content(String name) throws IOException {
+        Optional<Volumes.Volume> volume = volumes.find(name);
+        if (volume.isEmpty()) {
+            return VolumeReports.Content.NOTHING;
+        }
+        if (volume.get().isElsewhere() || !VolumeUse.allowsPinning(volume.get().labels())) {
+            return VolumeReports.Content.SHARED;
+        }
+        try (Stream<Path> files = Files.list(data(name))) {
+            return files.findAny().isEmpty() ? VolumeReports.Content.EMPTY : VolumeReports.Content.FILLED;
+        }
+    }
+
+    /// The names of this node's volumes, without the anonymous ones.
+    List<String> named() throws IOException {
+        return names(volumes.root()).stream()
+                .filter(name -> !ContainerVolumes.isUnnamed(name))
+                .toList();
+    }
+
+    void claim(VolumeOrder order) throws IOException {
+        Volumes.Volume _ = host.volumes().ensure(Volumes.Wish.of(order.name()), order.labels());
+        file(order.name(), EXPIRY).remove();
+        file(order.name(), CLAIM).save(claimOf(order));
+    }
+
+    private byte[] claimOf(VolumeOrder order) {
+        return Codec.JSON.write(new Claim(node, order.volume(), order.name(), order.epoch()));
+    }
+
+    /// The copy of a transfer is verified and on the disk.
+    void markWhole(Path incoming) throws IOException {
+        new DurableFile(incoming.resolve(WHOLE)).write(new byte[0]);
+    }
+
+    boolean isWhole(Path incoming) {
+        return Files.exists(incoming.resolve(WHOLE));
+    }
+
+    void install(VolumeOrder order, String transfer) throws IOException {
+        Path incoming = incoming(order.volume(), transfer);
+        new DurableFile(incoming.resolve(CLAIM)).save(claimOf(order));
+        volumes.install(incoming, order.name(), order.labels());
+        LOG.log(INFO, () -> "volume arrived name=%s epoch=%d".formatted(order.name(), order.epoch()));
+    }
+
+    void freeze(String name) throws IOException {
+        new DurableFile(Volumes.frozenMark(data(name))).write(new byte[0]);
+    }
+
+    void thaw(String name) throws IOException {
+        new DurableFile(Volumes.frozenMark(data(name))).remove();
+    }
+
+    /// Waits for containers that are just starting.
+    ///
+    /// @throws IOException if a container that passes the test runs with the volume
+    void refuseRunning(String name, Predicate<Container> counts) throws IOException {
+        for (Container seen : users(name)) {
+            if (counts.test(seen) && isRunning(seen)) {
+                throw new IOException("container %s runs with volume %s on its node: stop it"
+                        .formatted(seen.plan().name(), name));
+            }
+        }
+    }
+
+    private boolean isRunning(Container seen) throws IOException {
+        try {
+            return host.settled(seen.id()).state().isRunning();
+        } catch (ContainersException failed) {
+            if (host.containers().find(seen.id()).isEmpty()) {
+                return false;
+            }
+            throw failed;
+        }
+    }
+
+    private List<Container> users(String name) {
+        String data = data(name).toString();
+        return host.containers().list().stream()
+                .filter(container -> ContainerVolumes.uses(container, data))
+                .toList();
+    }
+
+    /// Renames a volume to `NAME.moved-TIME` or `NAME.replaced-TIME`. Deletes it instead if it is empty.
+    ///
+    /// @param isMoved whether to delete it after a day
+    void setAside(String name, boolean isMoved) throws IOException {
+        freeze(name);
+        refuseRunning(name, _ -> true);
+        if (content(name) == VolumeReports.Content.EMPTY) {
+            host.volumes().remove(name);
+            return;
+        }
+        Instant now = Instant.now();
+        String next = "%s.%s-%s".formatted(name, isMoved ? "moved" : "replaced", STAMP.format(now));
+        while (Files.exists(volumes.root().resolve(next))) {
+            next += "x";
+        }
+        if (isMoved) {
+            file(name, EXPIRY).save(Codec.JSON.write(new Expiry(next, now.plus(KEPT))));
+        }
+        volumes.rename(name, next);
+        thaw(next);
+        LOG.log(
+                INFO,
+                "volume set aside name=%s as=%s kept=%s"
+                        .formatted(name, next, isMoved ? "for a day" : "until it is removed"));
+    }
+
+    /// @throws IOException if a container has the volume, running or not
+    void delete(String name) throws IOException {
+        Optional<Container> user = users(name).stream().findFirst();
+        if (user.isPresent()) {
+            throw new IOException("container %s has volume %s on its node: remove the container"
+                    .formatted(user.get().plan().name(), name));
+        }
+        host.volumes().remove(name);
+    }
+
+    /// A user removes the volume here, so its absence is no loss.
+    void noteRemoval(Claim claim) throws IOException {
+        removal(claim.volume(), claim.epoch()).write(new byte[0]);
+    }
+
+    /// Deletes a volume that was moved away more than a day ago, unless somebody has put it to use.
+    void expire(String name) throws IOException {
+        Optional<Expiry> expiry = file(name, EXPIRY).load().map(bytes -> Codec.JSON.read(bytes, Expiry.class));
+        if (expiry.filter(own -> own.name().equals(name) && own.at().isBefore(Instant.now()))
+                        .isPresent()
+                && users(name).isEmpty()) {
+            host.volumes().remove(name);
+            LOG.log(INFO, () -> "former copy of a volume deleted name=" + name);
+        }
+    }
+
+    /// Deletes what transfers and removals have left. A whole copy stays for a day: the orders may come from a
+    /// leader
+    /// that does not know yet that the copy has become the volume.
+    ///
+    /// @param isNeeded for a directory of [#incoming] or [#outgoing]
+    void tidy(Predicate<Path> isNeeded) throws IOException {
+        for (String kind : List.of(".incoming", ".outgoing", ".removed")) {
+            for (String name : names(volumes.root().resolve(kind))) {
+                Path left = volumes.root().resolve(kind).resolve(name);
+                boolean isKept = (kind.equals(".removed") || isWhole(left))
+                        && Files.getLastModifiedTime(left)
+                                .toInstant()
+                                .plus(KEPT)
+                                .isAfter(Instant.now());
+                if (!isKept && !isNeeded.test(left)) {
+                    Files.deleteIfExists(left.resolve(kind.equals(".removed") ? "" : WHOLE));
+                    Subvolumes.delete(left);
+                }
+            }
+        }
+    }
+}

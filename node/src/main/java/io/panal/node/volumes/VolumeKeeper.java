@@ -1,0 +1,409 @@
+package io.panal.node.volumes;
+
+import static java.lang.System.Logger.Level.WARNING;
+
+import io.panal.containers.specification.Volumes;
+import io.panal.core.agent.Assignment;
+import io.panal.core.agent.Custody;
+import io.panal.core.agent.VolumeOrder;
+import io.panal.core.agent.VolumeReports;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.Volume;
+import io.panal.kernel.time.Deadline;
+import io.panal.node.backup.VolumeBackups;
+import io.panal.node.host.ContainerServices;
+import io.panal.node.host.ContainerVolumes;
+import io.panal.node.sharing.SharedImages;
+import io.panal.node.transfer.Pass;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Makes this node's volumes match the leader's orders, and reports how far that has come.
+///
+/// One thread goes through all orders in each round. Copies and backups run beside it, and end when their orders do.
+public final class VolumeKeeper implements ContainerVolumes.Pins, AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(VolumeKeeper.class.getName());
+    private static final Duration BUSY_PAUSE = Duration.ofSeconds(1);
+    private static final Duration IDLE_PAUSE = Duration.ofSeconds(10);
+
+    /// How long a task waits for its volume, for example until its predecessor has stopped.
+    private static final Duration TASK_PATIENCE = Duration.ofMinutes(2);
+
+    /// How long a target waits for this node to get the same orders.
+    private static final Duration TARGET_PATIENCE = Duration.ofSeconds(20);
+
+    /// More steps than any order needs.
+    private static final int STEPS_MAX = 4;
+
+    private final Parts parts;
+    private final VolumeCopies copies;
+    private final Receptions receptions;
+    private final Senders senders;
+    private final VolumeUpkeep upkeep;
+    private final Semaphore wanted = new Semaphore(0);
+    private final Map<Work, Job> jobs = new ConcurrentHashMap<>();
+    private final AtomicLong begun = new AtomicLong();
+    private final AtomicBoolean isUntold = new AtomicBoolean();
+    private volatile Optional<List<VolumeOrder>> orders = Optional.empty();
+    private volatile Optional<Thread> thread = Optional.empty();
+    private Round latest = new Round(0, List.of(), Map.of());
+
+    /// What the keeper needs of its host.
+    public record Parts(
+            Volumes volumes, ContainerServices host, SharedImages shared, Images images, VolumeBackups backups) {}
+
+    /// Pulls images.
+    public interface Images {
+        /// @return the image's name in the store
+        String ensure(String reference, String registryAuth) throws IOException, InterruptedException;
+    }
+
+    /// @param id of a transfer or a backup
+    /// @param phase empty for a backup
+    private record Work(Id<Volume> volume, String id, Optional<Volume.Phase> phase) {}
+
+    /// @param owned what has become of the volumes that this node owns, by their names
+    private record Round(long number, List<VolumeOrder> orders, Map<String, VolumeReports.News> owned) {}
+
+    /// @param node this one
+    public VolumeKeeper(Parts parts, Id<Node> node) {
+        this.parts = parts;
+        this.copies = new VolumeCopies(parts.volumes(), parts.host(), node);
+        this.receptions = new Receptions(parts, copies);
+        this.senders = new Senders(copies);
+        this.upkeep = new VolumeUpkeep(copies, this::isNeeded, this::changed);
+    }
+
+    /// @param leader must not block; drops the message if no session is open
+    public void start(Consumer<VolumeReports> leader) {
+        parts.host().volumes().pinnedBy(Optional.of(this));
+        parts.shared().setVolumes(Optional.of(this::answer));
+        thread = Optional.of(Thread.ofVirtual().name("volumes").start(() -> run(leader)));
+    }
+
+    /// The leader of a new session needs all reports again.
+    public void sessionOpened() {
+        isUntold.set(true);
+        changed();
+    }
+
+    /// Call this before the agent gets the same orders. Does not block.
+    public void ordered(List<VolumeOrder> next) {
+        if (!orders.equals(Optional.of(next))) {
+            orders = Optional.of(next);
+            changed();
+        }
+    }
+
+    @Override
+    public void changed() {
+        wanted.release();
+    }
+
+    /// Waits until a task's volumes are here with their present data.
+    ///
+    /// @throws IOException if one is not, with the reason for the user
+    public void await(List<Assignment.Claim> claims) throws IOException, InterruptedException {
+        Deadline end = Deadline.after(TASK_PATIENCE);
+        for (Assignment.Claim claim : claims) {
+            String name = claim.name();
+            Round round = await(own -> !(own.owned().get(name) instanceof VolumeReports.Waiting), end);
+            switch (round.owned().get(name)) {
+                case VolumeReports.Kept _ -> {}
+                case VolumeReports.Waiting(String why) ->
+                    throw new IOException("volume %s is not ready: %s".formatted(name, why));
+                case VolumeReports.Missing _ ->
+                    throw new IOException("volume %s is missing on its node".formatted(name));
+                case null, default -> throw new IOException("volume %s no longer belongs to this node".formatted(name));
+            }
+        }
+    }
+
+    /// The first round that begins after this call and meets the condition; at the deadline, the last one.
+    private synchronized Round await(Predicate<Round> condition, Deadline end) throws InterruptedException {
+        long seen = begun.get();
+        changed();
+        while ((latest.number() <= seen || !condition.test(latest)) && !end.isOver()) {
+            wait(Math.max(1, end.left().toMillis()));
+        }
+        return latest;
+    }
+
+    private synchronized void finish(Round round) {
+        latest = round;
+        notifyAll();
+    }
+
+    private SharedImages.VolumeAnswer answer(Id<Node> target, String text) throws IOException, InterruptedException {
+        Senders.Request request = Senders.Request.parse(text);
+        Function<Round, Optional<String>> allowed = round -> round.orders().stream()
+                .filter(order -> order.volume().equals(request.volume())
+                        && round.owned().get(order.name()) instanceof VolumeReports.Kept)
+                .filter(order -> send(order)
+                        .filter(send -> send.transfer().equals(request.transfer())
+                                && send.to().equals(target))
+                        .filter(send -> send.isLast() || request.pass() == Pass.FIRST)
+                        .isPresent())
+                .map(VolumeOrder::name)
+                .findFirst();
+        Optional<String> name =
+                allowed.apply(await(round -> allowed.apply(round).isPresent(), Deadline.after(TARGET_PATIENCE)));
+        if (name.isEmpty()) {
+            throw new IOException(
+                    "the source has no order to send this volume: check its connection to the managers, and try again");
+        }
+        return senders.answer(name.get(), request);
+    }
+
+    private static Optional<VolumeOrder.Send> send(VolumeOrder order) {
+        return order.role() instanceof VolumeOrder.Own own ? own.send() : Optional.empty();
+    }
+
+    private void run(Consumer<VolumeReports> leader) {
+        Optional<VolumeReports> told = Optional.empty();
+        List<VolumeOrder> followed = List.of();
+        Duration pause = IDLE_PAUSE;
+        try {
+            while (true) {
+                boolean _ = wanted.tryAcquire(pause.toMillis(), TimeUnit.MILLISECONDS);
+                int _ = wanted.drainPermits();
+                long number = begun.incrementAndGet();
+                if (orders.isEmpty()) {
+                    continue;
+                }
+                List<VolumeOrder> present = orders.get();
+                VolumeReports reports = round(number, present);
+                if (isUntold.getAndSet(false) || !told.equals(Optional.of(reports))) {
+                    leader.accept(reports);
+                    told = Optional.of(reports);
+                }
+                if (!present.equals(followed)) {
+                    followed = present;
+                    upkeep.follow(present.stream()
+                            .filter(order -> order.role() instanceof VolumeOrder.Own)
+                            .map(VolumeOrder::name)
+                            .toList());
+                }
+                boolean isBusy = jobs.values().stream().anyMatch(Job::isRunning)
+                        || reports.reports().stream()
+                                .anyMatch(report -> report.news() instanceof VolumeReports.Waiting);
+                pause = isBusy ? BUSY_PAUSE : IDLE_PAUSE;
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private VolumeReports round(long number, List<VolumeOrder> present) {
+        Map<Work, Job.Work> works = new LinkedHashMap<>();
+        Map<String, VolumeReports.News> owned = new TreeMap<>();
+        List<VolumeReports.Report> reports = new ArrayList<>();
+        for (VolumeOrder order : present) {
+            Optional<VolumeReports.News> news = follow(order);
+            if (order.role() instanceof VolumeOrder.Own) {
+                news.ifPresent(own -> owned.put(order.name(), own));
+            }
+            Optional<Work> work = work(order, news, works);
+            Stream.concat(work.map(jobs::get).flatMap(Job::news).stream(), news.stream())
+                    .forEach(each -> reports.add(new VolumeReports.Report(order.volume(), order.epoch(), each)));
+        }
+        finish(new Round(number, present, owned));
+        runOnly(works);
+        senders.keepOnly(present.stream()
+                .flatMap(order -> send(order).map(send -> copies.outgoing(order.volume(), send.transfer())).stream())
+                .collect(Collectors.toSet()));
+        return new VolumeReports(
+                reports.stream().limit(VolumeReports.REPORTS_MAX).toList(), unclaimed(present));
+    }
+
+    /// @return empty if there is nothing to report
+    private Optional<VolumeReports.News> follow(VolumeOrder order) {
+        try {
+            if (!Volumes.isName(order.name())) {
+                // The task that names it is rejected with the reason.
+                return Optional.of(
+                        order.role() instanceof VolumeOrder.Own
+                                ? new VolumeReports.Kept(order.epoch(), 0, "")
+                                : new VolumeReports.Released());
+            }
+            for (int steps = 0; steps < STEPS_MAX; steps++) {
+                Custody.Held held = copies.held(order);
+                switch (Custody.next(order, held)) {
+                    case CLAIM -> copies.claim(order);
+                    case INSTALL -> copies.install(order, ((VolumeOrder.Own) order.role()).arrival());
+                    case SET_ASIDE -> copies.setAside(order.name(), order.role().equals(new VolumeOrder.Release(true)));
+                    case DELETE -> copies.delete(order.name());
+                    case FREEZE -> copies.freeze(order.name());
+                    case THAW -> copies.thaw(order.name());
+                    case KEPT -> {
+                        return Optional.of(new VolumeReports.Kept(
+                                held.epoch(),
+                                upkeep.sizeBytes(order.name()),
+                                parts.backups().notice(order, copies.data(order.name()))));
+                    }
+                    case MISSING -> {
+                        return Optional.of(new VolumeReports.Missing());
+                    }
+                    case GONE -> {
+                        return Optional.of(new VolumeReports.Gone());
+                    }
+                    case RELEASED -> {
+                        return Optional.of(new VolumeReports.Released());
+                    }
+                    case NOTHING -> {
+                        return Optional.empty();
+                    }
+                }
+            }
+            throw new IOException("something else keeps changing the volume");
+        } catch (IOException failed) {
+            return Optional.of(new VolumeReports.Waiting(String.valueOf(failed.getMessage())));
+        }
+    }
+
+    /// Adds the long work that an order asks for to `works`.
+    private Optional<Work> work(VolumeOrder order, Optional<VolumeReports.News> custody, Map<Work, Job.Work> works) {
+        if (order.role() instanceof VolumeOrder.Receive receive && receive.phase() != Volume.Phase.STOPPING) {
+            var work = new Work(order.volume(), receive.transfer(), Optional.of(receive.phase()));
+            works.put(work, news -> receptions.receive(order, receive, news));
+            return Optional.of(work);
+        }
+        if (order.role() instanceof VolumeOrder.Own own
+                && own.backup().isPresent()
+                && custody.filter(VolumeReports.Kept.class::isInstance).isPresent()) {
+            VolumeOrder.Backup backup = own.backup().get();
+            var work = new Work(order.volume(), backup.run(), Optional.empty());
+            works.put(
+                    work,
+                    _ -> new VolumeReports.Saved(
+                            backup.run(), parts.backups().backUp(order, backup, copies.data(order.name()))));
+            return Optional.of(work);
+        }
+        return Optional.empty();
+    }
+
+    /// Work on a volume begins only after the work before it has ended.
+    private void runOnly(Map<Work, Job.Work> works) {
+        jobs.forEach((work, job) -> {
+            if (!works.containsKey(work)) {
+                job.cancel();
+            }
+        });
+        jobs.entrySet()
+                .removeIf(each ->
+                        !works.containsKey(each.getKey()) && !each.getValue().isRunning());
+        works.forEach((work, body) -> {
+            if (!jobs.containsKey(work)
+                    && jobs.keySet().stream()
+                            .noneMatch(other -> other.volume().equals(work.volume())
+                                    && other.phase().isPresent() == work.phase().isPresent())) {
+                jobs.put(work, new Job(work.id(), body, this::changed));
+            }
+        });
+    }
+
+    private Map<String, VolumeReports.Content> unclaimed(List<VolumeOrder> present) {
+        Set<Id<Volume>> ordered = present.stream().map(VolumeOrder::volume).collect(Collectors.toSet());
+        Map<String, VolumeReports.Content> found = new TreeMap<>();
+        try {
+            for (String name : copies.named()) {
+                if (found.size() == VolumeReports.UNCLAIMED_MAX) {
+                    break;
+                }
+                unclaimed(name, ordered).ifPresent(content -> found.put(name, content));
+            }
+        } catch (IOException failed) {
+            LOG.log(WARNING, () -> "could not list the volumes reason=" + failed.getMessage());
+        }
+        return found;
+    }
+
+    private Optional<VolumeReports.Content> unclaimed(String name, Set<Id<Volume>> ordered) {
+        try {
+            return copies.claim(name)
+                            .filter(claim -> ordered.contains(claim.volume()))
+                            .isPresent()
+                    ? Optional.empty()
+                    : Optional.of(copies.content(name)).filter(content -> content != VolumeReports.Content.NOTHING);
+        } catch (IOException damaged) {
+            // A task that needs it then comes here and shows the damage, instead of starting elsewhere without data.
+            return Optional.of(VolumeReports.Content.FILLED);
+        }
+    }
+
+    private boolean isNeeded(Path left) {
+        return orders.isEmpty()
+                || senders.uses(left)
+                || jobs.keySet().stream()
+                        .anyMatch(work ->
+                                copies.incoming(work.volume(), work.id()).equals(left))
+                || orders.get().stream().anyMatch(order -> switch (order.role()) {
+                    case VolumeOrder.Own own ->
+                        copies.incoming(order.volume(), own.arrival()).equals(left);
+                    case VolumeOrder.Receive receive ->
+                        copies.incoming(order.volume(), receive.transfer()).equals(left);
+                    case VolumeOrder.Hold _, VolumeOrder.Release _ -> false;
+                });
+    }
+
+    @Override
+    public Optional<String> refusal(String name) throws IOException {
+        if (orders.isEmpty()) {
+            return copies.claim(name)
+                    .map(
+                            _ ->
+                                    "the volume is pinned to this node, and no manager has said yet whether services use it: try again later");
+        }
+        return orders.get().stream()
+                .filter(order -> order.name().equals(name))
+                .flatMap(order -> switch (order.role()) {
+                    case VolumeOrder.Own own
+                    when !own.users().isEmpty() ->
+                        Stream.of("volume is in use - service " + String.join(", ", own.users()));
+                    case VolumeOrder.Own own ->
+                        own.send().stream().map(_ -> "volume is in use - it is moving to another node");
+                    case VolumeOrder.Hold _ ->
+                        Stream.of("volume is in use - its new node has not confirmed its copy yet");
+                    case VolumeOrder.Release _, VolumeOrder.Receive _ -> Stream.<String>empty();
+                })
+                .findFirst();
+    }
+
+    @Override
+    public void removing(String name) throws IOException {
+        Optional<VolumeCopies.Claim> claim = copies.claim(name);
+        if (claim.isPresent()) {
+            copies.noteRemoval(claim.get());
+        }
+    }
+
+    /// Ends all work. The next daemon continues it.
+    @Override
+    public void close() {
+        parts.host().volumes().pinnedBy(Optional.empty());
+        parts.shared().setVolumes(Optional.empty());
+        thread.ifPresent(Thread::interrupt);
+        upkeep.close();
+        jobs.values().forEach(Job::cancel);
+        senders.keepOnly(Set.of());
+    }
+}

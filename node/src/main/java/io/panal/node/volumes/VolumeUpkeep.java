@@ -1,0 +1,111 @@
+package io.panal.node.volumes;
+
+import static java.lang.System.Logger.Level.DEBUG;
+
+import io.panal.kernel.system.FileTrees;
+import io.panal.kernel.system.SingleUseThread;
+import io.panal.kernel.time.Stopwatch;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+
+/// Measures this node's pinned volumes, and deletes what has expired. Both can take long, so they have a thread of
+/// their own.
+final class VolumeUpkeep {
+    private static final System.Logger LOG = System.getLogger(VolumeUpkeep.class.getName());
+    private static final Duration SOON = Duration.ofSeconds(2);
+    private static final Duration SELDOM = Duration.ofSeconds(30);
+
+    /// Measuring takes at most this part of the time.
+    private static final int SHARE = 100;
+
+    private final VolumeCopies copies;
+    private final Map<String, Long> sizes = new ConcurrentHashMap<>();
+    private final Semaphore wanted = new Semaphore(0);
+    private final Thread thread;
+    private volatile List<String> pinned = List.of();
+
+    /// @param isNeeded see [VolumeCopies#tidy]
+    /// @param measured called when a size has changed
+    VolumeUpkeep(VolumeCopies copies, Predicate<Path> isNeeded, Runnable measured) {
+        this.copies = copies;
+        this.thread = Thread.ofVirtual().name("volume-upkeep").start(() -> run(isNeeded, measured));
+    }
+
+    /// @return negative if it was not measured yet
+    long sizeBytes(String name) {
+        return sizes.getOrDefault(name, -1L);
+    }
+
+    /// Something has changed, so the next rounds follow quickly.
+    void follow(List<String> names) {
+        pinned = names;
+        wanted.release();
+    }
+
+    private void run(Predicate<Path> isNeeded, Runnable measured) {
+        Duration pause = SOON;
+        try {
+            while (true) {
+                boolean isWanted = wanted.tryAcquire(pause.toMillis(), TimeUnit.MILLISECONDS);
+                if (isWanted) {
+                    // The start of a task that has just moved goes first.
+                    Thread.sleep(SOON);
+                    int _ = wanted.drainPermits();
+                }
+                Duration took = round(isNeeded, measured);
+                Duration next = isWanted ? SOON : Collections.min(List.of(pause.multipliedBy(2), SELDOM));
+                pause = Collections.max(List.of(next, took.multipliedBy(SHARE)));
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// @return how long measuring took
+    private Duration round(Predicate<Path> isNeeded, Runnable measured) {
+        Stopwatch begin = Stopwatch.started();
+        List<String> names = pinned;
+        sizes.keySet().retainAll(names);
+        for (String name : names) {
+            attempt(() -> {
+                long bytes = FileTrees.sizeBytes(copies.data(name));
+                // Each change is an entry of the log.
+                if (Math.abs(bytes - sizeBytes(name)) > sizeBytes(name) / 100) {
+                    sizes.put(name, bytes);
+                    measured.run();
+                }
+            });
+        }
+        Duration took = begin.elapsed();
+        attempt(() -> copies.tidy(isNeeded));
+        attempt(() -> copies.named().forEach(name -> attempt(() -> copies.expire(name))));
+        return took;
+    }
+
+    private interface Chore {
+        void run() throws IOException;
+    }
+
+    private static void attempt(Chore chore) {
+        try {
+            SingleUseThread.run(() -> {
+                chore.run();
+                return true;
+            });
+        } catch (IOException failed) {
+            LOG.log(DEBUG, () -> "upkeep of volumes will be tried again reason=" + failed.getMessage());
+        }
+    }
+
+    void close() {
+        thread.interrupt();
+    }
+}

@@ -1,0 +1,73 @@
+package io.panal.program.cluster;
+
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/// A connection to PostgreSQL as the user `postgres`, without a password (protocol 3.0, simple queries).
+final class Postgres implements AutoCloseable {
+    private static final int VERSION = 3 << 16;
+    private static final int PATIENCE_MILLIS = 5_000;
+
+    private final Socket socket = new Socket();
+
+    Postgres(String host, int port) throws IOException {
+        try {
+            socket.connect(new InetSocketAddress(host, port), PATIENCE_MILLIS / 5);
+            socket.setSoTimeout(PATIENCE_MILLIS);
+            byte[] user = "user\0postgres\0\0".getBytes(StandardCharsets.UTF_8);
+            socket.getOutputStream()
+                    .write(ByteBuffer.allocate(8 + user.length)
+                            .putInt(8 + user.length)
+                            .putInt(VERSION)
+                            .put(user)
+                            .array());
+            rows();
+        } catch (IOException failed) {
+            socket.close();
+            throw failed;
+        }
+    }
+
+    /// Returns after the commit.
+    ///
+    /// @return the first column of each row
+    List<String> query(String sql) throws IOException {
+        byte[] text = (sql + "\0").getBytes(StandardCharsets.UTF_8);
+        socket.getOutputStream()
+                .write(ByteBuffer.allocate(5 + text.length)
+                        .put((byte) 'Q')
+                        .putInt(4 + text.length)
+                        .put(text)
+                        .array());
+        return rows();
+    }
+
+    private List<String> rows() throws IOException {
+        var in = new DataInputStream(new BufferedInputStream(socket.getInputStream()));
+        List<String> rows = new ArrayList<>();
+        for (int kind = 0; kind != 'Z'; ) {
+            kind = in.readUnsignedByte();
+            byte[] body = new byte[in.readInt() - 4];
+            in.readFully(body);
+            if (kind == 'E') {
+                throw new IOException(new String(body, StandardCharsets.UTF_8).replace('\0', ' '));
+            }
+            if (kind == 'D') {
+                rows.add(new String(body, 6, ByteBuffer.wrap(body).getInt(2), StandardCharsets.UTF_8));
+            }
+        }
+        return rows;
+    }
+
+    @Override
+    public void close() throws IOException {
+        socket.close();
+    }
+}

@@ -1,0 +1,312 @@
+package io.panal.program.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.cli.json.Json;
+import io.panal.cli.json.JsonObject;
+import io.panal.images.client.RegistryClient;
+import io.panal.images.debian.DebianImages;
+import io.panal.images.reference.Reference;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// A real PostgreSQL keeps every committed row while its volume moves, fails to move, and is restored.
+///
+/// A client inserts rows all the time, through every node's published port.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class VolumeIT {
+    private static final int PORT = 5432;
+    private static final List<String> PHASES = List.of("copying", "stopping", "finishing", "committed");
+
+    private final Set<String> committed = ConcurrentHashMap.newKeySet();
+    private final AtomicLong ids = new AtomicLong();
+    private final ReentrantLock writing = new ReentrantLock(true);
+    private ThreeManagers swarm;
+    private Place place;
+    private Process s3;
+    private Thread client;
+
+    @BeforeAll
+    void deploy() throws Exception {
+        swarm = ThreeManagers.in("192.168.177.1/24");
+        place = swarm.place();
+        String image = swarm.image().replace("busybox", "postgres");
+        try (var registry = new RegistryClient("panal-it")) {
+            DebianImages.push(
+                    DebianImages.find("library/postgres", "latest", Path.of("/var/cache/panal/images"), _ -> {})
+                            .orElseThrow(),
+                    Reference.parse(image).taggedByDefault(),
+                    registry);
+        }
+        s3 = new ProcessBuilder(
+                        "../setup/s3-server", place.storage().resolve("s3").toString(), place.host())
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        place.docker("one", "secret", "create", "backups", s3.inputReader().readLine())
+                .must();
+        Path file = Files.writeString(place.storage().resolve("compose.yaml"), """
+                services:
+                  db:
+                    image: %s
+                    environment: {POSTGRES_HOST_AUTH_METHOD: trust, POSTGRES_INITDB_ARGS: --data-checksums}
+                    ports: ["5432:5432"]
+                    volumes: ["db:/var/lib/postgresql/data"]
+                    deploy: {restart_policy: {delay: 1s}}
+                volumes:
+                  db:
+                    labels: {io.panal.volume.move: drain, io.panal.backup.to: backups}
+                """.formatted(image));
+        place.docker("one", "stack", "deploy", "--detach", "-c", file.toString(), "shop")
+                .must();
+        query("create table if not exists orders (id bigint primary key, padding text default repeat('x', 1000))");
+        client = Thread.ofPlatform().daemon().start(this::insertRows);
+        assertAllRows();
+    }
+
+    @AfterAll
+    void remove() {
+        Optional.ofNullable(client).ifPresent(Thread::interrupt);
+        Optional.ofNullable(s3).ifPresent(Process::destroy);
+        swarm.close();
+    }
+
+    private void insertRows() {
+        for (int turn = 0; !Thread.currentThread().isInterrupted(); turn++) {
+            writing.lock();
+            try (var database = new Postgres(place.address(ThreeManagers.MACHINES.get(turn % 3)), PORT)) {
+                for (int row = 0; row < 20; row++) {
+                    long id = ids.incrementAndGet();
+                    database.query("insert into orders values (%d)".formatted(id));
+                    committed.add(Long.toString(id));
+                    LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
+                }
+            } catch (IOException stopped) {
+                LockSupport.parkNanos(Duration.ofMillis(50).toNanos());
+            } finally {
+                writing.unlock();
+            }
+        }
+    }
+
+    private List<String> query(String sql) {
+        List<String> rows = new ArrayList<>();
+        Eventually.asserted(() -> {
+            try (var database = new Postgres(place.address(manager()), PORT)) {
+                rows.addAll(database.query(sql));
+            } catch (IOException notYet) {
+                throw new AssertionError(
+                        place.docker(manager(), "service", "ps", "--no-trunc", "shop_db")
+                                .said(),
+                        notYet);
+            }
+        });
+        return rows;
+    }
+
+    /// The database takes rows again, has all earlier ones, and is on one machine only.
+    private void assertAllRows() {
+        int before = committed.size();
+        Eventually.holds("new rows", committed::size, now -> now > before);
+        Set<String> missing = new TreeSet<>(committed);
+        query("select id from orders").forEach(missing::remove);
+        assertThat(missing).as("committed rows that are missing").isEmpty();
+        Eventually.asserted(() -> assertThat(ThreeManagers.MACHINES.stream()
+                        .filter(machine -> place.isRunning(machine)
+                                && place.docker(machine, "volume", "inspect", "shop_db")
+                                        .isWell()))
+                .containsExactly(owner()));
+    }
+
+    private String manager() {
+        return ThreeManagers.MACHINES.stream()
+                .filter(place::isRunning)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private JsonObject volume(String manager) throws IOException {
+        String text =
+                Wire.to(place.socket(manager)).get("/panal/volumes/shop_db").text();
+        return JsonObject.of(Json.read(text.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    private String owner() {
+        return Eventually.holds(
+                "the owner",
+                () -> place.panal(manager(), "volume", "ls", "--format", "{{.Node}}")
+                        .out()
+                        .strip(),
+                name -> !name.isEmpty());
+    }
+
+    private static String other(String... than) {
+        return ThreeManagers.MACHINES.stream()
+                .filter(name -> !List.of(than).contains(name))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private void awaitCalm() {
+        ThreeManagers.MACHINES.forEach(swarm::awaitWhole);
+        Eventually.is(
+                "the volume",
+                "Ready",
+                () -> place.panal("one", "volume", "ls", "--format", "{{.Status}}")
+                        .out()
+                        .strip());
+    }
+
+    @Test
+    @Order(1)
+    void aDrainTakesTheDatabaseAlong() {
+        String source = owner();
+
+        place.docker("one", "node", "update", "--availability", "drain", source).must();
+
+        Eventually.holds("another owner", this::owner, now -> !now.equals(source));
+        assertAllRows();
+        assertThat(place.docker(source, "volume", "ls", "-q").must()).startsWith("shop_db.moved-");
+        assertThat(place.docker(owner(), "volume", "prune", "--all", "--force").must())
+                .doesNotContain("shop_db");
+        place.docker("one", "node", "update", "--availability", "active", source)
+                .must();
+    }
+
+    /// `-Dpanal.faults=all` runs each fault at each step, which takes ten minutes.
+    static Stream<Arguments> faults() {
+        List<Arguments> all = new ArrayList<>();
+        List<String> usual = List.of("source kill finishing", "target power committed", "leader kill stopping");
+        for (String who : List.of("source", "target", "leader")) {
+            for (String how : List.of("kill", "power")) {
+                PHASES.stream()
+                        .filter(phase -> System.getProperty("panal.faults", "").equals("all")
+                                || usual.contains(who + " " + how + " " + phase))
+                        .forEach(phase -> all.add(Arguments.of(who, how, phase)));
+            }
+        }
+        return all.stream();
+    }
+
+    @Order(2)
+    @ParameterizedTest(name = "{1} of the {0} at {2}")
+    @MethodSource("faults")
+    void aFaultDuringAMoveLosesNoRow(String who, String how, String phase) throws Exception {
+        awaitCalm();
+        String source = owner();
+        String leader = ThreeManagers.MACHINES.stream()
+                .filter(name -> swarm.status("one", name).equals("ReadyLeader"))
+                .findFirst()
+                .orElseThrow();
+        String target = other(source, leader);
+        String victim =
+                Map.of("source", source, "target", target, "leader", leader).get(who);
+        String asked = other(victim);
+        ProcessHandle daemon = ProcessHandle.of(place.process(victim))
+                .orElseThrow()
+                .descendants()
+                .filter(process -> process.info().command().orElse("").endsWith("/java"))
+                .findFirst()
+                .orElseThrow();
+        long epoch = volume(asked).number("Epoch");
+
+        Ran ran;
+        try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
+            Future<Ran> move = scope.submit(() -> place.panal(asked, "volume", "move", "shop_db", target));
+            int step = -1;
+            while (step < PHASES.indexOf(phase) && !move.isDone()) {
+                LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
+                JsonObject now = volume(asked);
+                step = PHASES.indexOf(now.number("Epoch") > epoch ? "committed" : now.text("Transfer.Phase"));
+            }
+            assertThat(step)
+                    .as(() -> "the move has come that far: " + move.resultNow().said())
+                    .isGreaterThanOrEqualTo(PHASES.indexOf(phase));
+            if (how.equals("kill")) {
+                daemon.destroyForcibly();
+            } else {
+                place.machine("kill", victim).must();
+                Eventually.holds(
+                        "the node is down", () -> swarm.status(asked, victim), status -> status.startsWith("Down"));
+                place.machine("start", victim).must();
+            }
+            ran = move.get();
+            System.err.printf(
+                    "%s of the %s at %s: status %d %s%n",
+                    how, who, PHASES.get(step), ran.status(), ran.err().strip());
+        }
+
+        awaitCalm();
+        assertAllRows();
+        boolean isMoved = ran.isWell() || ran.err().contains("the move was completed");
+        assertThat(owner()).as(ran.said()).isEqualTo(isMoved ? target : source);
+    }
+
+    @Test
+    @Order(3)
+    void aBackupFromS3ReplacesALostNodeWhoseOldCopyIsSetAside() {
+        awaitCalm();
+        String lost = owner();
+        String asked = other(lost);
+        writing.lock();
+        try {
+            place.panal(asked, "volume", "backup", "shop_db").must();
+            place.machine("kill", lost).must();
+        } finally {
+            writing.unlock();
+        }
+        Eventually.asserted(() -> assertThat(
+                        place.panal(asked, "service", "why", "shop_db").out())
+                .contains("volume shop_db is on %s, which is down".formatted(lost), "panal volume forget shop_db"));
+
+        place.panal(asked, "volume", "restore", "shop_db").must();
+
+        assertAllRows();
+        place.machine("start", lost).must();
+        awaitCalm();
+        assertAllRows();
+        assertThat(owner()).isNotEqualTo(lost);
+        assertThat(place.docker(lost, "volume", "ls", "-q").must()).contains("shop_db.replaced-");
+    }
+
+    @Test
+    @Order(4)
+    void aVolumeOutlivesItsStackUntilItIsRemoved() {
+        String owner = owner();
+        assertThat(place.panal("one", "volume", "rm", "shop_db").err()).contains("in use by shop_db");
+
+        place.docker("one", "stack", "rm", "shop").must();
+
+        Eventually.is("the tasks", "", () -> place.docker(owner, "ps", "-aq").must());
+        assertThat(owner()).isEqualTo(owner);
+        place.panal("one", "volume", "rm", "shop_db").must();
+        assertThat(place.docker(owner, "volume", "inspect", "shop_db").err()).contains("no such volume");
+        assertThat(place.panal("one", "volume", "ls", "-q").must()).isEmpty();
+    }
+}

@@ -1,0 +1,251 @@
+package io.panal.simulator;
+
+import io.panal.core.agent.Assignment;
+import io.panal.core.agent.Custody;
+import io.panal.core.agent.VolumeOrder;
+import io.panal.core.agent.VolumeReports;
+import io.panal.core.model.Id;
+import io.panal.core.model.Task;
+import io.panal.core.model.Volume;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/// A machine's pinned volumes, whose content is a number of rows. [Custody] decides what happens to them, as in the
+/// daemon. They survive a power loss; the work on them does not survive the daemon.
+final class SimulatedVolumes {
+    private static final Duration ROUND = Duration.ofMillis(500);
+    private static final int FAILURES_PER_MILLE = 30;
+
+    private final World world;
+    private final Ether ether;
+    private final SimulatedMachine machine;
+    private final VolumeLaws laws;
+    private final Consumer<VolumeReports> leader;
+    private final Map<String, Copy> copies = new TreeMap<>();
+
+    /// Verified copies, by their volumes and transfers.
+    private final Map<String, Copy> arrived = new TreeMap<>();
+
+    /// The tasks that run with pinned volumes.
+    private final Map<Id<Task>, Assignment> running = new TreeMap<>();
+
+    private final Map<String, Optional<VolumeReports.News>> jobs = new TreeMap<>();
+    private List<VolumeOrder> orders = List.of();
+    private List<VolumeReports.Report> told = List.of();
+    private boolean isWaking;
+
+    private record Copy(Id<Volume> volume, long epoch, boolean isFrozen, VolumeLaws.Data data, long rows) {
+        Copy frozen(boolean is) {
+            return new Copy(volume, epoch, is, data, rows);
+        }
+    }
+
+    SimulatedVolumes(
+            World world, Ether ether, SimulatedMachine machine, VolumeLaws laws, Consumer<VolumeReports> leader) {
+        this.world = world;
+        this.ether = ether;
+        this.machine = machine;
+        this.laws = laws;
+        this.leader = leader;
+        laws.add(machine.id(), this);
+    }
+
+    void daemonEnded() {
+        orders = List.of();
+        jobs.clear();
+        isWaking = false;
+    }
+
+    void sessionOpened() {
+        told = List.of();
+    }
+
+    void ordered(List<VolumeOrder> next) {
+        orders = next;
+        round();
+    }
+
+    /// Why a task cannot have its volumes; empty if it can.
+    Optional<String> refusal(Assignment task) {
+        return task.volumes().stream()
+                .map(Assignment.Claim::name)
+                .filter(name -> orders.stream()
+                                .noneMatch(order -> order.name().equals(name)
+                                        && order.role() instanceof VolumeOrder.Own
+                                        && Custody.next(order, held(order)) == Custody.Step.KEPT)
+                        || copy(name).filter(Copy::isFrozen).isPresent())
+                .findFirst()
+                .map("volume %s is not here"::formatted);
+    }
+
+    /// From now on the task writes rows.
+    void started(Assignment task) {
+        for (Assignment other : running.values()) {
+            boolean isSameService = other.service().name().equals(task.service().name());
+            if (isSameService && !Collections.disjoint(other.volumes(), task.volumes())) {
+                throw new BrokenLaw("a volume never has two writers: tasks %s and %s run on %s"
+                        .formatted(other.task(), task.task(), machine));
+            }
+        }
+        if (!task.volumes().isEmpty()) {
+            running.put(task.task(), task);
+            write(task);
+        }
+    }
+
+    void ended(Id<Task> task) {
+        running.remove(task);
+    }
+
+    private void write(Assignment task) {
+        if (running.containsKey(task.task())) {
+            for (Assignment.Claim claim : task.volumes()) {
+                Copy own = copy(claim.name())
+                        .orElseThrow(() -> new BrokenLaw("a running task keeps its volume: %s is gone from %s"
+                                .formatted(claim.name(), machine)));
+                laws.written(own.data(), own.rows(), machine);
+                copies.put(
+                        claim.name(), new Copy(own.volume(), own.epoch(), own.isFrozen(), own.data(), own.rows() + 1));
+            }
+            world.after(world.between(20, 400), () -> write(task));
+        }
+    }
+
+    private Optional<Copy> copy(String name) {
+        return Optional.ofNullable(copies.get(name));
+    }
+
+    private boolean isUsed(String name) {
+        return running.values().stream()
+                .flatMap(task -> task.volumes().stream())
+                .anyMatch(claim -> claim.name().equals(name));
+    }
+
+    private Custody.Held held(VolumeOrder order) {
+        Optional<Copy> own = copy(order.name());
+        return new Custody.Held(
+                own.isPresent() ? VolumeReports.Content.FILLED : VolumeReports.Content.NOTHING,
+                own.filter(copy -> copy.volume().equals(order.volume()))
+                        .map(Copy::epoch)
+                        .orElse(0L),
+                own.filter(Copy::isFrozen).isPresent(),
+                order.role() instanceof VolumeOrder.Own owned && arrived.containsKey(order.volume() + owned.arrival()),
+                false);
+    }
+
+    private void round() {
+        List<VolumeReports.Report> reports = new ArrayList<>();
+        for (VolumeOrder order : orders) {
+            Optional<VolumeReports.News> news =
+                    order.role() instanceof VolumeOrder.Receive receive ? receive(order, receive) : follow(order);
+            news.ifPresent(own -> reports.add(new VolumeReports.Report(order.volume(), order.epoch(), own)));
+        }
+        if (!reports.equals(told)) {
+            told = reports;
+            leader.accept(new VolumeReports(reports, Map.of()));
+        }
+        if (!isWaking && !orders.isEmpty()) {
+            isWaking = true;
+            later(ROUND, () -> isWaking = false);
+        }
+    }
+
+    private void later(Duration delay, Runnable deed) {
+        int life = machine.life();
+        world.after(delay, () -> {
+            if (machine.isInLife(life)) {
+                deed.run();
+                round();
+            }
+        });
+    }
+
+    private Optional<VolumeReports.News> follow(VolumeOrder order) {
+        String name = order.name();
+        Custody.Held held = held(order);
+        Custody.Step step = Custody.next(order, held);
+        switch (step) {
+            case CLAIM -> {
+                VolumeLaws.Data data = copy(name).map(Copy::data).orElseGet(() -> laws.begun(name, machine));
+                copies.put(
+                        name,
+                        new Copy(
+                                order.volume(),
+                                order.epoch(),
+                                false,
+                                data,
+                                copy(name).map(Copy::rows).orElse(0L)));
+            }
+            case INSTALL -> {
+                Copy whole = Objects.requireNonNull(
+                        arrived.remove(order.volume() + ((VolumeOrder.Own) order.role()).arrival()));
+                copies.put(name, new Copy(order.volume(), order.epoch(), false, whole.data(), whole.rows()));
+            }
+            case SET_ASIDE, DELETE -> {
+                if (isUsed(name)) {
+                    return Optional.of(new VolumeReports.Waiting("a container runs with it"));
+                }
+                copies.remove(name);
+            }
+            case FREEZE, THAW -> copies.computeIfPresent(name, (_, own) -> own.frozen(step == Custody.Step.FREEZE));
+            case KEPT -> {
+                return Optional.of(new VolumeReports.Kept(held.epoch(), 0, ""));
+            }
+            case MISSING ->
+                throw new BrokenLaw("a volume's owner has its data: %s is missing on %s".formatted(name, machine));
+            case GONE -> {
+                return Optional.of(new VolumeReports.Gone());
+            }
+            case RELEASED -> {
+                return Optional.of(new VolumeReports.Released());
+            }
+            case NOTHING -> {
+                return Optional.empty();
+            }
+        }
+        return follow(order);
+    }
+
+    private Optional<VolumeReports.News> receive(VolumeOrder order, VolumeOrder.Receive receive) {
+        if (receive.phase() == Volume.Phase.STOPPING || !(receive.source() instanceof VolumeOrder.FromNode source)) {
+            return Optional.empty();
+        }
+        String key = order.volume() + receive.transfer();
+        String job = key + receive.phase();
+        if (jobs.putIfAbsent(job, Optional.empty()) == null) {
+            later(world.between(300, 3000).multipliedBy(machine.slowness()), () -> {
+                boolean isLast = receive.phase() == Volume.Phase.FINISHING;
+                Optional<Copy> sent = Optional.ofNullable(arrived.get(key))
+                        .or(() -> laws.diskOf(source.node()).send(order.name(), receive.transfer(), isLast, machine));
+                sent.filter(_ -> isLast).ifPresent(whole -> arrived.put(key, whole));
+                jobs.put(
+                        job,
+                        Optional.of(
+                                sent.isPresent()
+                                        ? new VolumeReports.Copied(
+                                                receive.transfer(), receive.phase(), new Volume.Progress(0, 0, true))
+                                        : new VolumeReports.Failed(receive.transfer(), "the copy broke off")));
+            });
+        }
+        return jobs.getOrDefault(job, Optional.empty());
+    }
+
+    /// Unlike the daemon, this does not look for running containers, so that the laws see it if the leader is
+    /// wrong.
+    private Optional<Copy> send(String name, String transfer, boolean isLast, SimulatedMachine to) {
+        boolean isOrdered = orders.stream()
+                .anyMatch(order -> order.name().equals(name)
+                        && order.role() instanceof VolumeOrder.Own own
+                        && own.send()
+                                .filter(send -> send.transfer().equals(transfer) && (send.isLast() || !isLast))
+                                .isPresent());
+        return copy(name).filter(_ -> isOrdered && ether.reaches(to, machine) && !world.happens(FAILURES_PER_MILLE));
+    }
+}

@@ -1,0 +1,225 @@
+package io.panal.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.codec.Codec;
+import io.panal.core.manager.control.Answer;
+import io.panal.core.manager.control.Command;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.Secret;
+import io.panal.core.model.Task;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// What users see of pinned volumes, in a swarm with one manager that takes no tasks and three workers.
+class PinnedVolumesTest {
+    private final SimulatedSwarm swarm = SimulatedSwarm.of(new World(1), 1, 3);
+    private final VolumeUser user = new VolumeUser(swarm);
+
+    @BeforeEach
+    void keepTasksOffTheManager() {
+        user.ask(user.set(swarm.machines().getFirst(), Node.Availability.DRAIN));
+    }
+
+    private Answer deploy(String name, int replicas, String... mounts) {
+        return user.ask(user.deploy(VolumeUser.spec(name, "db:1", replicas, "", mounts)));
+    }
+
+    private SimulatedMachine otherThan(SimulatedMachine one) {
+        return swarm.machines().stream()
+                .skip(1)
+                .filter(machine -> !machine.equals(one))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    @Test
+    void aTaskWaitsForItsVolumesNodeAndReturnsToIt() {
+        deploy("db", 1, "rows");
+        SimulatedMachine owner = user.ownerOf("rows");
+
+        swarm.crash(owner);
+        swarm.world().advance(Duration.ofMinutes(1));
+        assertThat(user.places("db"))
+                .singleElement()
+                .asString()
+                .startsWith("volume rows is on %s, which is down".formatted(owner.name()))
+                .contains("panal volume forget rows");
+
+        swarm.restart(owner);
+        user.ask(user.set(owner, Node.Availability.DRAIN));
+        assertThat(user.places("db"))
+                .singleElement()
+                .asString()
+                .contains("which is drained", "panal volume move rows NODE");
+
+        user.ask(user.set(owner, Node.Availability.ACTIVE));
+        assertThat(user.places("db")).containsExactly(owner.name());
+    }
+
+    @Test
+    void anUpdateStaysOnTheNodeAndStopsFirst() {
+        assertThat(((Answer.Done) deploy("db", 1, "rows")).warnings())
+                .singleElement()
+                .asString()
+                .contains("stop-first");
+        Task before = user.live("db").getFirst();
+
+        user.ask(user.deploy(VolumeUser.spec("db", "db:2", 1, "", "rows")));
+
+        assertThat(user.live("db")).singleElement().isNotEqualTo(before);
+        assertThat(user.places("db")).containsExactly(user.ownerOf("rows").name());
+    }
+
+    @Test
+    void servicesThatShareAVolumeRunAndMoveTogetherWhateverTheirRestartPolicy() {
+        deploy("db", 1, "rows", "files");
+        user.ask(user.deploy(VolumeUser.spec(
+                "indexer", "db:1", 1, "\"RestartPolicy\": {\"Condition\": \"none\"}", "files", "index")));
+        SimulatedMachine target = otherThan(user.ownerOf("rows"));
+        assertThat(user.places("indexer")).isEqualTo(user.places("db"));
+
+        user.ask(user.move("rows", target));
+
+        assertThat(Stream.of("rows", "files", "index").map(user::ownerOf)).containsOnly(target);
+        assertThat(user.places("indexer")).isEqualTo(user.places("db")).containsExactly(target.name());
+    }
+
+    @Test
+    void aDrainMovesAVolumeThatAllowsItAndTheTaskRunsWhileItIsCopied() {
+        deploy("db", 1, "rows,io.panal.volume.move=drain");
+        SimulatedMachine source = user.ownerOf("rows");
+
+        swarm.await(swarm.managers().getFirst(), user.set(source, Node.Availability.DRAIN));
+        assertThat(user.volume("rows").transfer()).isPresent();
+        assertThat(user.places("db")).containsExactly(source.name());
+
+        swarm.world().advance(Duration.ofMinutes(3));
+        assertThat(user.places("db"))
+                .containsExactly(user.ownerOf("rows").name())
+                .doesNotContain(source.name());
+    }
+
+    @Test
+    void eachSlotHasItsOwnVolumeAndTheLastSlotsGoFirst() {
+        deploy("db", 3, "rows-{{.Task.Slot}}");
+        List<String> places = user.places("db");
+        assertThat(places).doesNotHaveDuplicates();
+
+        deploy("db", 1, "rows-{{.Task.Slot}}");
+        assertThat(user.places("db")).containsExactly(user.ownerOf("rows-1").name());
+        deploy("db", 3, "rows-{{.Task.Slot}}");
+        assertThat(user.places("db")).isEqualTo(places);
+    }
+
+    @ParameterizedTest(name = "{0} replicas with {1}")
+    @CsvSource(delimiter = '|', textBlock = """
+            3 | cache
+            1 | cache,io.panal.volume.pin=false
+            1 | cache-{{.Node.ID}}
+            1 | cache-{{.Task.ID}}
+            """)
+    void otherVolumesStayAsInDocker(int replicas, String mount) {
+        deploy("web", replicas, mount);
+
+        assertThat(user.places("web"))
+                .hasSize(replicas)
+                .doesNotHaveDuplicates()
+                .allMatch(place -> place.contains("worker"));
+        assertThat(swarm.view().volumes().all()).isEmpty();
+    }
+
+    @Test
+    void aServiceThatIsScaledDownToOneTaskIsPinnedWhereItRuns() {
+        deploy("web", 3, "files");
+        deploy("web", 1, "files");
+
+        assertThat(user.places("web")).containsExactly(user.ownerOf("files").name());
+        assertThat(((Answer.Done) deploy("web", 2, "files")).warnings())
+                .singleElement()
+                .asString()
+                .contains("begins empty");
+    }
+
+    @Test
+    void dataThatIsGivenUpIsNotUsedWhenItsNodeReturns() {
+        deploy("db", 1, "rows");
+        SimulatedMachine lost = user.ownerOf("rows");
+        swarm.crash(lost);
+        swarm.world().advance(Duration.ofMinutes(1));
+        assertThat(user.ask(new Command.RemoveNode(lost.id(), false)).toString())
+                .contains("has the data of volume rows", "--force");
+
+        user.ask(user.forget(user.volume("rows")));
+        swarm.restart(lost);
+        swarm.world().advance(Duration.ofMinutes(1));
+
+        assertThat(user.places("db"))
+                .containsExactly(user.ownerOf("rows").name())
+                .doesNotContain(lost.name());
+        assertThat(user.volume("rows").nodes()).hasSize(1);
+    }
+
+    @Test
+    void aSecondMoveAndANodeThatDoesNotSuitAreRefused() {
+        user.ask(user.deploy(VolumeUser.spec(
+                "db",
+                "db:1",
+                1,
+                "\"Placement\": {\"Constraints\": [\"node.hostname!=docker-swarm-worker-3\"]}",
+                "rows")));
+        SimulatedMachine target = otherThan(user.ownerOf("rows"));
+
+        assertThat(user.ask(user.move("rows", swarm.machines().getLast())).toString())
+                .contains("does not meet node.hostname!=");
+        assertThat(swarm.await(swarm.managers().getFirst(), user.move("rows", target)))
+                .isInstanceOf(Answer.Done.class);
+        assertThat(user.ask(user.move("rows", target)).toString()).contains("is moving to " + target.name());
+    }
+
+    @ParameterizedTest(name = "{1}")
+    @CsvSource(delimiter = '|', textBlock = """
+            1 | io.panal.volume.mov=drain                             | it is unknown
+            1 | io.panal.volume.move=always                           | write never or drain
+            1 | io.panal.backup.schedule=@daily                       | name the repository's secret too
+            1 | io.panal.backup.schedule=often,io.panal.backup.to=s3  | is not a schedule
+            1 | io.panal.backup.to=s3                                 | secret s3, the repository for backups, does not exist
+            1 | io.panal.backup.by=dump                               | need each other
+            1 | io.panal.backup.keep=last=0                           | write numbers above 0
+            2 | io.panal.backup.schedule=@daily,io.panal.backup.to=s3 | only a pinned volume is backed up
+            """)
+    void aPromiseThatCannotBeKeptIsRefused(int replicas, String labels, String why) {
+        assertThat(deploy("db", replicas, "rows," + labels))
+                .isInstanceOfSatisfying(
+                        Answer.Refused.class,
+                        refused -> assertThat(refused.why()).contains(why));
+    }
+
+    @Test
+    void aScheduledBackupThatFellDueWhileItsNodeWasDownIsMadeUpFor() {
+        user.ask(new Command.CreateSecret(
+                new Id<>("secret"),
+                Codec.JSON.read(
+                        "{\"Name\": \"s3\", \"Data\": \"eA==\"}".getBytes(StandardCharsets.UTF_8),
+                        Secret.SecretSpec.class)));
+        deploy("db", 1, "rows,io.panal.backup.schedule=10 0 * * *,io.panal.backup.to=s3");
+        SimulatedMachine owner = user.ownerOf("rows");
+        swarm.crash(owner);
+        swarm.world().advance(Duration.ofMinutes(12));
+        assertThat(user.volume("rows").backups().current()).isEmpty();
+
+        swarm.restart(owner);
+        swarm.world().advance(Duration.ofSeconds(10));
+
+        assertThat(user.volume("rows").backups().current()).isPresent();
+        assertThat(user.ask(new Command.RemoveSecret(new Id<>("secret"))).toString())
+                .contains("in use by the following service: db");
+    }
+}

@@ -1,0 +1,147 @@
+package io.panal.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.VolumeRequest;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Volume;
+import java.time.Duration;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// Volumes move and nodes are drained while everything fails. [VolumeLaws] checks each row that a task writes.
+class VolumeChaosTest {
+    private static final List<String> VOLUMES = List.of("rows", "files", "shard-1", "shard-2");
+    private static final String DRAIN = ",io.panal.volume.move=drain";
+
+    /// `-Dpanal.seeds=FROM-TO` runs other seeds.
+    @Test
+    @Timeout(600)
+    void noRowIsLostAndNoVolumeHasTwoWriters() {
+        String[] range = System.getProperty("panal.seeds", "1-30").split("-");
+        long moves = LongStream.rangeClosed(Long.parseLong(range[0]), Long.parseLong(range[1]))
+                .parallel()
+                .map(seed -> {
+                    try {
+                        return new History(seed).run();
+                    } catch (RuntimeException | AssertionError broken) {
+                        throw new AssertionError("seed %d: %s".formatted(seed, broken), broken);
+                    }
+                })
+                .sum();
+
+        assertThat(moves)
+                .as("changes of owner")
+                .isGreaterThan(2 * (Long.parseLong(range[1]) - Long.parseLong(range[0])));
+    }
+
+    private static final class History {
+        private final SplittableRandom chance;
+        private final World world;
+        private final SimulatedSwarm swarm;
+        private final VolumeUser user;
+
+        History(long seed) {
+            chance = new SplittableRandom(seed);
+            world = new World(seed);
+            swarm = seed % 3 == 0 ? SimulatedSwarm.voting(world, 3, 2) : SimulatedSwarm.of(world, 3, 2);
+            user = new VolumeUser(swarm);
+        }
+
+        private List<ServiceSpec> specs(String image) {
+            return List.of(
+                    VolumeUser.spec("db", image, 1, "", "rows" + DRAIN, "files" + DRAIN),
+                    VolumeUser.spec("indexer", image, 1, "", "files" + DRAIN),
+                    VolumeUser.spec("shards", image, 2, "", "shard-{{.Task.Slot}}"));
+        }
+
+        /// @return how often volumes have changed their owner
+        long run() {
+            specs("db:0").forEach(spec -> user.ask(user.deploy(spec)));
+            swarm.log().calm(false);
+            for (int step = 0; step < 40; step++) {
+                wish();
+                world.advance(Duration.ofMillis(chance.nextLong(4_000)));
+                befall();
+                world.advance(Duration.ofMillis(chance.nextLong(chance.nextInt(4) == 0 ? 25_000 : 4_000)));
+            }
+            calmDown();
+            long rows = swarm.volumeLaws().rows();
+            world.advance(Duration.ofSeconds(1));
+
+            assertThat(swarm.volumeLaws().rows()).isGreaterThan(rows);
+            assertThat(Wishes.open(swarm)).isEmpty();
+            assertThat(swarm.view().volumes().all()).hasSize(VOLUMES.size()).allSatisfy(volume -> {
+                assertThat(volume.condition().state()).isEqualTo(Volume.State.PRESENT);
+                assertThat(volume.nodes()).hasSize(1);
+            });
+            return swarm.view().volumes().all().stream()
+                    .mapToLong(volume -> volume.home().epoch() - 1)
+                    .sum();
+        }
+
+        private void calmDown() {
+            swarm.heal();
+            swarm.log().calm(true);
+            swarm.machines().stream().filter(machine -> !machine.isUp()).forEach(swarm::restart);
+            world.advance(Duration.ofMinutes(1));
+            swarm.machines().forEach(machine -> user.ask(user.set(machine, Node.Availability.ACTIVE)));
+            specs("db:9").forEach(spec -> user.ask(user.deploy(spec)));
+        }
+
+        private <T> T any(List<T> all) {
+            return all.get(chance.nextInt(all.size()));
+        }
+
+        private void wish() {
+            ServiceSpec spec = any(specs("db:" + chance.nextInt(3)));
+            String volume = any(VOLUMES);
+            switch (chance.nextInt(20)) {
+                case 0, 1, 2 -> ask(user.deploy(spec));
+                case 3 ->
+                    swarm.view()
+                            .serviceNamed(spec.name())
+                            .filter(_ -> !spec.name().equals("db"))
+                            .ifPresent(known -> {
+                                ask(new Command.RemoveService(known.id()));
+                                ask(new Command.CreateService(new Id<>(world.freshName()), spec, ""));
+                            });
+                case 4, 5 -> ask(user.set(any(swarm.machines()), Node.Availability.DRAIN));
+                case 6, 7, 8 -> swarm.machines().forEach(machine -> ask(user.set(machine, Node.Availability.ACTIVE)));
+                case 9 -> ask(new Command.ChangeVolume(volume, new VolumeRequest.Cancel()));
+                case 10 ->
+                    swarm.view()
+                            .volumeNamed(volume)
+                            .filter(_ -> volume.startsWith("shard"))
+                            .map(user::forget)
+                            .ifPresent(this::ask);
+                default -> ask(user.move(volume, any(swarm.machines())));
+            }
+        }
+
+        private void ask(Command command) {
+            swarm.managers().stream()
+                    .filter(seat -> seat.machine().isUp())
+                    .findFirst()
+                    .ifPresent(seat -> swarm.submit(seat, command, _ -> {}));
+        }
+
+        private void befall() {
+            switch (chance.nextInt(8)) {
+                case 0, 1 -> any(List.of(HostFault.values())).apply(swarm, any(swarm.machines()));
+                case 2 -> swarm.restart(any(swarm.machines()));
+                case 3 -> swarm.log().transfer();
+                default -> {
+                    swarm.heal();
+                    swarm.machines().stream().filter(machine -> !machine.isUp()).forEach(swarm::restart);
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,116 @@
+package io.panal.simulator;
+
+import io.panal.core.codec.Codec;
+import io.panal.core.manager.control.Answer;
+import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.VolumeRequest;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Task;
+import io.panal.core.model.Volume;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/// A user of a simulated swarm who runs services with volumes.
+record VolumeUser(SimulatedSwarm swarm) {
+    /// @param mounts each `NAME` or `NAME,LABEL=VALUE,...`
+    static ServiceSpec spec(String name, String image, int replicas, String more, String... mounts) {
+        List<Object> all = new ArrayList<>();
+        for (String mount : mounts) {
+            List<String> parts = List.of(mount.split(","));
+            Map<String, String> labels = parts.stream()
+                    .skip(1)
+                    .map(pair -> pair.split("=", 2))
+                    .collect(Collectors.toMap(pair -> pair[0], pair -> pair[1]));
+            all.add(Map.of(
+                    "Type",
+                    "volume",
+                    "Source",
+                    parts.getFirst(),
+                    "Target",
+                    "/" + all.size(),
+                    "VolumeOptions",
+                    Map.of("Labels", labels)));
+        }
+        String json = """
+                {"Name": "%s", "Mode": {"Replicated": {"Replicas": %d}},
+                 "TaskTemplate": {"ContainerSpec": {"Image": "%s", "Mounts": %s} %s},
+                 "UpdateConfig": {"Order": "start-first", "FailureAction": "continue", "Monitor": 1000000000},
+                 "EndpointSpec": {"Ports": [{"TargetPort": 80}]}}
+                """.formatted(name, replicas, image, Codec.JSON.tree(all), more.isEmpty() ? "" : "," + more);
+        return Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), ServiceSpec.class);
+    }
+
+    /// Creates the service, or updates it.
+    Command deploy(ServiceSpec spec) {
+        return swarm.view()
+                .serviceNamed(spec.name())
+                .<Command>map(known -> new Command.UpdateService(
+                        known.id(), known.meta().version().index(), spec, false, ""))
+                .orElseGet(
+                        () -> new Command.CreateService(new Id<>(swarm.world().freshName()), spec, ""));
+    }
+
+    Command set(SimulatedMachine machine, Node.Availability availability) {
+        Node node = swarm.view().nodes().require(machine.id());
+        return new Command.UpdateNode(
+                node.id(),
+                node.meta().version().index(),
+                new Node.NodeSpec("", Map.of(), node.spec().role(), availability));
+    }
+
+    Command move(String volume, SimulatedMachine to) {
+        return new Command.ChangeVolume(
+                volume, new VolumeRequest.Move(swarm.world().freshName(), to.id()));
+    }
+
+    Command forget(Volume volume) {
+        swarm.volumeLaws().givenUp(volume.name());
+        return new Command.ChangeVolume(
+                volume.name(), new VolumeRequest.Forget(volume.home().epoch()));
+    }
+
+    /// Sends a command to the first manager, and lets half a minute pass.
+    Answer ask(Command command) {
+        Answer answer = swarm.await(swarm.managers().getFirst(), command);
+        swarm.world().advance(Duration.ofSeconds(30));
+        return answer;
+    }
+
+    Volume volume(String name) {
+        return swarm.view().volumeNamed(name).orElseThrow();
+    }
+
+    SimulatedMachine ownerOf(String name) {
+        return swarm.machines().stream()
+                .filter(machine -> volume(name).isOwnedBy(machine.id()))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    List<Task> live(String service) {
+        return swarm
+                .view()
+                .tasksOf(swarm.view().serviceNamed(service).orElseThrow().id())
+                .stream()
+                .filter(Task::isLive)
+                .toList();
+    }
+
+    /// For each task that should run: the name of the machine on which it does, or why it waits.
+    List<String> places(String service) {
+        return live(service).stream()
+                .map(task -> swarm.running().contains(task.id())
+                        ? swarm.view()
+                                .nodes()
+                                .require(task.nodeId().orElseThrow())
+                                .hostname()
+                        : task.status().err())
+                .toList();
+    }
+}
