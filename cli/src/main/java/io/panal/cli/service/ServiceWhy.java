@@ -43,6 +43,7 @@ final class ServiceWhy implements Subcommand.Action {
                 .println("%d of %d tasks of %s run."
                         .formatted(standing.running(), standing.wanted(), service.text("Spec.Name")));
         new Reasons(engine, session.now()).of(service, standing).forEach(session.out()::println);
+        new CrashLoops(engine, session.now()).of(service, tasks).forEach(session.out()::println);
         return 0;
     }
 }

@@ -29,8 +29,8 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
 
     private static final List<String> OF_FILES = List.of("max-size", "max-file");
 
-    /// Defaults of Docker's `local` driver.
-    private static final Map<String, String> OF_LOCAL = Map.of("max-size", "20m", "max-file", "5");
+    /// Defaults of Docker's `local` driver. Docker's `json-file` has no limit, and fills disks.
+    private static final Map<String, String> ROTATED = Map.of("max-size", "20m", "max-file", "5");
 
     /// The data of a container that attributes and tags are made of.
     ///
@@ -59,8 +59,9 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
         }
         Map<String, String> attributes = attributes(subject);
         // Forwarded lines are also written to a file, for `docker logs`.
-        boolean isBounded = isForwarded || driver.equals("local");
-        Map<String, String> usual = isBounded ? OF_LOCAL : Map.of("max-size", "0", "max-file", "1");
+        // With a size of its own, `json-file` keeps one file, as in Docker.
+        boolean isOneFile = !isForwarded && !driver.equals("local") && options.containsKey("max-size");
+        Map<String, String> usual = isOneFile ? Map.of("max-file", "1") : ROTATED;
         String size = said("max-size", usual);
         return new LogPlan(
                 true,

@@ -30,7 +30,7 @@ public record LogPlan(
         this(kept, maxBytes, maxFiles, Optional.empty(), Optional.empty());
     }
 
-    /// One file of unlimited size: Docker's default.
+    /// One file of unlimited size.
     public static LogPlan standard() {
         return new LogPlan(true, 0, 1);
     }

@@ -218,4 +218,20 @@ class LogFileTest {
 
         assertThat(read(log, LogQuery.all())).containsExactly("one\n", "two\n");
     }
+
+    @ParameterizedTest(name = "driver {0}, {1}={2}: {4} files of {3} bytes")
+    @CsvSource({
+        "'', mode, blocking, 20971520, 5",
+        "json-file, max-file, 2, 20971520, 2",
+        "json-file, max-size, 1g, 1073741824, 1",
+        "json-file, max-size, 0, 0, 1",
+        "local, max-size, 1m, 1048576, 5"
+    })
+    void aLogIsRotatedUnlessItsUserSaysOtherwise(String driver, String option, String value, long bytes, int files)
+            throws IOException {
+        var subject = new LogDriverOptions.Subject("4f1c".repeat(16), "web", "app:1", "", Map.of(), List.of());
+
+        assertThat(new LogDriverOptions(driver, Map.of(option, value)).plan(subject))
+                .isEqualTo(new LogPlan(true, bytes, files));
+    }
 }

@@ -139,6 +139,12 @@ public final class ApiJson {
         node.set("Status", Codec.JSON.tree(task.status()));
         omitNoPorts(node.path("Status"));
         node.put("DesiredState", task.desiredState().word());
+        if (task.isWanted() && task.pace().crashes() > 1) {
+            // Docker has no such field.
+            ObjectNode loop =
+                    node.putObject("CrashLoop").put("Count", task.pace().crashes());
+            task.pace().startAfter().ifPresent(at -> loop.put("StartAfter", Codec.text(at)));
+        }
         if (!task.networksAttachments().isEmpty()) {
             ArrayNode attachments = node.putArray("NetworksAttachments");
             task.networksAttachments().forEach(attachment -> attachments.add(attachment(view, attachment, shared)));

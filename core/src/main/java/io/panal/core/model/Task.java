@@ -1,6 +1,7 @@
 package io.panal.core.model;
 
 import com.fasterxml.jackson.annotation.JsonInclude;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -36,9 +37,17 @@ public record Task(
     /// @param runningSince when the task was first reported as running; kept after its end, because updates need
     ///     it
     /// @param restarts when earlier tasks of the same revision ended, if the restart policy limits the attempts
+    /// @param crashes how many tasks of the same revision in a row ended before this one, each without a stable run
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
-    public record Pace(Optional<Instant> startAfter, Optional<Instant> runningSince, List<Instant> restarts) {
-        public static final Pace AT_ONCE = new Pace(Optional.empty(), Optional.empty(), List.of());
+    public record Pace(
+            Optional<Instant> startAfter,
+            Optional<Instant> runningSince,
+            List<Instant> restarts,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) int crashes) {
+        public static final Pace AT_ONCE = new Pace(Optional.empty(), Optional.empty(), List.of(), 0);
+
+        /// A task that has run for this long ends its slot's crash loop.
+        public static final Duration STABLE_RUN = Duration.ofMinutes(1);
 
         public Pace {
             restarts = List.copyOf(restarts);
@@ -86,7 +95,7 @@ public record Task(
                 origin,
                 nodeId,
                 desiredState,
-                new Pace(Optional.of(when), pace.runningSince(), pace.restarts()),
+                new Pace(Optional.of(when), pace.runningSince(), pace.restarts(), pace.crashes()),
                 status,
                 networksAttachments);
     }
@@ -103,15 +112,15 @@ public record Task(
                 attachments);
     }
 
-    /// Records when the earlier tasks that this one replaces ended.
-    public Task restartedAt(List<Instant> times) {
+    /// Records when the earlier tasks that this one replaces ended, and how many of them crashed in a row.
+    public Task restartedAt(List<Instant> times, int crashes) {
         return new Task(
                 id,
                 meta,
                 origin,
                 nodeId,
                 desiredState,
-                new Pace(pace.startAfter(), pace.runningSince(), times),
+                new Pace(pace.startAfter(), pace.runningSince(), times, crashes),
                 status,
                 networksAttachments);
     }
@@ -161,7 +170,9 @@ public record Task(
         }
         boolean begins =
                 news.state() == TaskState.RUNNING && pace.runningSince().isEmpty();
-        Pace next = begins ? new Pace(pace.startAfter(), Optional.of(news.timestamp()), pace.restarts()) : pace;
+        Pace next = begins
+                ? new Pace(pace.startAfter(), Optional.of(news.timestamp()), pace.restarts(), pace.crashes())
+                : pace;
         return new Task(id, meta, origin, nodeId, desiredState, next, news, networksAttachments);
     }
 

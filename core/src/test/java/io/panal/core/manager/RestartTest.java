@@ -16,8 +16,11 @@ import io.panal.core.model.TaskState;
 import io.panal.core.store.Change;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -219,5 +222,63 @@ class RestartTest {
                 {"Name": "web", "Mode": {"Replicated": {"Replicas": 1}},
                  "TaskTemplate": {"ContainerSpec": {"Image": "%s", "StopGracePeriod": 180000000000}}}
                 """.formatted(image).getBytes(StandardCharsets.UTF_8), ServiceSpec.class);
+    }
+
+    /// The delay of each task that replaced another, in milliseconds, by the length of its crash loop.
+    private static Map<Integer, Long> delays(FakeCluster cluster, Id<Service> service) {
+        Map<Integer, Long> delays = new TreeMap<>();
+        cluster.check = view -> view.tasksOf(service)
+                .forEach(task -> task.pace()
+                        .startAfter()
+                        .ifPresent(start -> delays.put(
+                                task.pace().crashes(),
+                                Duration.between(task.meta().createdAt(), start).toMillis())));
+        return delays;
+    }
+
+    @Test
+    void aCrashLoopBacksOffFromItsDelayToAMinuteAlsoUnderANewLeader() {
+        FakeCluster cluster = FakeCluster.of(0);
+        Id<Service> web = cluster.create(withTask("web", "bad:1", "\"RestartPolicy\": {\"Delay\": 1000000000}"));
+        Map<Integer, Long> delays = delays(cluster, web);
+
+        cluster.advance(Duration.ofSeconds(20));
+        cluster.changeLeader();
+        cluster.advance(Duration.ofSeconds(170));
+
+        assertThat(delays.values())
+                .containsExactly(
+                        1000L, 1000L, 1000L, 1000L, 1600L, 3200L, 6400L, 12_800L, 25_600L, 51_200L, 60_000L, 60_000L);
+    }
+
+    @Test
+    void anUpdateEndsTheBackoffAtOnce() {
+        FakeCluster cluster = FakeCluster.of(0);
+        Id<Service> web = cluster.create(replicated("web", 1, "bad:1"));
+        cluster.advance(Duration.ofSeconds(140));
+
+        cluster.update(web, replicated("web", 1, "web:1"));
+        cluster.advance(Duration.ofSeconds(2));
+
+        assertThat(cluster.running(web))
+                .extracting(task -> task.pace().crashes())
+                .containsExactly(0);
+    }
+
+    @Test
+    void aStableRunEndsACrashLoop() {
+        FakeCluster cluster = FakeCluster.of(0);
+        Id<Service> web = cluster.create(replicated("web", 1, "web:1"));
+        List<Integer> counts = new ArrayList<>();
+
+        for (int seconds : new int[] {10, 10, 10, 70, 10}) {
+            cluster.advance(Duration.ofSeconds(seconds));
+            FakeNode node = cluster.nodes.get(MANAGER);
+            node.crashTask(cluster.running(web).getFirst().id(), cluster.now);
+            cluster.hear(new ManagerEvent.Reported(MANAGER, node.session, node.everything()));
+            counts.add(cluster.settle().live(web).getFirst().pace().crashes());
+        }
+
+        assertThat(counts).containsExactly(1, 2, 3, 0, 1);
     }
 }

@@ -14,6 +14,7 @@ import io.panal.core.store.View;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +24,11 @@ import java.util.Optional;
 /// Restart attempts are counted from the tasks in the slot, so that a new leader continues the count.
 final class Restarts {
     private static final Duration DEFAULT_DELAY = Duration.ofSeconds(5);
+
+    /// The delays of a crash loop double between these two, like those of Docker's containers.
+    private static final Duration FIRST_BACKOFF = Duration.ofMillis(100);
+
+    private static final Duration LONGEST_BACKOFF = Duration.ofMinutes(1);
 
     private final View view;
     private final Turn turn;
@@ -91,14 +97,40 @@ final class Restarts {
         if (isHomeless || !(follows || allows(lost))) {
             return;
         }
-        RestartPolicy policy = policyOf(lost);
+        int crashes = crashes(service, lost);
         // The delay applies only after a failure. A task that lost its node has not failed.
-        Instant start = hasFailed(lost) ? turn.now().plus(policy.delay().orElse(DEFAULT_DELAY)) : turn.now();
+        Instant start = hasFailed(lost) ? turn.now().plus(delay(policyOf(lost), crashes)) : turn.now();
         Task replacement = Tasks.inSlot(turn, service, slot.key(), TaskState.READY)
                 .startingAfter(start)
-                .restartedAt(history(service, lost));
+                .restartedAt(history(service, lost), crashes);
         plan.put(replacement);
         plan.askAt(start);
+    }
+
+    /// The length of the slot's crash loop after a task is lost. A stable run or an update ends the loop.
+    private int crashes(Service service, Task lost) {
+        Instant end = lost.isEnded() ? turn.dated(lost.status().timestamp()) : turn.now();
+        boolean wasStable = lost.pace()
+                .runningSince()
+                .filter(begin -> !turn.dated(begin).plus(Task.Pace.STABLE_RUN).isAfter(end))
+                .isPresent();
+        if (wasStable || !lost.origin().revision().equals(service.revision())) {
+            return 0;
+        }
+        return lost.pace().crashes() + (hasFailed(lost) ? 1 : 0);
+    }
+
+    /// The policy's delay, or the backoff if that is longer. A policy that counts attempts in a window gets no
+    /// backoff, because slower attempts would never reach its limit.
+    private static Duration delay(RestartPolicy policy, int crashes) {
+        Duration least = policy.delay().orElse(DEFAULT_DELAY);
+        boolean hasWindow = policy.maxAttempts().orElse(0L) > 0
+                && policy.window().filter(Duration::isPositive).isPresent();
+        if (crashes < 2 || hasWindow) {
+            return least;
+        }
+        Duration doubled = FIRST_BACKOFF.multipliedBy(1L << Math.min(crashes - 1, Integer.SIZE));
+        return Collections.max(List.of(least, Collections.min(List.of(doubled, LONGEST_BACKOFF))));
     }
 
     /// Whether the task ended by itself, and did not just lose its node.

@@ -1,0 +1,119 @@
+package io.panal.cli.service;
+
+import io.panal.cli.client.EngineClient;
+import io.panal.cli.client.RefusedException;
+import io.panal.cli.client.RequestPath;
+import io.panal.cli.command.CommandFailure;
+import io.panal.cli.json.JsonObject;
+import io.panal.cli.shown.FrameReader;
+import io.panal.cli.shown.Text;
+import io.panal.core.model.Task;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Tells which slots of a service crash again and again, when they try next, and what the last task printed.
+final class CrashLoops {
+    private static final int MOST_SLOTS = 5;
+    private static final int OUTPUT_LINES = 10;
+    private static final int LONGEST_LINE = 300;
+
+    private final EngineClient engine;
+    private final Instant now;
+
+    CrashLoops(EngineClient engine, Instant now) {
+        this.engine = engine;
+        this.now = now;
+    }
+
+    /// @param tasks of the current specification, including ended ones
+    /// @return empty if no slot is in a crash loop
+    List<String> of(JsonObject service, List<JsonObject> tasks) throws IOException {
+        List<JsonObject> looping = tasks.stream()
+                .filter(task -> task.has("CrashLoop") && !isStable(task))
+                .sorted(Comparator.comparing(CrashLoops::place, Text.NATURAL))
+                .toList();
+        String name = service.text("Spec.Name");
+        List<String> lines = new ArrayList<>();
+        for (JsonObject task : looping.subList(0, Math.min(MOST_SLOTS, looping.size()))) {
+            lines.add("%s.%s is in a crash loop: %d tasks in a row ended within a minute; %s"
+                    .formatted(name, place(task), task.number("CrashLoop.Count"), nextAttempt(task)));
+        }
+        if (looping.size() > MOST_SLOTS) {
+            lines.add("%s: and %d more crash loops".formatted(name, looping.size() - MOST_SLOTS));
+        }
+        Set<String> places = looping.stream().map(CrashLoops::place).collect(Collectors.toSet());
+        Optional<JsonObject> last = tasks.stream()
+                .filter(task -> places.contains(place(task)) && hasExited(task))
+                .max(Comparator.comparing(CrashLoops::since));
+        if (last.isPresent()) {
+            lines.addAll(output(name + "." + place(last.get()), last.get()));
+        }
+        return lines;
+    }
+
+    private static String place(JsonObject task) {
+        return task.number("Slot") == 0 ? Text.shortId(task.text("NodeID")) : Long.toString(task.number("Slot"));
+    }
+
+    private static Instant since(JsonObject task) {
+        return Instant.parse(task.text("Status.Timestamp"));
+    }
+
+    private static boolean hasExited(JsonObject task) {
+        return List.of("failed", "complete").contains(task.text("Status.State"))
+                && !task.text("Status.ContainerStatus.ContainerID").isEmpty();
+    }
+
+    /// A job's task that has completed has ended the loop too.
+    private boolean isStable(JsonObject task) {
+        String state = task.text("Status.State");
+        return (state.equals("running")
+                        && since(task).plus(Task.Pace.STABLE_RUN).isBefore(now))
+                || (state.equals("complete") && task.text("DesiredState").equals("complete"));
+    }
+
+    private String nextAttempt(JsonObject task) {
+        Duration left = Duration.between(now, Instant.parse(task.text("CrashLoop.StartAfter")));
+        return left.isPositive()
+                ? "the next attempt starts in %d s".formatted(left.toSeconds() + 1)
+                : "the next attempt is under way";
+    }
+
+    private List<String> output(String name, JsonObject task) throws IOException {
+        RequestPath path = RequestPath.of("/tasks/", task.text("ID"), "/logs")
+                .with("stdout", 1)
+                .with("stderr", 1)
+                .with("tail", OUTPUT_LINES);
+        var text = new StringBuilder();
+        try (InputStream in = engine.stream(path.toString())) {
+            if (task.isTrue("Spec.ContainerSpec.TTY")) {
+                text.append(new String(in.readAllBytes(), StandardCharsets.UTF_8));
+            }
+            for (var frame = FrameReader.next(in); frame.isPresent(); frame = FrameReader.next(in)) {
+                text.append(frame.get().line());
+            }
+        } catch (RefusedException | CommandFailure unreadable) {
+            return List.of("The last output of %s cannot be read: %s".formatted(name, unreadable.getMessage()));
+        }
+        long code = task.number("Status.ContainerStatus.ExitCode");
+        if (text.isEmpty()) {
+            return List.of("%s printed nothing before it ended with status %d.".formatted(name, code));
+        }
+        List<String> lines = new ArrayList<>();
+        lines.add("The last output of %s, which ended with status %d:".formatted(name, code));
+        // A container must not send commands to the user's terminal.
+        text.toString()
+                .lines()
+                .forEach(line -> lines.add("    " + Text.cut(line.replaceAll("\\p{Cc}", " "), LONGEST_LINE)));
+        return lines;
+    }
+}
