@@ -38,6 +38,7 @@ import io.panal.node.host.ContainerShutdown;
 import io.panal.node.host.ContainerWatch;
 import io.panal.node.host.EventFeed;
 import io.panal.node.images.LocalImages;
+import io.panal.node.registry.ImageCollector;
 import io.panal.node.registry.SwarmRegistry;
 import io.panal.node.sharing.SharedImages;
 import io.panal.node.swarm.NodeStreams;
@@ -238,6 +239,14 @@ public final class Daemon {
                             shared,
                             opened.containers(),
                             options.directories().data().resolve("registry"));
+                    ImageCollector collector = new ImageCollector(
+                            new ImageCollector.Sources(
+                                    opened.containers(),
+                                    shared,
+                                    registry,
+                                    options.directories().data()),
+                            events,
+                            () -> settings.options().registries().budget());
                     Engine engine = new Engine(
                             new Engine.Parts(
                                     facts(opened),
@@ -264,6 +273,7 @@ public final class Daemon {
                 systemd.ready();
                 systemd.watch(() -> Listeners.isAnswering(options.sockets()));
                 node.restore();
+                collector.start();
                 MemoryRelease.watch();
                 Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(this::stop));
                 end.await();

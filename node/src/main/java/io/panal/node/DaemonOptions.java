@@ -3,6 +3,7 @@ package io.panal.node;
 import io.panal.containers.plan.ContainerDefaults;
 import io.panal.containers.plan.ContainersSettings;
 import io.panal.containers.plan.NamesPlan;
+import io.panal.core.sharing.ImageBudget;
 import io.panal.network.local.NetworkDefaults;
 import io.panal.node.configuration.Configuration;
 import io.panal.node.swarm.NodeOptions;
@@ -74,7 +75,13 @@ record DaemonOptions(
     /// @param mirrors URLs of mirrors of Docker Hub
     /// @param makesImages whether to build well-known images from Debian's packages if no registry answers
     /// @param proxies by the names of their settings, such as `http-proxy`
-    record Registries(List<String> insecure, List<String> mirrors, boolean makesImages, Map<String, String> proxies) {
+    /// @param budget for pulled images that nothing needs any more
+    record Registries(
+            List<String> insecure,
+            List<String> mirrors,
+            boolean makesImages,
+            Map<String, String> proxies,
+            ImageBudget budget) {
         Registries {
             insecure = List.copyOf(insecure);
             mirrors = List.copyOf(mirrors);

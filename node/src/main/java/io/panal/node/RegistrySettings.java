@@ -1,12 +1,16 @@
 package io.panal.node;
 
+import io.panal.core.sharing.ImageBudget;
+import io.panal.core.text.Durations;
 import io.panal.node.configuration.Configuration;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 
 /// Reads the settings for pulling images.
@@ -21,7 +25,28 @@ final class RegistrySettings {
                 insecure(configuration),
                 mirrors(configuration),
                 configuration.isOn("made-images", true),
-                proxies(configuration));
+                proxies(configuration),
+                budget(configuration));
+    }
+
+    private static ImageBudget budget(Configuration configuration) throws IOException {
+        ImageBudget usual = ImageBudget.DEFAULT;
+        long percent = configuration.value("image-gc-disk-percent").asLong(usual.diskPercent());
+        if (percent < 1 || percent > 100) {
+            throw new IOException("image-gc-disk-percent: %d is not between 1 and 100".formatted(percent));
+        }
+        Optional<String> age = configuration.text("image-gc-min-age");
+        Optional<Duration> minimumAge = age.isEmpty() ? Optional.of(usual.minimumAge()) : Durations.parse(age.get());
+        if (minimumAge.filter(Duration::isPositive).isEmpty()) {
+            throw new IOException(
+                    "image-gc-min-age: \"%s\" is not a positive duration, such as 5m".formatted(age.orElse("")));
+        }
+        return new ImageBudget(
+                configuration.has("image-gc-max-unused")
+                        ? configuration.bytes("image-gc-max-unused")
+                        : usual.unusedBytes(),
+                (int) percent,
+                minimumAge.orElseThrow());
     }
 
     private static List<String> insecure(Configuration configuration) throws IOException {

@@ -35,6 +35,7 @@ import io.panal.kernel.system.PrivateRoot;
 import io.panal.kernel.time.ActionTimes;
 import io.panal.kernel.time.Stopwatch;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -401,6 +402,15 @@ public final class Containers implements AutoCloseable {
     /// The path of a container's log file.
     public Path logPath(String id) {
         return settings.directory(id).resolve(id + "-json.log");
+    }
+
+    /// The size of a container's log with its rotated files.
+    public long logBytes(String id) {
+        long bytes = logPath(id).toFile().length();
+        for (int age = 1; Files.exists(Path.of(logPath(id) + "." + age)); age++) {
+            bytes += Path.of(logPath(id) + "." + age).toFile().length();
+        }
+        return bytes;
     }
 
     /// Attaches a client to a container's streams, even before the container starts.

@@ -103,6 +103,25 @@ public final class ImageImport implements AutoCloseable {
     /// @param manifestDigest of the platform's manifest; equal to `root` without an index
     public StoredImage complete(List<String> names, String root, String mediaType, String manifestDigest)
             throws ContainersException {
+        store.cached().release(root);
+        return named(names, root, mediaType, manifestDigest);
+    }
+
+    /// As [#complete], for an image from elsewhere: if this host does not have it yet, it is one of the
+    /// [CachedImages].
+    public StoredImage completePulled(List<String> names, String root, String mediaType, String manifestDigest)
+            throws ContainersException {
+        boolean isNew = store.nameOf(root).isEmpty();
+        StoredImage image = named(names, root, mediaType, manifestDigest);
+        if (isNew) {
+            store.cached().add(root);
+        }
+        store.cached().use(root);
+        return image;
+    }
+
+    private StoredImage named(List<String> names, String root, String mediaType, String manifestDigest)
+            throws ContainersException {
         try {
             prepare(root, manifestDigest);
         } catch (JacksonException wrong) {
@@ -376,6 +395,7 @@ public final class ImageImport implements AutoCloseable {
     /// Ends the protection from garbage collection. containerd then deletes blobs that no image uses.
     @Override
     public void close() throws ContainersException {
+        store.ended(this);
         end(containerd, lease);
     }
 }

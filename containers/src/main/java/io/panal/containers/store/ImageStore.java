@@ -12,6 +12,7 @@ import io.panal.containerd.types.Descriptor;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.store.ImageDocuments.Manifest;
 import io.panal.kernel.disk.DamagedData;
+import io.panal.kernel.system.FileTrees;
 import java.io.FileInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -22,13 +23,18 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 
 /// The images on this host: names, blobs and unpacked layers, which containerd stores. Start at [#find], and at
@@ -55,6 +61,13 @@ public final class ImageStore {
     private final Path blobs;
 
     private final PartialBlobs partial;
+    private final CachedImages cached;
+
+    /// An import relies on the blobs and layers that it has found, so [#evict] waits for a time without imports.
+    private final Set<ImageImport> imports = new HashSet<>();
+
+    /// Held to evict an image, and to begin what an eviction must not disturb.
+    private final ReentrantLock eviction = new ReentrantLock();
     /// A copy of containerd's names, which only Panal changes in its namespace.
     private final Map<String, Descriptor> names = new ConcurrentHashMap<>();
 
@@ -84,6 +97,7 @@ public final class ImageStore {
         this.containerd = containerd;
         this.blobs = data.resolve("containerd/io.containerd.content.v1.content/blobs");
         this.partial = new PartialBlobs(data.resolve("arriving"));
+        this.cached = new CachedImages(data.resolve("cached-images"));
         try {
             ImageImport.endAll(containerd);
         } catch (ContainersException failed) {
@@ -95,7 +109,79 @@ public final class ImageStore {
 
     /// Begins to add an image.
     public ImageImport begin() throws ContainersException {
-        return new ImageImport(containerd, this);
+        var making = new ImageImport(containerd, this);
+        eviction.lock();
+        try {
+            imports.add(making);
+        } finally {
+            eviction.unlock();
+        }
+        return making;
+    }
+
+    void ended(ImageImport making) {
+        eviction.lock();
+        try {
+            imports.remove(making);
+        } finally {
+            eviction.unlock();
+        }
+    }
+
+    /// The images that [#evict] may remove.
+    public CachedImages cached() {
+        return cached;
+    }
+
+    /// Removes a cached image with all its names.
+    ///
+    /// @return false if it was used after `lastUse`, has become its user's, or an import is in progress
+    public boolean evict(String digest, Instant lastUse) throws ContainersException {
+        eviction.lock();
+        try {
+            if (!imports.isEmpty() || !cached.isUnusedSince(digest, lastUse)) {
+                return false;
+            }
+            for (String name : namesByDigest().getOrDefault(digest, List.of())) {
+                remove(name);
+            }
+            return true;
+        } finally {
+            eviction.unlock();
+        }
+    }
+
+    /// Looks a name up for somebody who is about to use its image, which then stays for a while.
+    private @Nullable Descriptor used(String name) {
+        eviction.lock();
+        try {
+            var target = names.get(name);
+            if (target != null) {
+                cached.use(target.getDigest());
+            }
+            return target;
+        } finally {
+            eviction.unlock();
+        }
+    }
+
+    /// What an image takes on the disk, in bytes: its blobs by digest, and its unpacked layers by their chain.
+    public Map<String, Long> parts(StoredImage image) throws ContainersException {
+        var known = known(image.digest());
+        Map<String, Long> parts = new HashMap<>();
+        parts.put(known.itself().digest(), known.itself().sizeBytes());
+        parts.put(
+                known.manifest().configuration().digest(),
+                known.manifest().configuration().sizeBytes());
+        known.manifest().layers().forEach(blob -> parts.put(blob.digest(), blob.sizeBytes()));
+        // The lowest layer's chain is the digest of its archive.
+        image.layers().forEach(layer -> parts.put("unpacked " + layer.chain(), layer.sizeBytes()));
+        return parts;
+    }
+
+    /// The size of all blobs, also of incomplete ones and of those that only the swarm's registry has.
+    public long blobBytes() throws IOException {
+        return FileTrees.sizeBytes(blobs) + partial.sizeBytes();
     }
 
     /// @param digest of a blob that no other import is writing; empty if it is not known yet
@@ -143,9 +229,9 @@ public final class ImageStore {
         return readChecked(image.configuration().id());
     }
 
-    /// Whether an image has this name.
+    /// Whether an image has this name; this counts as a use of it.
     public boolean has(String name) {
-        return names.containsKey(name);
+        return used(name) != null;
     }
 
     /// Any name of the image whose manifest or index has this digest; empty if there is none.
@@ -156,11 +242,14 @@ public final class ImageStore {
                 .findFirst();
     }
 
-    /// Finds an image by name.
+    /// Finds an image by name; this counts as a use of it.
     ///
     /// @throws ContainersException FAILED if the image is damaged; the message says what to do
     public Optional<StoredImage> find(String name) throws ContainersException {
-        var target = names.get(name);
+        return whole(name, used(name));
+    }
+
+    private Optional<StoredImage> whole(String name, @Nullable Descriptor target) throws ContainersException {
         if (target == null) {
             return Optional.empty();
         }
@@ -176,7 +265,7 @@ public final class ImageStore {
 
     /// As [#find], but a damaged image counts as absent. For callers that also work after an image's removal.
     public Optional<StoredImage> findWhole(String name) throws ContainersException {
-        return isDamaged(name) ? Optional.empty() : find(name);
+        return isDamaged(name) ? Optional.empty() : whole(name, names.get(name));
     }
 
     /// Whether the name belongs to an image whose documents or layers cannot be read.
@@ -228,20 +317,35 @@ public final class ImageStore {
         return List.copyOf(images);
     }
 
-    /// Gives an image another name. If another image has that name, it loses it.
+    /// Gives an image another name, and makes it its user's. If another image has that name, it loses it.
     public void tag(String name, String otherName) throws ContainersException {
-        var target = names.get(name);
+        var target = required(name);
+        cached.release(target.getDigest());
+        name(otherName, target);
+    }
+
+    /// As [#tag], for the daemon's own purposes: a cached image stays one.
+    public void alias(String name, String otherName) throws ContainersException {
+        name(otherName, required(name));
+    }
+
+    private Descriptor required(String name) throws ContainersException {
+        var target = used(name);
         if (target == null) {
             throw missing(name);
         }
-        name(otherName, target);
+        return target;
     }
 
     /// Removes a name. With the last name of an image, its blobs and layers are deleted too, unless others use
     /// them.
     public void remove(String name) throws ContainersException {
-        if (names.remove(name) == null) {
+        var target = names.remove(name);
+        if (target == null) {
             throw missing(name);
+        }
+        if (nameOf(target.getDigest()).isEmpty()) {
+            cached.release(target.getDigest());
         }
         var request =
                 DeleteImageRequest.newBuilder().setName(name).setSync(true).build();

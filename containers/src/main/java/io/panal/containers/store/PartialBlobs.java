@@ -1,5 +1,6 @@
 package io.panal.containers.store;
 
+import io.panal.kernel.system.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -75,5 +76,9 @@ final class PartialBlobs {
             }
         }
         return bytes;
+    }
+
+    long sizeBytes() throws IOException {
+        return FileTrees.sizeBytes(directory);
     }
 }

@@ -3,6 +3,7 @@ package io.panal.core.sharing;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import java.util.List;
 import java.util.Optional;
 
 /// A message about images from the leader to a node.
@@ -11,11 +12,23 @@ public sealed interface LeaderWord {
     /// Asks which pieces of this image the node has. The node answers with [NodeWord.Has].
     record Asks(String image) implements LeaderWord {}
 
+    /// The answer to a node's request.
+    sealed interface Reply extends LeaderWord {
+        long request();
+    }
+
+    /// Those of the keys in [NodeWord.Spares] that a service needs.
+    record Needs(long request, List<String> keys) implements Reply {
+        public Needs {
+            keys = List.copyOf(keys);
+        }
+    }
+
     /// Where the node can fetch a piece that it requested, or reach the swarm's registry.
     ///
     /// @param lender empty if the node must use the image's registry, or if the node with the swarm's registry is
     ///     unreachable
-    record Source(long request, Optional<Lender> lender) implements LeaderWord {}
+    record Source(long request, Optional<Lender> lender) implements Reply {}
 
     /// @param address without port, as in the cluster's state
     record Lender(Id<Node> node, String address, int port) {}

@@ -39,6 +39,15 @@ public sealed interface NodeWord {
     /// @param isPush whether the node's daemon wants a permit to push; only managers get one
     record Visits(long request, boolean isPush) implements NodeWord {}
 
+    /// The node would like to remove images. The leader answers with [LeaderWord.Needs].
+    ///
+    /// @param keys as of [NeededImages#key]
+    record Spares(long request, List<String> keys) implements NodeWord {
+        public Spares {
+            keys = List.copyOf(keys);
+        }
+    }
+
     /// The node is still receiving the piece.
     record Goes(long request) implements NodeWord {}
 

@@ -11,6 +11,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
@@ -150,6 +151,13 @@ public final class Sharing implements Actor<SharingEvent, SharingEffect> {
                         && isManager(kept, said.view())
                         && (!isPush || isManager(node, said.view())));
                 effects.addAll(answer(new Request(node, number), isPush ? PUSH : REGISTRY, there, said.view()));
+            }
+            case NodeWord.Spares(long number, List<String> keys) -> {
+                NavigableSet<String> needed = NeededImages.of(said.view());
+                effects.add(tell(
+                        node,
+                        new LeaderWord.Needs(
+                                number, keys.stream().filter(needed::contains).toList())));
             }
             case NodeWord.Goes(long number) ->
                 transfers.computeIfPresent(

@@ -30,6 +30,12 @@ final class PushPermits {
         return secret;
     }
 
+    /// Whether a push may be in progress.
+    boolean isAnyOpen() {
+        Instant now = Instant.now();
+        return open.values().stream().anyMatch(permit -> !now.isAfter(permit.end()));
+    }
+
     /// The push to which a request that changes a repository belongs. No push deletes content.
     OwnRegistry.Push require(RegistryExchange exchange, String name) throws RegistryFailure {
         Permit permit = open.get(exchange.header("Authorization"));

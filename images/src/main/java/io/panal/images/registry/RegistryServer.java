@@ -1,5 +1,6 @@
 package io.panal.images.registry;
 
+import io.panal.core.sharing.ImageBudget;
 import io.panal.http.ClientLimits;
 import io.panal.http.HttpServer;
 import io.panal.images.client.OwnRegistry;
@@ -7,8 +8,10 @@ import io.panal.kernel.system.FileTrees;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /// A registry over plain HTTP, for private networks. Everybody may push, unless it is [#restricted].
 public final class RegistryServer implements AutoCloseable {
@@ -16,12 +19,14 @@ public final class RegistryServer implements AutoCloseable {
             Map.of("Docker-Distribution-Api-Version", "registry/2.0", "X-Content-Type-Options", "nosniff");
 
     private final PushPermits permits = new PushPermits();
+    private final RegistryStorage storage;
     private final Arrivals arrivals;
     private final HttpServer server;
     private final InetSocketAddress address;
 
     private RegistryServer(InetSocketAddress wanted, RegistryStorage storage, Upstream upstream, boolean isRestricted)
             throws IOException {
+        this.storage = storage;
         arrivals = new Arrivals(storage, upstream);
         var routes = new RegistryRoutes(storage, arrivals, isRestricted ? Optional.of(permits) : Optional.empty());
         server = new HttpServer(routes, ClientLimits.standard(), HEADERS);
@@ -60,8 +65,20 @@ public final class RegistryServer implements AutoCloseable {
     /// Allows one push within an hour.
     ///
     /// @return the bearer token for its requests
-    public String permit(OwnRegistry.Push push) {
+    public synchronized String permit(OwnRegistry.Push push) {
         return permits.give(push);
+    }
+
+    /// All stored images. Those are spare that no tag leads to; they were last used when they were pushed.
+    public List<ImageBudget.Image> images() throws IOException {
+        return storage.images();
+    }
+
+    /// Deletes those of these images that are still spare, and what failed pushes have left.
+    ///
+    /// @return the digests of the deleted images; none during a push, which relies on the blobs that it has found
+    public synchronized List<String> collect(Set<String> digests) throws IOException {
+        return permits.isAnyOpen() ? List.of() : storage.collect(digests);
     }
 
     /// Listens on another address.

@@ -1,5 +1,6 @@
 package io.panal.images.registry;
 
+import io.panal.core.sharing.ImageBudget;
 import io.panal.images.manifest.Descriptor;
 import io.panal.images.manifest.Manifest;
 import io.panal.images.reference.Digest;
@@ -13,7 +14,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.stream.Stream;
@@ -96,6 +101,10 @@ final class RegistryStorage {
     /// Removes a blob from the repository, and its content if no other repository has it.
     void deleteBlob(String repository, Digest digest) throws IOException, RegistryFailure {
         blob(repository, digest);
+        unlinkBlob(repository, digest);
+    }
+
+    private void unlinkBlob(String repository, Digest digest) throws IOException {
         lock.writeLock().lock();
         try {
             Files.deleteIfExists(blobLink(repository, digest));
@@ -212,11 +221,15 @@ final class RegistryStorage {
 
     /// All repositories that have a manifest, sorted.
     List<String> listRepositories() throws IOException {
+        return repositoriesWith("/_manifests/");
+    }
+
+    private List<String> repositoriesWith(String links) throws IOException {
         Path all = root.resolve("repositories");
         try (Stream<Path> files = Files.walk(all)) {
             return files.map(file -> all.relativize(file).toString())
-                    .filter(file -> file.contains("/_manifests/"))
-                    .map(file -> file.substring(0, file.indexOf("/_manifests/")))
+                    .filter(file -> file.contains(links))
+                    .map(file -> file.substring(0, file.indexOf(links)))
                     .distinct()
                     .sorted()
                     .toList();
@@ -230,6 +243,99 @@ final class RegistryStorage {
             found.add(manifest(repository, name.replace('-', ':')));
         }
         return found;
+    }
+
+    /// A manifest of a repository.
+    ///
+    /// @param isHeld whether a tag leads to it, an index contains it, or it is attached to another
+    private record Entry(Manifest manifest, Digest digest, boolean isHeld, Instant pushedAt) {
+        Stream<Descriptor> blobs() {
+            return manifest instanceof Manifest.Image image
+                    ? Stream.concat(Stream.of(image.config()), image.layers().stream())
+                    : Stream.empty();
+        }
+    }
+
+    private List<Entry> entries(String repository) throws IOException {
+        Set<String> held = new HashSet<>();
+        for (String tag : Disk.names(tags(repository))) {
+            held.add(Files.readString(tags(repository).resolve(tag)));
+        }
+        Map<Digest, Manifest> all = new HashMap<>();
+        for (String name : Disk.names(manifests(repository))) {
+            try {
+                all.put(digest(name), manifest(repository, name.replace('-', ':')));
+            } catch (RegistryFailure lost) {
+                throw new IOException("the manifest %s of %s is missing".formatted(name, repository), lost);
+            }
+        }
+        all.forEach((digest, manifest) -> {
+            if (manifest instanceof Manifest.Index index) {
+                index.manifests().forEach(part -> held.add(part.digest().toString()));
+            }
+            if (manifest.subject()
+                    .filter(subject -> all.containsKey(subject.digest()))
+                    .isPresent()) {
+                held.add(digest.toString());
+            }
+        });
+        List<Entry> entries = new ArrayList<>();
+        for (var one : all.entrySet()) {
+            Instant pushedAt = Files.getLastModifiedTime(manifestLink(repository, one.getKey()))
+                    .toInstant();
+            entries.add(new Entry(
+                    one.getValue(), one.getKey(), held.contains(one.getKey().toString()), pushedAt));
+        }
+        return entries;
+    }
+
+    private static Digest digest(String fileName) throws IOException {
+        try {
+            return Digest.parse(fileName.replace('-', ':'));
+        } catch (InvalidReferenceException stray) {
+            throw new IOException("the registry has a file that is no digest: " + fileName, stray);
+        }
+    }
+
+    /// Each manifest of each repository, with the sizes of its blobs.
+    List<ImageBudget.Image> images() throws IOException {
+        List<ImageBudget.Image> images = new ArrayList<>();
+        for (String repository : listRepositories()) {
+            for (Entry entry : entries(repository)) {
+                Map<String, Long> parts = new HashMap<>();
+                entry.blobs().forEach(blob -> parts.put(blob.digest().toString(), blob.size()));
+                images.add(new ImageBudget.Image(entry.digest().toString(), !entry.isHeld(), entry.pushedAt(), parts));
+            }
+        }
+        return images;
+    }
+
+    /// Deletes those of the manifests that nothing holds, all blobs without a manifest, and old uploads. No push
+    /// may be in progress.
+    List<String> collect(Set<String> digests) throws IOException {
+        uploads.dropOlderThan(Instant.now().minus(UPLOAD_AGE));
+        List<String> deleted = new ArrayList<>();
+        for (String repository : repositoriesWith("/_blobs/")) {
+            Set<String> used = new HashSet<>();
+            try {
+                for (Entry entry : entries(repository)) {
+                    if (!entry.isHeld() && digests.contains(entry.digest().toString())) {
+                        deleteManifest(repository, entry.digest().toString());
+                        deleted.add(entry.digest().toString());
+                    } else {
+                        entry.blobs().forEach(blob -> used.add(fileName(blob.digest())));
+                    }
+                }
+                for (String name : Disk.names(repository(repository).resolve("_blobs"))) {
+                    if (!used.contains(name)) {
+                        unlinkBlob(repository, digest(name));
+                    }
+                }
+            } catch (RegistryFailure lost) {
+                throw new IOException("a manifest of %s is missing".formatted(repository), lost);
+            }
+        }
+        return deleted;
     }
 
     private void dropUnlinked(Digest digest) throws IOException {

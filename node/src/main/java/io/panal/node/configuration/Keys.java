@@ -34,6 +34,9 @@ public final class Keys {
             http-proxy | TEXT | Proxy for registries that are asked without TLS
             https-proxy | TEXT | Proxy for registries that are asked with TLS
             icc | SWITCH | Containers on the default network reach each other (default true)
+            image-gc-disk-percent* | NUMBER | Panal's own: unused images of tasks are removed while the disk is fuller than this; 100 for never (default 85)
+            image-gc-max-unused* | SIZE | Panal's own: unused images of tasks are removed while they take more than this (default 2GiB)
+            image-gc-min-age* | TEXT | Panal's own: an image that was used within this time is never removed (default "5m")
             init | SWITCH | Containers run below a small first process that ends orphans
             insecure-registries*/insecure-registry | LIST | Registries that need no valid certificate: HOST[:PORT], or a range of addresses
             ip | TEXT | Address that ports are published on when a container on the default network names none

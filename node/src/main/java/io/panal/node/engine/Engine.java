@@ -113,7 +113,7 @@ public final class Engine implements Handler, AutoCloseable {
         remote = new RemoteTasks(shared.lookup(), parts.swarm(), parts.engines());
         var executions = new ExecCalls(shared);
         new InfoCalls(parts.facts(), parts.swarm(), shared, parts.events()).routes(router);
-        new DiskUsageCalls(shared, containerJson, host.volumes()).routes(router);
+        new DiskUsageCalls(shared, containerJson, host.volumes(), parts.facts().dataRoot()).routes(router);
         var starts = new ContainerStarts(shared);
         metrics = new MetricCalls(
                 new HostMetrics(parts.facts(), shared, parts.events()),

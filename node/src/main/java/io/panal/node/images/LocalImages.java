@@ -89,7 +89,10 @@ public final class LocalImages implements TaskWork.ImageSource {
 
     /// Also pulls images for other platforms.
     public PulledImage pull(Puller.Order order, Consumer<PullProgress> progress) throws IOException {
-        return pull(order, puller.registry(order), progress);
+        PulledImage pulled = pull(order, puller.registry(order), progress);
+        // What a user has asked for stays until a user removes it.
+        store.cached().release(pulled.target().digest().toString());
+        return pulled;
     }
 
     private PulledImage pull(Puller.Order order, Origin origin, Consumer<PullProgress> progress) throws IOException {
@@ -195,7 +198,7 @@ public final class LocalImages implements TaskWork.ImageSource {
         }
         Optional<String> other = store.nameOf(digest.toString());
         if (other.isPresent()) {
-            store.tag(other.get(), key);
+            store.alias(other.get(), key);
         }
         return other.isPresent();
     }

@@ -106,7 +106,7 @@ final class StoreSink implements ContentSink {
             if (!names.contains(pinned)) {
                 names.add(pinned);
             }
-            StoredImage _ = lease.complete(
+            StoredImage _ = lease.completePulled(
                     names,
                     image.target().digest().toString(),
                     image.target().mediaType(),

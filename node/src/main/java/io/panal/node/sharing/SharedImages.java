@@ -21,6 +21,7 @@ import java.io.IOException;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -41,6 +42,9 @@ public final class SharedImages implements AutoCloseable {
     /// Usually there is another leader before that.
     private static final Duration LEADERLESS = Duration.ofSeconds(10);
 
+    /// Even names of the greatest length stay below the leader's limit for a message.
+    private static final int KEYS_AT_ONCE = 400;
+
     private final Optional<ImageStore> store;
     private final int port;
     private final ReentrantLock lock = new ReentrantLock();
@@ -50,7 +54,7 @@ public final class SharedImages implements AutoCloseable {
     private long session;
     private long sessions;
     private long requests;
-    private final Map<Long, LeaderWord.Source> answers = new HashMap<>();
+    private final Map<Long, LeaderWord.Reply> answers = new HashMap<>();
     private final Set<Long> asked = new TreeSet<>();
     private volatile Optional<Registry> registry = Optional.empty();
     private volatile Optional<Volumes> volumes = Optional.empty();
@@ -218,10 +222,10 @@ public final class SharedImages implements AutoCloseable {
                                 .filter(id -> self.equals(Optional.of(id)))
                                 .isPresent()));
             }
-            case LeaderWord.Source source ->
+            case LeaderWord.Reply reply ->
                 change(() -> {
-                    if (asked.contains(source.request())) {
-                        answers.put(source.request(), source);
+                    if (asked.contains(reply.request())) {
+                        answers.put(reply.request(), reply);
                     }
                 });
             case LeaderWord.Admits admits ->
@@ -256,7 +260,25 @@ public final class SharedImages implements AutoCloseable {
     /// @return empty if no leader answers: fetch the piece from the registry without reporting it
     Optional<LeaderWord.Source> findSource(String image, String piece, List<Id<Node>> without)
             throws InterruptedException {
-        return ask(request -> new NodeWord.Seeks(request, image, piece, without));
+        return ask(LeaderWord.Source.class, request -> new NodeWord.Seeks(request, image, piece, without));
+    }
+
+    /// Asks the leader which of these images its services need.
+    ///
+    /// @param keys as of [NeededImages#key]
+    /// @return all of them if no leader answers, or if this node is in no swarm
+    public Set<String> findNeeded(List<String> keys) throws InterruptedException {
+        Set<String> needed = new HashSet<>();
+        for (int from = 0; from < keys.size(); from += KEYS_AT_ONCE) {
+            List<String> some = keys.subList(from, Math.min(keys.size(), from + KEYS_AT_ONCE));
+            Optional<LeaderWord.Needs> answer =
+                    ask(LeaderWord.Needs.class, request -> new NodeWord.Spares(request, some));
+            if (answer.isEmpty()) {
+                return Set.copyOf(keys);
+            }
+            needed.addAll(answer.get().keys());
+        }
+        return needed;
     }
 
     /// Opens a connection to the swarm's own registry on its node.
@@ -285,7 +307,7 @@ public final class SharedImages implements AutoCloseable {
     }
 
     private LeaderWord.Lender keeper(boolean isPush) throws IOException, InterruptedException {
-        return ask(request -> new NodeWord.Visits(request, isPush))
+        return ask(LeaderWord.Source.class, request -> new NodeWord.Visits(request, isPush))
                 .orElseThrow(() -> new IOException("the swarm has no leader to ask"))
                 .lender()
                 .orElseThrow(
@@ -293,7 +315,8 @@ public final class SharedImages implements AutoCloseable {
                                 "the node that keeps the registry is unreachable or no manager: `panal registry` on a manager then opens an empty one"));
     }
 
-    private Optional<LeaderWord.Source> ask(LongFunction<NodeWord> question) throws InterruptedException {
+    private <T extends LeaderWord.Reply> Optional<T> ask(Class<T> kind, LongFunction<NodeWord> question)
+            throws InterruptedException {
         lock.lockInterruptibly();
         try {
             Deadline found = Deadline.after(LEADERLESS);
@@ -303,9 +326,9 @@ public final class SharedImages implements AutoCloseable {
                     continue;
                 }
                 long request = ++requests;
-                Optional<LeaderWord.Source> answer = answer(request, question.apply(request), membership.get());
+                Optional<LeaderWord.Reply> answer = answer(request, question.apply(request), membership.get());
                 if (answer.isPresent()) {
-                    return answer;
+                    return answer.map(kind::cast);
                 }
                 found = Deadline.after(LEADERLESS);
             }
@@ -316,7 +339,7 @@ public final class SharedImages implements AutoCloseable {
     }
 
     /// @return empty if the session ended first
-    private Optional<LeaderWord.Source> answer(long request, NodeWord question, Membership now)
+    private Optional<LeaderWord.Reply> answer(long request, NodeWord question, Membership now)
             throws InterruptedException {
         long own = session;
         asked.add(request);

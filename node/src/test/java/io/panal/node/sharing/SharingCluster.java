@@ -23,6 +23,7 @@ import io.panal.core.model.Meta;
 import io.panal.core.model.Node;
 import io.panal.core.model.Revision;
 import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskSpec;
 import io.panal.core.model.TaskState;
@@ -57,6 +58,7 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -112,6 +114,17 @@ final class SharingCluster implements AutoCloseable {
             put(new Change.Put(Task.created(new Id<>("task-" + id), origin, TaskState.RUNNING, Instant.now())
                     .assignedTo(new Id<>(id), Instant.now())));
         }
+    }
+
+    /// Adds a service without tasks that was updated from one image to another.
+    void deploy(String previous, String image) {
+        Function<String, ServiceSpec> spec = name -> Codec.JSON.read(
+                "{\"Name\":\"app\",\"TaskTemplate\":{\"ContainerSpec\":{\"Image\":\"%s\"}}}"
+                        .formatted(name)
+                        .getBytes(StandardCharsets.UTF_8),
+                ServiceSpec.class);
+        put(new Change.Put(Service.created(new Id<>("app"), spec.apply(previous), REVISION, Instant.now())
+                .respecified(spec.apply(image), REVISION)));
     }
 
     /// Opens the swarm's own registry on a member.
@@ -200,9 +213,14 @@ final class SharingCluster implements AutoCloseable {
 
         /// Creates an image with some layers that cannot be compressed.
         StoredImage build(String name) throws IOException {
+            return build(name, 0, LAYERS);
+        }
+
+        /// @param first the number of the lowest layer, which decides its content
+        StoredImage build(String name, int first, int count) throws IOException {
             try (ImageImport making = store.begin()) {
                 List<ImageLayer> layers = new ArrayList<>();
-                for (int i = 0; i < LAYERS; i++) {
+                for (int i = first; i < first + count; i++) {
                     Path archive = directory.resolve("layer-" + i);
                     byte[] content = new byte[LAYER_BYTES];
                     new SplittableRandom(i).nextBytes(content);

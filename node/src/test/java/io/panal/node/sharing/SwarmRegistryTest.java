@@ -8,12 +8,15 @@ import io.panal.containers.store.ImageLayer;
 import io.panal.containers.store.StoredImage;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import io.panal.core.sharing.ImageBudget;
 import io.panal.core.sharing.LeaderWord;
 import io.panal.core.sharing.Sharing;
 import io.panal.images.client.RegistryClient;
 import io.panal.images.client.RegistryCredentials;
 import io.panal.images.manifest.Descriptor;
 import io.panal.images.reference.Reference;
+import io.panal.node.host.EventFeed;
+import io.panal.node.registry.ImageCollector;
 import io.panal.node.registry.SwarmRegistry;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -23,6 +26,8 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -51,7 +56,10 @@ class SwarmRegistryTest {
     }
 
     private static StoredImage push(SharingCluster.Member member) throws Exception {
-        StoredImage image = member.build("app");
+        return push(member, member.build("app"));
+    }
+
+    private static StoredImage push(SharingCluster.Member member, StoredImage image) throws Exception {
         Descriptor pushed = member.images.push(
                 Reference.parse(name(member) + ":latest"), image, RegistryCredentials.anonymous(), _ -> {});
         return member.store.describe(pushed.digest().toString());
@@ -189,5 +197,60 @@ class SwarmRegistryTest {
                         .isEqualTo(new SwarmRegistry.Status(Optional.empty(), "", true));
             }
         }
+    }
+
+    private static void collectAll(SharingCluster.Member member, EventFeed events) throws Exception {
+        var sources = new ImageCollector.Sources(member.containers, member.sharing, member.registry, member.directory);
+        try (var collector = new ImageCollector(sources, events, () -> new ImageBudget(0, 100, Duration.ZERO))) {
+            collector.collect();
+        }
+    }
+
+    @Test
+    void onlyImagesThatNoServiceRollbackOrUserNeedsAreCollected() throws Exception {
+        SharingCluster.Member keeper = town.join("keeper", NodeRole.MANAGER);
+        SharingCluster.Member worker = town.join("worker");
+        town.keepRegistry("keeper");
+        awaitOpen(keeper);
+        awaitOpen(worker);
+        List<String> digests = new ArrayList<>();
+        List<String> layers = new ArrayList<>();
+        for (int version = 0; version < 6; version++) {
+            StoredImage image = push(keeper, keeper.build("app", version, 1));
+            digests.add(image.digest());
+            layers.add(keeper.store.layers(image).getFirst().digest());
+            String _ = worker.images.ensure(name(worker) + "@" + image.digest(), "");
+        }
+        worker.store.tag(name(worker) + "@" + digests.get(1), "docker.io/library/mine:latest");
+        var _ = worker.images.pull(
+                Reference.parse(name(worker) + "@" + digests.get(2)), RegistryCredentials.anonymous(), _ -> {});
+        town.deploy("app@" + digests.get(3), "app:1@" + digests.get(4));
+        var events = new EventFeed();
+
+        try (var _ = worker.store.begin()) {
+            collectAll(worker, events);
+            assertThat(worker.store.list()).as("during an import").hasSize(6);
+        }
+        collectAll(worker, events);
+        int built = keeper.store.list().size();
+        collectAll(keeper, events);
+
+        assertThat(worker.store.list())
+                .extracting(StoredImage::digest)
+                .containsExactlyInAnyOrderElementsOf(digests.subList(1, 5));
+        assertThat(worker.store.size(layers.getFirst())).isEmpty();
+        assertThat(keeper.store.list()).hasSize(built);
+        keeper.forgetImages();
+        assertThat(layers)
+                .map(layer -> keeper.store.size(layer).isPresent())
+                .containsExactly(false, false, false, true, true, true);
+        assertThat(ask(worker, "GET", "app/manifests/" + digests.get(3)).statusCode())
+                .isEqualTo(200);
+        assertThat(events.count()).isEqualTo(2 + 3);
+
+        worker.sharing.close();
+        town.deploy("other:1", "other:2");
+        collectAll(worker, events);
+        assertThat(worker.store.list()).as("without a leader").hasSize(4);
     }
 }

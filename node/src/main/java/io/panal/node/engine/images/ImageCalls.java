@@ -7,6 +7,7 @@ import io.panal.containers.store.StoredImage;
 import io.panal.core.api.Filters;
 import io.panal.core.codec.Codec;
 import io.panal.core.host.ImageParameters;
+import io.panal.core.sharing.NeededImages;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
@@ -24,6 +25,7 @@ import io.panal.node.engine.formats.ProgressLines;
 import io.panal.node.engine.formats.PruneFilters;
 import io.panal.node.host.EventFeed;
 import io.panal.node.host.ImageNames;
+import io.panal.node.images.ImageUsers;
 import io.panal.node.images.LocalImages;
 import java.io.IOException;
 import java.time.Instant;
@@ -32,6 +34,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -419,12 +422,13 @@ public final class ImageCalls {
         List<ImageJson.Shown> images = imageJson.all();
         Ancestry ancestry = new Ancestry(store, images);
         ImageUsers users = ImageUsers.of(containers);
+        Set<String> needed = services.needed();
         for (ImageJson.Shown shown : images) {
             // Images of steps belong to the build cache, or are removed with the final image.
             boolean spare = !shown.isStep()
                     && (shown.tags().isEmpty() ? !ancestry.hasChildren(shown) : all)
                     && users.of(shown.image()).isEmpty()
-                    && !services.isWanted(shown.image());
+                    && !isNeeded(shown, needed);
             if (spare
                     && filters.fits(
                             shown.image().configuration().labels(),
@@ -435,5 +439,10 @@ public final class ImageCalls {
         events.publishPruned("image", reclaimed);
         node.put("SpaceReclaimed", reclaimed);
         JsonBodies.json(call, 200, node);
+    }
+
+    private static boolean isNeeded(ImageJson.Shown shown, Set<String> needed) {
+        return needed.contains(shown.image().digest())
+                || shown.names().stream().map(NeededImages::key).anyMatch(needed::contains);
     }
 }

@@ -2,8 +2,7 @@ package io.panal.node.engine.images;
 
 import io.panal.containers.store.ImageConfiguration;
 import io.panal.containers.store.StoredImage;
-import io.panal.core.model.ContainerSpec;
-import io.panal.core.store.View;
+import io.panal.core.sharing.NeededImages;
 import io.panal.images.manifest.Platform;
 import io.panal.images.reference.Reference;
 import io.panal.images.transfer.Puller;
@@ -12,7 +11,7 @@ import io.panal.node.swarm.Swarm;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.Set;
 
 /// This node's images as used by the swarm's services; only managers know the services.
 public final class ServiceImages {
@@ -40,15 +39,8 @@ public final class ServiceImages {
         return Optional.of(new Puller.Resolved(images.descriptor(here.get()), platforms));
     }
 
-    /// Whether a service refers to the image by its digest: this may be the only node that has it.
-    boolean isWanted(StoredImage image) {
-        String pinned = "@" + image.digest();
-        return swarm.copy().stream().flatMap(ServiceImages::named).anyMatch(name -> name.endsWith(pinned));
-    }
-
-    private static Stream<String> named(View view) {
-        return view.revisions().all().stream()
-                .flatMap(revision -> revision.spec().containerSpec().stream())
-                .map(ContainerSpec::image);
+    /// The keys of the images that services and their rollbacks need: this may be the only node that has them.
+    Set<String> needed() {
+        return swarm.copy().<Set<String>>map(NeededImages::of).orElse(Set.of());
     }
 }

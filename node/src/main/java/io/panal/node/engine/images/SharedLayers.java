@@ -15,11 +15,6 @@ public record SharedLayers(Map<StoredImage.Layer, Long> counts) {
                 .collect(Collectors.groupingBy(layer -> layer, Collectors.counting())));
     }
 
-    /// The size of all layers, each counted once.
-    public long bytes() {
-        return counts.keySet().stream().mapToLong(StoredImage.Layer::sizeBytes).sum();
-    }
-
     public long bytesOf(StoredImage image) {
         return image.layers().stream()
                 .filter(layer -> counts.getOrDefault(layer, 0L) > 1)

@@ -9,16 +9,18 @@ import io.panal.core.host.SystemParameters;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
+import io.panal.kernel.system.FileTrees;
 import io.panal.node.engine.containers.ContainerJson;
 import io.panal.node.engine.containers.OlderContainers;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.engine.images.ImageJson;
-import io.panal.node.engine.images.ImageUsers;
 import io.panal.node.engine.images.OlderImages;
-import io.panal.node.engine.images.SharedLayers;
 import io.panal.node.host.ContainerServices;
 import io.panal.node.host.ContainerVolumes;
+import io.panal.node.images.ImageUsers;
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -33,14 +35,26 @@ public final class DiskUsageCalls {
     private static final List<String> TYPES = List.of("container", "image", "volume", "build-cache");
     private static final List<String> ENDED = List.of("created", "exited", "dead");
 
+    private static final List<Cache> CACHES = List.of(
+            new Cache("build-caches", "exec.cachemount", true),
+            new Cache("build-contexts", "source.local", true),
+            new Cache("made-images", "regular", false));
+
+    /// @param directory in the data root
+    /// @param type BuildKit's name for such a record
+    /// @param isPruned whether `docker builder prune` empties it
+    private record Cache(String directory, String type, boolean isPruned) {}
+
     private final Containers containers;
     private final Volumes volumes;
     private final ContainerJson containerJson;
+    private final Path dataRoot;
 
-    public DiskUsageCalls(ContainerServices host, ContainerJson containerJson, Volumes volumes) {
+    public DiskUsageCalls(ContainerServices host, ContainerJson containerJson, Volumes volumes, Path dataRoot) {
         this.containers = host.containers();
         this.containerJson = containerJson;
         this.volumes = volumes;
+        this.dataRoot = dataRoot;
     }
 
     public void routes(Router router) {
@@ -124,8 +138,14 @@ public final class DiskUsageCalls {
                     .describe(node, all, form);
         }
         if (types.contains("build-cache")) {
-            new Kind("BuildCacheUsage", "BuildCache", 0, _ -> false, _ -> 0)
-                    .describe(node, JsonBodies.object().putArray("all"), form);
+            ArrayNode all = buildCaches();
+            new Kind(
+                            "BuildCacheUsage",
+                            "BuildCache",
+                            sum(all, "Size"),
+                            one -> one.path("InUse").asBoolean(false),
+                            one -> one.path("Size").asLong(0))
+                    .describe(node, all, form);
         }
         JsonBodies.json(call, 200, node);
     }
@@ -140,23 +160,24 @@ public final class DiskUsageCalls {
 
     private void images(Call call, ObjectNode node, Form form) throws IOException {
         List<ImageJson.Shown> images = new ImageJson(containers.images()).all();
-        SharedLayers shared = SharedLayers.of(images);
+        ImageSpace space = ImageSpace.of(containers.images());
         ImageUsers users = ImageUsers.of(containers);
         ArrayNode all = JsonBodies.object().putArray("all");
         for (ImageJson.Shown shown : images) {
             int count = users.of(shown.image()).size();
-            ObjectNode one =
-                    ImageJson.listed(shown, count, Optional.empty()).put("SharedSize", shared.bytesOf(shown.image()));
+            ObjectNode one = ImageJson.listed(shown, count, Optional.empty())
+                    .put("Size", space.bytesOf(shown.image()))
+                    .put("SharedSize", space.sharedBytesOf(shown.image()));
             OlderImages.list(one, call.version());
             all.add(one.put("Containers", count));
         }
         if (form.isOlder()) {
-            node.put("LayersSize", shared.bytes());
+            node.put("LayersSize", space.bytes());
         }
         new Kind(
                         "ImageUsage",
                         "Images",
-                        shared.bytes(),
+                        space.bytes(),
                         one -> one.path("Containers").asLong(0) > 0,
                         one -> one.path("Size").asLong(0)
                                 - one.path("SharedSize").asLong(0))
@@ -168,8 +189,31 @@ public final class DiskUsageCalls {
         for (Container container : containers.list()) {
             ObjectNode one = containerJson.listed(container);
             containerJson.measure(one, container);
+            one.put("SizeRw", one.path("SizeRw").asLong(0) + containers.logBytes(container.id()));
             OlderContainers.list(one, call.version());
             all.add(one);
+        }
+        return all;
+    }
+
+    /// What builds keep besides the results of their steps, which are images.
+    private ArrayNode buildCaches() throws IOException {
+        ArrayNode all = JsonBodies.object().putArray("all");
+        for (Cache cache : CACHES) {
+            Path directory = dataRoot.resolve(cache.directory());
+            long bytes = FileTrees.sizeBytes(directory);
+            if (bytes > 0) {
+                all.addObject()
+                        .put("ID", cache.directory())
+                        .put("Type", cache.type())
+                        .put("Description", directory.toString())
+                        .put("InUse", !cache.isPruned())
+                        .put("Shared", false)
+                        .put("Size", bytes)
+                        .put(
+                                "CreatedAt",
+                                Codec.text(Files.getLastModifiedTime(directory).toInstant()));
+            }
         }
         return all;
     }

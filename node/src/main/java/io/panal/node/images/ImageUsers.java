@@ -1,4 +1,4 @@
-package io.panal.node.engine.images;
+package io.panal.node.images;
 
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.plan.Container;

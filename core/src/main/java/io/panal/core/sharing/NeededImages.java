@@ -1,0 +1,61 @@
+package io.panal.core.sharing;
+
+import io.panal.core.model.ContainerSpec;
+import io.panal.core.model.Revision;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceExtensions;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskExtensions;
+import io.panal.core.model.TaskSpec;
+import io.panal.core.store.View;
+import io.panal.core.text.ImageNames;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/// The images that the swarm's services need: those of their tasks and hooks, now and after a rollback.
+public final class NeededImages {
+    private NeededImages() {}
+
+    /// How a name is compared: its digest if it has one, otherwise its full form with a tag.
+    public static String key(String name) {
+        return ImageNames.hasDigest(name)
+                ? name.substring(name.indexOf('@') + 1)
+                : ImageNames.full(ImageNames.tagged(name));
+    }
+
+    /// @return their [#key]s
+    public static NavigableSet<String> of(View view) {
+        NavigableSet<String> keys = new TreeSet<>();
+        for (Service service : view.services().all()) {
+            Stream.concat(Stream.of(service.spec()), service.previousSpec().stream())
+                    .forEach(spec -> add(spec.taskTemplate(), spec.extensions().ofTask(), keys));
+        }
+        // A paused update leaves tasks of older revisions.
+        for (Revision revision : view.revisions().all()) {
+            boolean isCurrent = view.services()
+                    .find(revision.serviceId())
+                    .filter(own -> own.revision().equals(revision.id()))
+                    .isPresent();
+            if (!isCurrent && view.tasksOf(revision.serviceId()).stream().anyMatch(task -> isOf(revision, task))) {
+                add(revision.spec(), revision.extensions(), keys);
+            }
+        }
+        return keys;
+    }
+
+    private static boolean isOf(Revision revision, Task task) {
+        return !task.isReleased() && task.origin().revision().equals(revision.id());
+    }
+
+    private static void add(TaskSpec spec, Optional<TaskExtensions> extensions, NavigableSet<String> keys) {
+        Stream.concat(
+                        spec.containerSpec().stream().map(ContainerSpec::image),
+                        extensions.stream()
+                                .flatMap(own -> own.hooks().preStart().stream())
+                                .map(ServiceExtensions.Hook::image))
+                .filter(name -> !name.isEmpty())
+                .forEach(name -> keys.add(key(name)));
+    }
+}

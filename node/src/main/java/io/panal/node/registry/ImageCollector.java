@@ -1,0 +1,201 @@
+package io.panal.node.registry;
+
+import static java.lang.System.Logger.Level.INFO;
+import static java.lang.System.Logger.Level.WARNING;
+
+import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.plan.Container;
+import io.panal.containers.plan.ContainerState;
+import io.panal.containers.store.ImageStore;
+import io.panal.containers.store.StoredImage;
+import io.panal.core.sharing.ImageBudget;
+import io.panal.core.sharing.NeededImages;
+import io.panal.images.registry.RegistryServer;
+import io.panal.node.host.EventFeed;
+import io.panal.node.images.ImageUsers;
+import io.panal.node.sharing.SharedImages;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Removes images that nothing needs when they exceed their [ImageBudget]: those that this node has pulled for
+/// tasks, and those in the swarm's registry that have lost their tags.
+///
+/// It removes nothing unless the leader has said that no service needs it.
+public final class ImageCollector implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(ImageCollector.class.getName());
+    private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
+
+    private final Sources sources;
+    private final Containers containers;
+    private final ImageStore store;
+    private final EventFeed events;
+    private final Supplier<ImageBudget> budget;
+    private final Thread worker = Thread.ofVirtual().name("image-collector").unstarted(this::run);
+
+    /// @param disk a directory on the images' file system
+    public record Sources(Containers containers, SharedImages sharing, SwarmRegistry registry, Path disk) {}
+
+    public ImageCollector(Sources sources, EventFeed events, Supplier<ImageBudget> budget) {
+        this.sources = sources;
+        this.containers = sources.containers();
+        this.store = containers.images();
+        this.events = events;
+        this.budget = budget;
+    }
+
+    /// Collects from time to time, until this is closed.
+    public void start() {
+        worker.start();
+    }
+
+    private void run() {
+        try {
+            while (true) {
+                Thread.sleep(Math.clamp(budget.get().minimumAge().toMillis(), 1_000, LONGEST_PAUSE.toMillis()));
+                try {
+                    collect();
+                } catch (IOException | UncheckedIOException failed) {
+                    LOG.log(
+                            WARNING,
+                            () -> "could not collect unused images, will try again reason=" + failed.getMessage());
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// Collects once.
+    public void collect() throws IOException, InterruptedException {
+        collectCached();
+        Optional<RegistryServer> server = sources.registry().server();
+        if (server.isPresent()) {
+            collectPushed(server.get());
+        }
+    }
+
+    private void collectCached() throws IOException, InterruptedException {
+        if (store.cached().lastUses().isEmpty()) {
+            return;
+        }
+        ImageUsers users = ImageUsers.of(containers);
+        Map<String, StoredImage> stored = new HashMap<>();
+        Set<String> inUse = new HashSet<>();
+        for (StoredImage image : store.list()) {
+            stored.put(image.digest(), image);
+            if (!users.of(image).stream().allMatch(this::isHistory)) {
+                inUse.add(image.digest());
+                store.cached().use(image.digest());
+            }
+        }
+        Map<String, Instant> lastUses = store.cached().lastUses();
+        List<ImageBudget.Image> images = new ArrayList<>();
+        for (StoredImage image : stored.values()) {
+            String digest = image.digest();
+            boolean isSpare = lastUses.containsKey(digest) && !inUse.contains(digest);
+            images.add(new ImageBudget.Image(
+                    digest, isSpare, lastUses.getOrDefault(digest, Instant.EPOCH), store.parts(image)));
+        }
+        Function<String, List<String>> names =
+                digest -> Objects.requireNonNull(stored.get(digest)).names();
+        for (ImageBudget.Removal removal : removals(images, names)) {
+            StoredImage image = Objects.requireNonNull(stored.get(removal.digest()));
+            if (store.evict(image.digest(), lastUses.getOrDefault(image.digest(), Instant.EPOCH))) {
+                removeHistory(image, users.of(image));
+                announce(image.configuration().id(), image.names().getFirst(), removal);
+            }
+        }
+    }
+
+    /// Whether a container is only kept for the logs of a task that ended a while ago.
+    private boolean isHistory(Container container) {
+        return container.isOfTask()
+                && container.state() instanceof ContainerState.Exited exited
+                && exited.finishedAt().plus(budget.get().minimumAge()).isBefore(Instant.now());
+    }
+
+    /// The containers of ended tasks would keep the image's layers on the disk.
+    private void removeHistory(StoredImage image, List<Container> history) throws IOException {
+        for (Container container : history) {
+            if (container.image().equals(image.digest())
+                    && containers.find(container.id()).isPresent()) {
+                containers.removeWithVolumes(container.id(), false);
+            }
+        }
+    }
+
+    private void collectPushed(RegistryServer server) throws IOException, InterruptedException {
+        List<ImageBudget.Removal> removals = removals(server.images(), _ -> List.of());
+        List<String> deleted = server.collect(
+                removals.stream().map(ImageBudget.Removal::digest).collect(Collectors.toSet()));
+        removals.stream()
+                .filter(removal -> deleted.contains(removal.digest()))
+                .forEach(removal -> announce(removal.digest(), "the swarm's registry", removal));
+    }
+
+    /// Asks the leader only if something would be removed.
+    ///
+    /// @param names returns an image's names by its digest
+    private List<ImageBudget.Removal> removals(List<ImageBudget.Image> images, Function<String, List<String>> names)
+            throws IOException, InterruptedException {
+        FileStore space = Files.getFileStore(sources.disk());
+        var disk = new ImageBudget.Disk(space.getTotalSpace(), space.getUsableSpace());
+        if (budget.get().removals(images, disk, Instant.now()).isEmpty()) {
+            return List.of();
+        }
+        Function<ImageBudget.Image, Stream<String>> keys = image -> Stream.concat(
+                Stream.of(image.digest()), names.apply(image.digest()).stream().map(NeededImages::key));
+        Set<String> needed = sources.sharing()
+                .findNeeded(images.stream()
+                        .filter(ImageBudget.Image::isSpare)
+                        .flatMap(keys)
+                        .distinct()
+                        .toList());
+        List<ImageBudget.Image> known = images.stream()
+                .map(image -> keys.apply(image).anyMatch(needed::contains) ? image.kept() : image)
+                .toList();
+        // What is needed counts as used, so that the leader is not asked about it every time.
+        needed.forEach(store.cached()::use);
+        return budget.get().removals(known, disk, Instant.now());
+    }
+
+    private void announce(String id, String name, ImageBudget.Removal removal) {
+        LOG.log(
+                INFO,
+                () -> "unused image removed name=%s digest=%s bytes=%d"
+                        .formatted(name, removal.digest(), removal.freedBytes()));
+        events.publishLocal(
+                "image",
+                "delete",
+                id,
+                Map.of("name", name, "reason", "unused", "reclaimed", Long.toString(removal.freedBytes())),
+                Instant.now());
+    }
+
+    @Override
+    public void close() {
+        worker.interrupt();
+        try {
+            worker.join();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+}
