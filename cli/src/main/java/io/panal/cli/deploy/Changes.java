@@ -1,6 +1,7 @@
 package io.panal.cli.deploy;
 
 import io.panal.cli.json.JsonObject;
+import io.panal.compose.stack.StackPlan;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -120,7 +121,7 @@ record Changes(
         }
     }
 
-    /// Removes former versions of files, except those that a service needs for a rollback.
+    /// Removes former versions and copies of files, except those that a service needs for a rollback.
     private void addUnused(
             CurrentStack present, TargetStack target, FileVersions holders, List<JsonObject> specs, boolean prune) {
         Set<String> used = new HashSet<>();
@@ -143,7 +144,8 @@ record Changes(
             present.of(kind).forEach((name, object) -> {
                 var removal = new DeploymentStep.RemovePart(kind, object);
                 boolean isUsed = holding.contains(name) || used.contains(kind.idOf(object));
-                if (!isUsed && files.contains(FileVersions.fileOf(object))) {
+                boolean isCopy = object.strings("Spec.Labels").containsKey(StackPlan.COPY_LABEL);
+                if (!isUsed && (isCopy || files.contains(FileVersions.fileOf(object)))) {
                     unused.add(removal);
                 } else if (!isUsed) {
                     addRest(removal, prune, unused);

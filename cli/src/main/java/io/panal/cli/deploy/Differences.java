@@ -2,10 +2,13 @@ package io.panal.cli.deploy;
 
 import io.panal.cli.json.Json;
 import io.panal.cli.json.JsonObject;
+import io.panal.core.codec.PackedFiles;
 import io.panal.core.text.ImageNames;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
@@ -87,8 +90,40 @@ final class Differences {
         }
     }
 
+    /// Compares two versions of a config: the lines of a text, or the names of a directory's files.
+    static List<String> ofContents(byte[] former, byte[] wanted) {
+        if (PackedFiles.isPacked(former) || PackedFiles.isPacked(wanted)) {
+            return cut(ofFiles(entries(former), entries(wanted)));
+        }
+        String old = new String(former, StandardCharsets.UTF_8);
+        String fresh = new String(wanted, StandardCharsets.UTF_8);
+        return (old + fresh).indexOf(0) < 0 ? cut(ofTexts(old, fresh)) : List.of("~ binary content");
+    }
+
+    private static Map<String, PackedFiles.Entry> entries(byte[] content) {
+        Map<String, PackedFiles.Entry> entries = new TreeMap<>();
+        for (PackedFiles.Entry entry :
+                PackedFiles.of(content).map(PackedFiles::entries).orElse(List.of())) {
+            entries.put(entry.path().isEmpty() ? "." : entry.path(), entry);
+        }
+        return entries;
+    }
+
+    private static List<String> ofFiles(Map<String, PackedFiles.Entry> former, Map<String, PackedFiles.Entry> wanted) {
+        Map<String, String> signs = new TreeMap<>();
+        former.keySet().forEach(path -> signs.put(path, "- "));
+        wanted.forEach((path, entry) -> {
+            PackedFiles.Entry old = former.get(path);
+            signs.put(path, old == null ? "+ " : old.isSameAs(entry) ? "" : "~ ");
+        });
+        signs.values().removeIf(String::isEmpty);
+        return signs.entrySet().stream()
+                .map(each -> each.getValue() + each.getKey())
+                .toList();
+    }
+
     /// Compares two texts without their common beginning and end.
-    static List<String> ofTexts(String former, String wanted) {
+    private static List<String> ofTexts(String former, String wanted) {
         List<String> old = former.lines().toList();
         List<String> fresh = wanted.lines().toList();
         int start = 0;
@@ -103,6 +138,10 @@ final class Differences {
         List<String> lines = new ArrayList<>();
         old.subList(start, old.size() - end).forEach(line -> lines.add("- " + line));
         fresh.subList(start, fresh.size() - end).forEach(line -> lines.add("+ " + line));
+        return lines;
+    }
+
+    private static List<String> cut(List<String> lines) {
         if (lines.size() <= MOST_LINES) {
             return lines;
         }

@@ -2,6 +2,7 @@ package io.panal.cli.deploy;
 
 import io.panal.cli.client.ParallelRequests;
 import io.panal.cli.json.JsonObject;
+import io.panal.compose.stack.StackPlan;
 import io.panal.core.model.Cluster.ClusterSpec;
 import io.panal.core.model.ServiceExtensions;
 import java.io.IOException;
@@ -11,6 +12,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -44,7 +46,27 @@ final class EarlyRefusals {
                 mode(spec, service, refusals);
             }
         }
+        target.pins().forEach(pin -> pin(pin, present, refusals));
         return refusals;
+    }
+
+    /// A deployment from another node would start the service there, without the data that it has written.
+    private static void pin(StackPlan.Pin pin, CurrentStack present, List<String> refusals) {
+        JsonObject task = present.services()
+                .getOrDefault(pin.service(), JsonObject.empty())
+                .tree("Spec.TaskTemplate");
+        Optional<String> former = task.texts("Placement.Constraints").stream()
+                .filter(constraint -> constraint.startsWith("node.id==") && !constraint.equals(pin.constraint()))
+                .findFirst();
+        for (JsonObject mount : task.trees("ContainerSpec.Mounts")) {
+            if (former.isPresent()
+                    && mount.text("Type").equals("bind")
+                    && pin.data().equals(Optional.of(mount.text("Target")))) {
+                refusals.add(("%s: service %s has its data in %s on another node (%s): deploy on that node; or remove"
+                                + " the service with `panal service rm %2$s`, copy the data here, and deploy again")
+                        .formatted(pin.place(), pin.service(), mount.text("Source"), former.get()));
+            }
+        }
     }
 
     /// Finds the services that need rights on their hosts which the swarm does not allow.

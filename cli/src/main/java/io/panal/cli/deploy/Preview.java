@@ -1,11 +1,12 @@
 package io.panal.cli.deploy;
 
 import io.panal.cli.json.JsonObject;
+import io.panal.compose.stack.StackPlan;
 import io.panal.core.model.ServiceExtensions;
-import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /// Describes what a deployment would change.
 final class Preview {
@@ -36,13 +37,16 @@ final class Preview {
         switch (step) {
             case DeploymentStep.Make(ObjectKind kind, JsonObject body, JsonObject former)
             when !former.map().isEmpty() -> {
-                line("~ " + step.subject() + ": a new version of " + FileVersions.fileOf(former));
+                line("~ " + step.subject() + ": a new version of "
+                        + source(body).orElse(FileVersions.fileOf(former)));
                 details(
                         kind == ObjectKind.CONFIG
-                                ? Differences.ofTexts(text(former.text("Spec.Data")), text(body.text("Data")))
+                                ? Differences.ofContents(bytes(former.text("Spec.Data")), bytes(body.text("Data")))
                                 : List.of());
             }
-            case DeploymentStep.Make _ -> line("+ " + step.subject());
+            case DeploymentStep.Make make ->
+                line("+ " + step.subject()
+                        + source(make.body()).map(path -> ": a copy of " + path).orElse(""));
             case DeploymentStep.Relabel _ -> line("~ " + step.subject() + ": other labels");
             case DeploymentStep.Create(JsonObject spec) -> {
                 line("+ " + step.subject());
@@ -58,8 +62,12 @@ final class Preview {
         }
     }
 
-    private static String text(String data) {
-        return new String(Base64.getDecoder().decode(data), StandardCharsets.UTF_8);
+    private static Optional<String> source(JsonObject file) {
+        return Optional.ofNullable(file.strings("Labels").get(StackPlan.COPY_LABEL));
+    }
+
+    private static byte[] bytes(String data) {
+        return Base64.getDecoder().decode(data);
     }
 
     private static String tasks(DeploymentStep.Update update) {

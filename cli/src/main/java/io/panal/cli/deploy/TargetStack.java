@@ -16,11 +16,16 @@ import java.util.Map;
 /// @param services that refer to networks, secrets and configs by name
 /// @param outside external objects that must exist
 public record TargetStack(
-        String stack, Map<ObjectKind, List<JsonObject>> parts, List<JsonObject> services, List<Outside> outside) {
+        String stack,
+        Map<ObjectKind, List<JsonObject>> parts,
+        List<JsonObject> services,
+        List<Outside> outside,
+        List<StackPlan.Pin> pins) {
     public TargetStack {
         parts = Map.copyOf(parts);
         services = List.copyOf(services);
         outside = List.copyOf(outside);
+        pins = List.copyOf(pins);
     }
 
     /// @param place the position in the compose file
@@ -40,7 +45,7 @@ public record TargetStack(
             };
             outside.add(new Outside(kind, other.name(), other.place().toString()));
         }
-        return new TargetStack(plan.name(), parts, bodies(plan.services()), outside);
+        return new TargetStack(plan.name(), parts, bodies(plan.services()), outside, plan.pins());
     }
 
     private static List<JsonObject> bodies(List<? extends Record> specs) throws IOException {

@@ -6,6 +6,7 @@ import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.compose.stack.StackPlan;
+import java.util.Optional;
 
 /// `stack config`: the compose files merged into one, each key in its long form.
 final class StackConfig implements Subcommand.Action {
@@ -29,7 +30,7 @@ final class StackConfig implements Subcommand.Action {
             session.out().print(Yaml.of(file.read().project()));
         }
         // A valid file may still contain keys that a swarm cannot honour; report them here too.
-        StackPlan _ = file.plan(session);
+        StackPlan _ = file.plan(session, Optional.empty());
         return 0;
     }
 }

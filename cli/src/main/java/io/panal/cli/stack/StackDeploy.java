@@ -48,7 +48,7 @@ final class StackDeploy implements Subcommand.Action {
         if (arguments.isOn("detach") && arguments.isOn("wait")) {
             throw CommandFailure.because("--detach and --wait exclude each other");
         }
-        TargetStack target = TargetStack.of(StackFile.read(arguments, session).plan(session));
+        TargetStack target = StackFile.target(arguments, session);
         var deployment = new StackDeployment(session, target, pinning(arguments, session), arguments.isOn("prune"));
         if (arguments.isOn("dry-run")) {
             session.out().print(deployment.preview());

@@ -31,7 +31,7 @@ final class StackDiff implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
-        TargetStack target = TargetStack.of(StackFile.read(arguments, session).plan(session));
+        TargetStack target = StackFile.target(arguments, session);
         String preview = new StackDeployment(
                         session, target, StackDeploy.pinning(arguments, session), arguments.isOn("prune"))
                 .preview();

@@ -1,8 +1,10 @@
 package io.panal.cli.stack;
 
+import io.panal.cli.client.EngineClient;
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.Session;
+import io.panal.cli.deploy.TargetStack;
 import io.panal.compose.reading.FileSource;
 import io.panal.compose.reading.Projects;
 import io.panal.compose.reading.ReadResult;
@@ -11,9 +13,11 @@ import io.panal.compose.stack.Planning;
 import io.panal.compose.stack.StackPlan;
 import io.panal.compose.stack.Stacks;
 import io.panal.compose.tree.Problem;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -53,15 +57,21 @@ record StackFile(ReadResult.Read read, FileSource disk) {
 
     /// The objects that the stack needs.
     ///
+    /// @param engine empty to plan without a swarm
     /// @throws CommandFailure with each key that a swarm cannot honour, and its position
-    StackPlan plan(Session session) throws CommandFailure {
-        return switch (Stacks.plan(read.project(), disk, read.environment())) {
+    StackPlan plan(Session session, Optional<EngineClient> engine) throws CommandFailure {
+        return switch (Stacks.plan(read.project(), disk, new ThisHost(engine), read.environment())) {
             case Planning.Planned(StackPlan plan, List<Problem> remarks) -> {
                 warn(session, remarks);
                 yield plan;
             }
             case Planning.Refused(List<Problem> problems) -> throw refused(problems);
         };
+    }
+
+    /// The stack that a command's files describe, for the session's swarm.
+    static TargetStack target(Arguments given, Session session) throws CommandFailure, IOException {
+        return TargetStack.of(read(given, session).plan(session, Optional.of(session.engine())));
     }
 
     private static void warn(Session session, List<Problem> remarks) {

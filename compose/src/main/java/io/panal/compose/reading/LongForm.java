@@ -135,7 +135,13 @@ final class LongForm {
 
     private Mapping withPath(Mapping mapping, String key) {
         return mapping.text(key)
-                .map(path -> mapping.plus(key, Scalar.quoted(mapping.place(), surroundings.path(path))))
+                .map(path -> mapping.plus(
+                        key,
+                        new Scalar(
+                                mapping.place(),
+                                surroundings.path(path),
+                                Scalar.Form.QUOTED,
+                                path.startsWith("/") ? "" : path)))
                 .orElse(mapping);
     }
 

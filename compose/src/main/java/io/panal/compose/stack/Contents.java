@@ -13,9 +13,9 @@ import java.util.Optional;
 /// The configs and secrets that a stack creates, with their content.
 final class Contents {
     /// Managers refuse data of this size and above.
-    private static final int CONFIG_BYTES = 1_024_000;
+    static final int CONFIG_BYTES = 1_024_000;
 
-    private static final int SECRET_BYTES = 512_000;
+    static final int SECRET_BYTES = 512_000;
 
     private final Project project;
 
@@ -84,7 +84,8 @@ final class Contents {
     }
 
     private Optional<byte[]> variable(ProjectPart part, String name) {
-        Optional<String> value = Optional.ofNullable(project.environment().get(name));
+        Optional<String> value =
+                Optional.ofNullable(project.sources().environment().get(name));
         if (value.isEmpty()) {
             part.refuse("environment", "the variable %s is not set".formatted(name));
         }

@@ -82,10 +82,13 @@ final class DeploySection {
                 : Optional.empty();
     }
 
-    static Placement placement(ProjectPart service) {
+    static Placement placement(ProjectPart service, Optional<StackPlan.Pin> pin) {
         ProjectPart placement = service.part("deploy").part("placement");
-        List<String> constraints = placement.texts("constraints");
-        constraints.forEach(constraint -> check(constraint, placement));
+        var _ = constraints(placement);
+        List<String> constraints = new ArrayList<>(placement.texts("constraints"));
+        pin.map(StackPlan.Pin::constraint)
+                .filter(own -> !constraints.contains(own))
+                .ifPresent(constraints::add);
         List<Preference> preferences = placement.parts("preferences").stream()
                 .map(part -> new Preference(part.text("spread").map(Spread::new)))
                 .toList();
@@ -96,14 +99,19 @@ final class DeploySection {
                 platforms(service));
     }
 
-    private static void check(String constraint, ProjectPart placement) {
-        try {
-            var _ = Constraint.parse(constraint);
-        } catch (Constraint.Malformed malformed) {
-            placement.refuse(
-                    "constraints",
-                    "\"%s\": %s: write it like node.role==manager".formatted(constraint, malformed.getMessage()));
+    /// Refuses those that are malformed.
+    static List<Constraint> constraints(ProjectPart placement) {
+        List<Constraint> constraints = new ArrayList<>();
+        for (String text : placement.texts("constraints")) {
+            try {
+                constraints.add(Constraint.parse(text));
+            } catch (Constraint.Malformed malformed) {
+                placement.refuse(
+                        "constraints",
+                        "\"%s\": %s: write it like node.role==manager".formatted(text, malformed.getMessage()));
+            }
         }
+        return constraints;
     }
 
     /// From a text such as `linux/arm64/v8`; the variant is ignored because nodes do not report it.

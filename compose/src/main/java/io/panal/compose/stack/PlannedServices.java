@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /// The services and jobs of a stack.
@@ -69,17 +70,21 @@ final class PlannedServices {
         return scheduled;
     }
 
-    static List<ServiceSpec> plan(Project project) {
+    static List<ServiceSpec> plan(Project project, Consumer<StackPlan.Pin> pinned) {
         var services = new PlannedServices(project);
         SequencedMap<String, ServiceSpec> planned = new LinkedHashMap<>();
-        services.all.forEach((name, part) -> planned.put(name, services.plan(name, part)));
+        services.all.forEach((name, part) -> {
+            var binds = new BindMounts(project.fullName(name), part, project);
+            planned.put(name, services.plan(name, part, binds));
+            binds.pin().ifPresent(pinned);
+        });
         StackPorts.noteClashes(planned, project.root().part("services"));
         return planned.values().stream()
                 .sorted(Comparator.comparing(ServiceSpec::name))
                 .toList();
     }
 
-    private ServiceSpec plan(String name, ProjectPart part) {
+    private ServiceSpec plan(String name, ProjectPart part, BindMounts binds) {
         refuseWithoutImage(name, part);
         boolean completes = completing.contains(name) || jobs.contains(name);
         Mode mode = DeploySection.mode(part, completes);
@@ -87,7 +92,7 @@ final class PlannedServices {
         return new ServiceSpec(
                 project.fullName(name),
                 labels(part),
-                task(name, part, completes),
+                task(name, part, completes, binds),
                 mode,
                 DeploySection.update(deploy, "update_config", mode),
                 DeploySection.update(deploy, "rollback_config", mode),
@@ -119,12 +124,12 @@ final class PlannedServices {
         return labels;
     }
 
-    private TaskSpec task(String name, ProjectPart part, boolean completes) {
+    private TaskSpec task(String name, ProjectPart part, boolean completes, BindMounts binds) {
         return new TaskSpec(
-                Optional.of(TaskContainers.plan(part, project)),
+                Optional.of(TaskContainers.plan(part, project, binds)),
                 Optional.of(Amounts.plan(part)),
                 RestartSection.plan(part, completes),
-                Optional.of(DeploySection.placement(part)),
+                Optional.of(DeploySection.placement(part, binds.pin())),
                 Networks.joined(part, project, name, links.namesOf(name)),
                 logDriver(part),
                 0,

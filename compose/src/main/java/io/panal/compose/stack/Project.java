@@ -6,8 +6,6 @@ import java.util.Map;
 /// The input of a plan, with the definitions that services use.
 ///
 /// @param name of the stack
-/// @param files reads the files of configs, secrets and seccomp profiles
-/// @param environment variables for configs and secrets
 record Project(
         String name,
         ProjectPart root,
@@ -15,9 +13,9 @@ record Project(
         ProjectObjects volumes,
         ProjectObjects configs,
         ProjectObjects secrets,
-        FileSource files,
-        Map<String, String> environment) {
-    static Project of(String name, ProjectPart root, FileSource files, Map<String, String> environment) {
+        CopiedFiles copies,
+        Sources sources) {
+    static Project of(String name, ProjectPart root, Sources sources) {
         return new Project(
                 name,
                 root,
@@ -25,8 +23,22 @@ record Project(
                 new ProjectObjects(name, root, "volumes"),
                 new ProjectObjects(name, root, "configs"),
                 new ProjectObjects(name, root, "secrets"),
-                files,
-                environment);
+                new CopiedFiles(),
+                sources);
+    }
+
+    /// What a plan needs from the client's host.
+    ///
+    /// @param files reads the files of configs, secrets and seccomp profiles
+    /// @param environment variables for configs and secrets
+    record Sources(FileSource files, ClientHost client, Map<String, String> environment) {}
+
+    FileSource files() {
+        return sources.files();
+    }
+
+    ClientHost client() {
+        return sources.client();
     }
 
     /// Such as `shop_web`.

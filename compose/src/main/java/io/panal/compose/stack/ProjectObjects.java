@@ -41,6 +41,11 @@ final class ProjectObjects {
                 .orElse(stack + "_" + name);
     }
 
+    /// Whether a definition has this name in the swarm.
+    boolean defines(String fullName) {
+        return parts.keySet().stream().anyMatch(name -> fullName(name).equalsIgnoreCase(fullName));
+    }
+
     /// Whether it exists already, created outside this stack.
     static boolean isOutside(ProjectPart definition) {
         return definition.says("external");

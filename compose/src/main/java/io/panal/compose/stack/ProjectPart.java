@@ -55,6 +55,14 @@ record ProjectPart(Mapping mapping, String path, Findings findings) {
         return value(key).flatMap(tree -> scalar(tree, below(key)).map(Scalar::text));
     }
 
+    /// The path as it was typed; empty if it was absolute.
+    Optional<String> relativePath(String key) {
+        return value(key)
+                .flatMap(tree -> scalar(tree, below(key)))
+                .map(Scalar::relative)
+                .filter(path -> !path.isEmpty());
+    }
+
     /// Whether the key is true; a missing key is false.
     boolean says(String key) {
         return flag(key).orElse(false);

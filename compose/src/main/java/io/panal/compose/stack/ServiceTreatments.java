@@ -60,11 +60,11 @@ final class ServiceTreatments {
     private static final String FILES = """
             configs: source target uid gid mode | honoured | configs as files in the container
             secrets: source target uid gid mode | honoured | secrets as files, in `/run/secrets` unless `target` is a path
-            volumes: source target read_only | honoured | what the container mounts, where, and whether it can write there
+            volumes: source target read_only | honoured | what the container mounts, where, and whether it can write there; the files of a relative source are copied to the nodes, or the service is pinned
             volumes: consistency | not needed | it only affects Docker Desktop on macOS
             volumes: type | honoured | `volume`, `bind` or `tmpfs`
             volumes.bind: propagation recursive | honoured | mount propagation and submounts
-            volumes.bind: create_host_path | honoured | creates a missing directory on the node
+            volumes.bind: create_host_path | honoured | creates a missing directory on the node; not one that no service of the stack can write to, unless the service is global or the path is the system's
             volumes.bind: selinux | ignored | nodes have no SELinux labels
             volumes.volume: labels nocopy subpath | honoured | labels of the volume, whether it starts with the image's files, and a directory in it
             volumes.tmpfs: size mode | honoured | size and permissions

@@ -6,9 +6,10 @@ import io.panal.core.model.Network.NetworkSpec;
 import io.panal.core.model.Secret.SecretSpec;
 import io.panal.core.model.ServiceSpec;
 import java.util.List;
+import java.util.Optional;
 
 /// The objects that a swarm must create for a stack, as records of the Engine API with full names such as
-/// `shop_web`. Each list is ordered by name.
+/// `shop_web`. Each list is ordered by name; copies of files come last.
 ///
 /// Services refer to networks, configs and secrets by name. The ids of configs and secrets are empty, because
 /// these do not exist yet.
@@ -21,20 +22,31 @@ public record StackPlan(
         List<ConfigSpec> configs,
         List<SecretSpec> secrets,
         List<ServiceSpec> services,
-        List<Outside> outside) {
+        List<Outside> outside,
+        List<Pin> pins) {
     /// Docker's label for the objects of a stack.
     public static final String LABEL = "com.docker.stack.namespace";
 
     /// Docker's label for the image name in the compose file, without a digest.
     public static final String IMAGE_LABEL = "com.docker.stack.image";
 
+    /// The label of a config or secret that contains the files of a mount. Its value is the mount's source.
+    public static final String COPY_LABEL = "io.panal.copy-of";
+
     public StackPlan {
+        pins = List.copyOf(pins);
         networks = List.copyOf(networks);
         configs = List.copyOf(configs);
         secrets = List.copyOf(secrets);
         services = List.copyOf(services);
         outside = List.copyOf(outside);
     }
+
+    /// A constraint that the plan has added to a service, because only one node has the source of a mount.
+    ///
+    /// @param data the mount's target, if a service writes to its source
+    /// @param place the mount in the file
+    public record Pin(String service, String constraint, Optional<String> data, Place place) {}
 
     /// An object with `external: true`.
     ///

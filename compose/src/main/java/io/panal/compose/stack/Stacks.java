@@ -4,6 +4,7 @@ import io.panal.compose.reading.FileSource;
 import io.panal.compose.stack.StackPlan.Outside;
 import io.panal.compose.tree.Mapping;
 import io.panal.core.model.ServiceSpec;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -17,25 +18,31 @@ public final class Stacks {
     /// @param project the result of [io.panal.compose.reading.Projects]; its name becomes the stack's
     /// @param files reads the files of configs, secrets and seccomp profiles
     /// @param environment variables for configs and secrets
-    public static Planning plan(Mapping project, FileSource files, Map<String, String> environment) {
+    public static Planning plan(Mapping project, FileSource files, ClientHost client, Map<String, String> environment) {
         var findings = new Findings();
         var root = new ProjectPart(project, "", findings);
         KeyChecks.run(root);
-        var planned = Project.of(root.text("name").orElse(""), root, files, environment);
-        List<ServiceSpec> services = PlannedServices.plan(planned);
+        var planned = Project.of(root.text("name").orElse(""), root, new Project.Sources(files, client, environment));
+        List<StackPlan.Pin> pins = new ArrayList<>();
+        List<ServiceSpec> services = PlannedServices.plan(planned, pins::add);
         if (findings.problems().isEmpty()) {
             services.forEach(spec -> ManagerRules.check(spec, planned));
         }
         var plan = new StackPlan(
                 planned.name(),
                 Networks.plan(planned),
-                Contents.configs(planned),
-                Contents.secrets(planned),
+                joined(Contents.configs(planned), planned.copies().configs(planned)),
+                joined(Contents.secrets(planned), planned.copies().secrets(planned)),
                 services,
-                outside(planned));
+                outside(planned),
+                pins);
         return findings.problems().isEmpty()
                 ? new Planning.Planned(plan, findings.remarks())
                 : new Planning.Refused(findings.problems());
+    }
+
+    private static <T> List<T> joined(List<T> defined, List<T> copied) {
+        return Stream.concat(defined.stream(), copied.stream()).toList();
     }
 
     private static List<Outside> outside(Project project) {

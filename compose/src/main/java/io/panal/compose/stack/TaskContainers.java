@@ -9,12 +9,14 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// The containers of a service's tasks.
 final class TaskContainers {
     private TaskContainers() {}
 
-    static ContainerSpec plan(ProjectPart service, Project project) {
+    static ContainerSpec plan(ProjectPart service, Project project, BindMounts binds) {
+        List<ContainerSpec.Mount> mounts = TaskMounts.plan(service, project, binds);
         return new ContainerSpec(
                 ImageNames.tagged(ImageNames.familiar(service.text("image").orElse(""))),
                 project.labelled(service.pairs("labels")),
@@ -31,13 +33,15 @@ final class TaskContainers {
                 service.says("tty"),
                 service.says("stdin_open"),
                 service.says("read_only"),
-                TaskMounts.plan(service, project),
+                mounts,
                 service.duration("stop_grace_period"),
                 health(service),
                 hosts(service),
                 names(service),
-                FileTargets.secrets(service, project),
-                FileTargets.configs(service, project),
+                Stream.concat(FileTargets.secrets(service, project).stream(), binds.secrets())
+                        .toList(),
+                Stream.concat(FileTargets.configs(service, project).stream(), binds.configs())
+                        .toList(),
                 service.text("isolation").orElse(""),
                 service.pairs("sysctls"),
                 Privileges.added(service),

@@ -1,7 +1,6 @@
 package io.panal.compose.stack;
 
 import io.panal.core.model.ContainerSpec.Mount;
-import io.panal.core.model.ContainerSpec.Mount.BindOptions;
 import io.panal.core.model.ContainerSpec.Mount.LogDriverLike;
 import io.panal.core.model.ContainerSpec.Mount.VolumeOptions;
 import java.util.ArrayList;
@@ -16,16 +15,16 @@ final class TaskMounts {
 
     private TaskMounts() {}
 
-    static List<Mount> plan(ProjectPart service, Project project) {
+    static List<Mount> plan(ProjectPart service, Project project, BindMounts binds) {
         List<Mount> planned = new ArrayList<>();
         for (ProjectPart part : service.parts("volumes")) {
-            mount(part, project).ifPresent(planned::add);
+            mount(part, project, binds).ifPresent(planned::add);
         }
         planned.addAll(MemoryMounts.plan(service));
         return planned;
     }
 
-    private static Optional<Mount> mount(ProjectPart part, Project project) {
+    private static Optional<Mount> mount(ProjectPart part, Project project, BindMounts binds) {
         String type = part.text("type").orElse("volume");
         for (String other : List.of("bind", "volume", "tmpfs")) {
             if (!other.equals(type) && part.has(other)) {
@@ -33,7 +32,7 @@ final class TaskMounts {
             }
         }
         return switch (type) {
-            case "bind" -> Optional.of(bind(part));
+            case "bind" -> binds.plan(part);
             case "volume" -> volume(part, project.volumes());
             case "tmpfs" -> Optional.of(MemoryMounts.ofVolume(part));
             case String other -> {
@@ -41,29 +40,6 @@ final class TaskMounts {
                 yield Optional.empty();
             }
         };
-    }
-
-    private static Mount bind(ProjectPart part) {
-        return new Mount(
-                "bind",
-                part.text("source").orElse(""),
-                part.text("target").orElse(""),
-                part.says("read_only"),
-                "",
-                part.has("bind") ? Optional.of(bindOptions(part.part("bind"))) : Optional.empty(),
-                Optional.empty(),
-                Optional.empty(),
-                Optional.empty());
-    }
-
-    private static BindOptions bindOptions(ProjectPart bind) {
-        String below = bind.text("recursive").orElse("enabled");
-        return new BindOptions(
-                bind.text("propagation").orElse(""),
-                below.equals("disabled"),
-                bind.says("create_host_path"),
-                below.equals("writable"),
-                below.equals("readonly"));
     }
 
     private static Optional<Mount> volume(ProjectPart part, ProjectObjects volumes) {

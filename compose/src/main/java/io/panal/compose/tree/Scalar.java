@@ -3,7 +3,13 @@ package io.panal.compose.tree;
 /// A single value.
 ///
 /// @param text exactly as it was typed, so that `1.10` and `08001` do not change; empty for null
-public record Scalar(Place place, String text, Form form) implements Tree {
+/// @param relative the path as it was typed, such as `./site` or `~/site`, if the text is an absolute path made from
+///     it; otherwise empty
+public record Scalar(Place place, String text, Form form, String relative) implements Tree {
+    public Scalar(Place place, String text, Form form) {
+        this(place, text, form, "");
+    }
+
     /// Distinguishes `null` from `"null"`, and `80` from `"80"`.
     public enum Form {
         /// Without quotes: a number, a boolean or a text.

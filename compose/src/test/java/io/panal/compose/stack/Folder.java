@@ -15,7 +15,8 @@ import java.util.TreeMap;
 /// Plans stacks from a folder, which has the path `/project` in plans.
 ///
 /// @param changed texts that replace those of files, by name
-record Folder(Path path, Map<String, String> changed, Map<String, String> environment) implements FileSource {
+record Folder(Path path, Map<String, String> changed, Map<String, String> environment)
+        implements FileSource, ClientHost {
     private static final String CALLED = "/project";
 
     /// The file gives the name of the stack.
@@ -32,8 +33,23 @@ record Folder(Path path, Map<String, String> changed, Map<String, String> enviro
     private Planning plan(Request request) {
         return switch (Projects.read(request, this)) {
             case ReadResult.Refused refused -> new Planning.Refused(refused.problems());
-            case ReadResult.Read read -> Stacks.plan(read.project(), this, read.environment());
+            case ReadResult.Read read -> Stacks.plan(read.project(), this, this, read.environment());
         };
+    }
+
+    @Override
+    public boolean exists(String asked) {
+        return true;
+    }
+
+    @Override
+    public Files files(String asked, int atMostBytes) {
+        return new Files.Unfit("it is not read");
+    }
+
+    @Override
+    public Sharing sharing(String asked) {
+        return new Sharing.NotAsked();
     }
 
     @Override

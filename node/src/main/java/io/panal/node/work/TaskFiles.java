@@ -3,6 +3,7 @@ package io.panal.node.work;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.MountPlan;
 import io.panal.core.agent.Assignment;
+import io.panal.core.codec.PackedFiles;
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.ContainerSpec.FileTarget;
 import io.panal.core.model.Id;
@@ -54,14 +55,21 @@ record TaskFiles(Path directory) {
         Path own = Files.createDirectories(directory.resolve(order.task().value()));
         Files.setPosixFilePermissions(own, PosixFilePermissions.fromString("rwx--x--x"));
         Path path = own.resolve("%d-%s".formatted(mounts.size(), id));
-        Files.deleteIfExists(path);
+        FileTrees.delete(path);
+        byte[] bytes = Base64.getDecoder().decode(content.get());
+        Optional<PackedFiles> packed = PackedFiles.of(bytes);
+        Path source = packed.isPresent() ? PackedTrees.unpack(packed.get(), path) : write(bytes, target, path);
+        String place = target.name().startsWith("/") ? target.name() : parent + target.name();
+        mounts.add(new MountPlan.Bind(source.toString(), place, true, ""));
+    }
+
+    private static Path write(byte[] content, FileTarget target, Path path) throws IOException {
         Files.createFile(path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
-        Files.write(path, Base64.getDecoder().decode(content.get()));
+        Files.write(path, content);
         Files.setAttribute(path, "unix:uid", owner(target.uid()));
         Files.setAttribute(path, "unix:gid", owner(target.gid()));
         Files.setAttribute(path, "unix:mode", target.mode() & PERMISSIONS);
-        String place = target.name().startsWith("/") ? target.name() : parent + target.name();
-        mounts.add(new MountPlan.Bind(path.toString(), place, true, ""));
+        return path;
     }
 
     private static int owner(String text) throws ContainersException {

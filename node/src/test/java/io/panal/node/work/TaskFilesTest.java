@@ -7,6 +7,9 @@ import io.panal.containers.plan.MountPlan;
 import io.panal.core.agent.Assignment;
 import io.panal.core.agent.TaskRequests;
 import io.panal.core.codec.Codec;
+import io.panal.core.codec.PackedFiles;
+import io.panal.core.codec.PackedFiles.Entry;
+import io.panal.core.codec.PackedFiles.Kind;
 import io.panal.core.model.Id;
 import io.panal.core.model.TaskSpec;
 import io.panal.core.model.TaskState;
@@ -29,6 +32,10 @@ class TaskFilesTest {
     }
 
     private List<MountPlan> written(String containerSpec) throws IOException {
+        return written(containerSpec, "word".getBytes(StandardCharsets.UTF_8));
+    }
+
+    private List<MountPlan> written(String containerSpec, byte[] content) throws IOException {
         String spec = "{\"ContainerSpec\":%s}".formatted(containerSpec);
         Assignment order = new Assignment(
                 new Id<>("t1"),
@@ -40,7 +47,7 @@ class TaskFilesTest {
                 List.of(),
                 false,
                 false,
-                Map.of("x1", Base64.getEncoder().encodeToString("word".getBytes(StandardCharsets.UTF_8))),
+                Map.of("x1", Base64.getEncoder().encodeToString(content)),
                 "");
         return files.write(order, TaskRequests.container(order));
     }
@@ -79,6 +86,32 @@ class TaskFilesTest {
                         "/run/secrets/other 1000:1001 400 word",
                         "/etc/c 7:0 755 word",
                         "/c 0:0 444 word");
+    }
+
+    @Test
+    void packedFilesKeepTheirModesAndOwnersAndNoLinkIsFollowed(@TempDir Path outside) throws IOException {
+        Path marker = Files.writeString(outside.resolve("marker"), "untouched");
+        var user = new PackedFiles.Owner(1000, 1001);
+        byte[] packed = new PackedFiles(List.of(
+                        new Entry("", Kind.DIRECTORY, 0750, user, new byte[0]),
+                        new Entry("d", Kind.DIRECTORY, 0500, user, new byte[0]),
+                        new Entry("d/key", Kind.FILE, 0400, user, "word".getBytes(StandardCharsets.UTF_8)),
+                        new Entry(
+                                "out", Kind.LINK, 0777, user, marker.toString().getBytes(StandardCharsets.UTF_8))))
+                .packed();
+
+        var mount = (MountPlan.Bind) written("{\"Configs\": [{\"ConfigID\": \"x1\", \"ConfigName\": \"c\"}]}", packed)
+                .getFirst();
+
+        Path top = Path.of(mount.source());
+        assertThat(described(new MountPlan.Bind(top + "/d/key", "key", true, "")))
+                .isEqualTo("key 1000:1001 400 word");
+        assertThat(Files.getAttribute(top, "unix:mode")).isEqualTo(040750);
+        assertThat(Files.readSymbolicLink(top.resolve("out"))).isEqualTo(marker);
+        assertThat(Files.getAttribute(marker, "unix:uid")).isEqualTo(0);
+        files.remove(new Id<>("t1"));
+        assertThat(top).doesNotExist();
+        assertThat(marker).hasContent("untouched");
     }
 
     @Test

@@ -140,6 +140,73 @@ class StackIT {
     }
 
     @Test
+    void filesBesideTheComposeFileReachAnotherNodeInEachVersion() throws IOException {
+        Path site = Files.createDirectories(directory.resolve("site/deep/empty"))
+                .getParent()
+                .getParent();
+        Files.writeString(site.resolve("deep/página"), "first");
+        Files.createSymbolicLink(site.resolve("link"), Path.of("deep/página"));
+        Files.createFile(directory.resolve("nothing"));
+        Path start = Files.writeString(directory.resolve("start"), "#!/bin/sh\nexec sleep 100000\n");
+        Files.setAttribute(start, "unix:mode", 0750);
+        String file = Files.writeString(directory.resolve("compose.yaml"), """
+                services:
+                  web:
+                    image: %s
+                    command: /start
+                    stop_grace_period: 0s
+                    volumes: [./site:/www:ro, ./start:/start:ro, ./nothing:/nothing:ro]
+                    tmpfs: [/www/deep/empty]
+                    deploy: {placement: {constraints: [node.role == worker]}, update_config: {monitor: 1ms}}
+                """.formatted(cluster.image("busybox")))
+                .toString();
+
+        stack("deploy", file).must();
+        assertThat(inWeb("cat /www/link /nothing; stat -c ' %a' /start; touch /www/new 2>&1; touch /www/deep/empty/x"))
+                .isEqualTo("first 750\ntouch: /www/new: Read-only file system");
+
+        Files.writeString(site.resolve("deep/página"), "second");
+        stack("deploy", file).must();
+        assertThat(inWeb("cat /www/link")).isEqualTo("second");
+
+        cluster.docker("service", "rollback", "-d", "shop_web").must();
+        Eventually.asserted(() -> assertThat(inWeb("cat /www/link")).isEqualTo("first"));
+    }
+
+    private String inWeb(String script) {
+        return cluster.docker("exec", "shop_web.1", "sh", "-c", script).said().strip();
+    }
+
+    @Test
+    void aWritableDirectoryPinsItsServiceToTheNodeThatHasIt() throws IOException {
+        String text = """
+                services:
+                  web:
+                    image: %s
+                    command: sh -c 'echo row >> /data/rows; exec sleep 100000'
+                    stop_grace_period: 0s
+                    volumes: [./data:/data]
+                    deploy: {replicas: 2, update_config: {monitor: 1ms}}
+                """.formatted(cluster.image("busybox"));
+        Ran outside = stack(
+                "deploy",
+                Files.writeString(directory.resolve("compose.yaml"), text).toString());
+        assertThat(outside.status()).isEqualTo(1);
+        assertThat(outside.err()).contains("compose.yaml:6:", "does not see this host's files", "named volume");
+
+        String deploy =
+                "mkdir -p /root/shop && cd /root/shop && panal stack deploy -f - shop <<'END'\n%sEND".formatted(text);
+        Ran inside = place.inside("manager-2", deploy);
+        assertThat(inside.must()).endsWith("Stack shop runs: 1 service, 2 tasks.");
+        assertThat(inside.err()).contains("shop_web runs only on node manager-2", "starts empty");
+        assertThat(place.inside("manager-2", "cat /root/shop/data/rows").must()).isEqualTo("row\nrow");
+
+        Ran elsewhere = place.inside("manager-3", deploy);
+        assertThat(elsewhere.status()).isEqualTo(1);
+        assertThat(elsewhere.err()).contains("has its data in /root/shop/data on another node");
+    }
+
+    @Test
     void whatDoesNotRunIsExplained() throws IOException {
         Path file = directory.resolve("large.yaml");
         Files.writeString(file, """

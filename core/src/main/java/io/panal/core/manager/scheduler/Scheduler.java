@@ -110,11 +110,20 @@ public final class Scheduler {
         NavigableMap<Id<Node>, Integer> failures = new TreeMap<>();
         for (Task task : turn.view().failuresOf(revision)) {
             if (turn.dated(task.status().timestamp()).isAfter(recent)) {
-                task.nodeId().ifPresent(node -> failures.merge(node, 1, Integer::sum));
+                // A node that lacks the source of a bind mount would reject the next task too.
+                int weight = isRejectedWithBind(task) ? turn.limits().failuresTolerated() : 1;
+                task.nodeId().ifPresent(node -> failures.merge(node, weight, Integer::sum));
             }
         }
         failures.values().removeIf(count -> count < turn.limits().failuresTolerated());
         return failures;
+    }
+
+    private boolean isRejectedWithBind(Task task) {
+        return task.status().state() == TaskState.REJECTED
+                && turn.view().revisionOf(task).spec().containerSpec().stream()
+                        .flatMap(container -> container.mounts().stream())
+                        .anyMatch(mount -> mount.type().equals("bind"));
     }
 
     /// A task of a global service is bound to its node, and only waits for room there.

@@ -242,6 +242,24 @@ class SchedulerTest {
     }
 
     @Test
+    void aNodeThatRejectedATaskWithABindMountOnceIsTriedLast() {
+        node("a", "1");
+        node("b", "1");
+        TaskSpec spec = Codec.JSON.read("""
+                {"ContainerSpec": {"Image": "web:1", "Mounts": [{"Type": "bind", "Source": "/a", "Target": "/a"}]}}
+                """.getBytes(StandardCharsets.UTF_8), TaskSpec.class);
+        state.add(new Change.Put(new Revision(new Id<>("web"), Meta.UNSTAMPED, new Id<>("web"), spec, List.of(), "")));
+        running("web", 9, "b");
+        state.add(new Change.Put(task("web", 10)
+                .assignedTo(new Id<>("a"), NOW)
+                .wanted(TaskState.SHUTDOWN)
+                .seen(TaskStatus.of(NOW, TaskState.REJECTED, "preparing"))));
+        state.add(new Change.Put(task("web", 1)));
+
+        assertThat(scheduled().tasks().require(new Id<>("web0001")).nodeId()).contains(new Id<>("b"));
+    }
+
+    @Test
     void withoutNodesThereIsNoSuitableNode() {
         service("web", "");
         waiting("web", 1);

@@ -4,6 +4,8 @@ import io.panal.http.ApiVersion;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
+import io.panal.images.archive.FileNames;
+import io.panal.kernel.disk.PathIdentity;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.host.HostFacts;
 import io.panal.node.swarm.Swarm;
@@ -15,7 +17,8 @@ import java.util.TreeMap;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
-/// `/_ping` and `/version`; and the answers for plugins, search and checkpoints, which Panal does not have.
+/// `/_ping`, `/version` and `/panal/path`, which tell a client whom it talks to; and the answers for plugins, search
+/// and checkpoints, which Panal does not have.
 public final class VersionCalls {
     /// The Docker release with the API version that we serve. Clients compare it with the release that they need:
     /// Testcontainers asks for 1.6, and our own version, which is among the components, is lower.
@@ -33,6 +36,7 @@ public final class VersionCalls {
         router.on("GET", "/_ping", this::ping)
                 .on("HEAD", "/_ping", this::ping)
                 .on("GET", "/version", this::version)
+                .on("GET", "/panal/path", VersionCalls::identify)
                 .on("GET", "/plugins", call -> JsonBodies.json(call, 200, List.of()))
                 .on("GET", "/plugins/{name...}/json", VersionCalls::noPlugin)
                 .on("DELETE", "/plugins/{name...}", VersionCalls::noPlugin)
@@ -46,6 +50,15 @@ public final class VersionCalls {
                 .on("GET", "/containers/{name}/checkpoints", VersionCalls::refuseCheckpoints)
                 .on("POST", "/containers/{name}/checkpoints", VersionCalls::refuseCheckpoints)
                 .on("DELETE", "/containers/{name}/checkpoints/{checkpoint}", VersionCalls::refuseCheckpoints);
+    }
+
+    /// Lets a client find out whether a path is the same file for it and for this daemon.
+    private static void identify(Call call) throws IOException {
+        String path = call.query().text("path");
+        if (!path.startsWith("/") || path.indexOf(0) >= 0) {
+            throw new HttpRefusal(400, "path must be an absolute path");
+        }
+        JsonBodies.json(call, 200, JsonBodies.object().put("Identity", PathIdentity.of(FileNames.path(path))));
     }
 
     private static void refusePlugins(Call call) throws IOException {

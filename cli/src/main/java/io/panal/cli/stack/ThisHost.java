@@ -1,0 +1,156 @@
+package io.panal.cli.stack;
+
+import io.panal.cli.client.EngineClient;
+import io.panal.cli.client.RefusedException;
+import io.panal.cli.client.RequestPath;
+import io.panal.cli.json.Json;
+import io.panal.cli.json.JsonObject;
+import io.panal.compose.stack.ClientHost;
+import io.panal.core.codec.Codec;
+import io.panal.core.codec.PackedFiles;
+import io.panal.core.codec.PackedFiles.Entry;
+import io.panal.core.codec.PackedFiles.Kind;
+import io.panal.core.model.Node;
+import io.panal.core.text.Sizes;
+import io.panal.kernel.disk.PathIdentity;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.InvalidPathException;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The files beside a compose file, and whether the daemon has the same ones.
+///
+/// @param engine empty for a command that needs no swarm
+record ThisHost(Optional<EngineClient> engine) implements ClientHost {
+    @Override
+    public boolean exists(String path) {
+        // What the user may not look at can exist, and reading it gives the better message.
+        return !java.nio.file.Files.notExists(Path.of(path));
+    }
+
+    @Override
+    public Files files(String path, int atMostBytes) {
+        var reading = new Reading(atMostBytes);
+        try {
+            reading.add(Path.of(path).toRealPath(), "");
+            return new Files.Whole(new PackedFiles(reading.entries));
+        } catch (AccessDeniedException denied) {
+            return new Files.Unfit("you may not read " + denied.getFile());
+        } catch (IOException | InvalidPathException failed) {
+            return new Files.Unfit(String.valueOf(failed.getMessage()));
+        }
+    }
+
+    /// Reads a tree in the order of its names, and stops as soon as it is too large.
+    private static final class Reading {
+        private final List<Entry> entries = new ArrayList<>();
+        private final int atMostBytes;
+        private int bytes;
+
+        Reading(int atMostBytes) {
+            this.atMostBytes = atMostBytes;
+        }
+
+        void add(Path file, String path) throws IOException {
+            Map<String, Object> facts =
+                    java.nio.file.Files.readAttributes(file, "unix:mode,uid,gid", LinkOption.NOFOLLOW_LINKS);
+            int mode = (int) facts.getOrDefault("mode", 0);
+            Kind kind = switch (mode & 0170000) {
+                case 0040000 -> Kind.DIRECTORY;
+                case 0100000 -> Kind.FILE;
+                case 0120000 -> Kind.LINK;
+                default -> throw new IOException(file + " is a socket, a pipe or a device");
+            };
+            var owner = new PackedFiles.Owner((int) facts.getOrDefault("uid", 0), (int) facts.getOrDefault("gid", 0));
+            byte[] content = content(file, kind);
+            entries.add(new Entry(path, kind, kind == Kind.LINK ? 0777 : mode & 0777, owner, content));
+            bytes += content.length;
+            if (bytes > atMostBytes) {
+                throw new IOException("it is larger than " + Sizes.binary(atMostBytes));
+            }
+            if (entries.size() > PackedFiles.MOST_ENTRIES) {
+                throw new IOException("it has more than %d files".formatted(PackedFiles.MOST_ENTRIES));
+            }
+            for (Path child : kind == Kind.DIRECTORY ? children(file) : List.<Path>of()) {
+                add(child, (path.isEmpty() ? "" : path + "/") + text(child.getFileName()));
+            }
+        }
+
+        private byte[] content(Path file, Kind kind) throws IOException {
+            return switch (kind) {
+                case DIRECTORY -> new byte[0];
+                case LINK -> text(java.nio.file.Files.readSymbolicLink(file)).getBytes(StandardCharsets.UTF_8);
+                case FILE -> {
+                    try (InputStream in = java.nio.file.Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
+                        yield in.readNBytes(atMostBytes - bytes + 1);
+                    }
+                }
+            };
+        }
+
+        private static List<Path> children(Path directory) throws IOException {
+            try (Stream<Path> children = java.nio.file.Files.list(directory)) {
+                return children.limit(PackedFiles.MOST_ENTRIES).sorted().toList();
+            }
+        }
+
+        /// Java replaces the bytes that it cannot decode, and the file would arrive under another name.
+        private static String text(Path name) throws IOException {
+            if (name.toString().contains("\uFFFD")) {
+                throw new IOException("the name %s is not in the encoding of your locale".formatted(name));
+            }
+            return name.toString();
+        }
+    }
+
+    @Override
+    public Sharing sharing(String path) {
+        if (engine.isEmpty()) {
+            return new Sharing.NotAsked();
+        }
+        try {
+            return isShared(engine.get(), path)
+                    ? nodes(engine.get())
+                    : new Sharing.None("the daemon does not see this host's files");
+        } catch (IOException failed) {
+            return new Sharing.None(
+                    "the daemon did not say whether it has the path (%s)".formatted(failed.getMessage()));
+        }
+    }
+
+    private static boolean isShared(EngineClient engine, String path) throws IOException {
+        try {
+            String identity = engine.get(
+                            RequestPath.of("/panal/path").with("path", path).toString())
+                    .text("Identity");
+            return System.getProperty("os.name", "").equals("Linux") && identity.equals(PathIdentity.of(Path.of(path)));
+        } catch (RefusedException refused) {
+            if (refused.isNotFound()) {
+                return false;
+            }
+            throw refused;
+        }
+    }
+
+    private static Sharing nodes(EngineClient engine) throws IOException {
+        String own = engine.get("/info").text("Swarm.NodeID");
+        List<Node> nodes = new ArrayList<>();
+        for (JsonObject node : engine.list("/nodes")) {
+            nodes.add(Codec.JSON.read(Json.plain(node.map()).getBytes(StandardCharsets.UTF_8), Node.class));
+        }
+        Node node = nodes.stream()
+                .filter(each -> each.id().value().equals(own))
+                .findFirst()
+                .orElseThrow(() -> new IOException("it is not a node of the swarm"));
+        nodes.remove(node);
+        return new Sharing.With(node, nodes);
+    }
+}

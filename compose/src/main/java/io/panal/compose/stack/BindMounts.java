@@ -1,0 +1,246 @@
+package io.panal.compose.stack;
+
+import io.panal.compose.stack.ClientHost.Files;
+import io.panal.compose.stack.ClientHost.Sharing;
+import io.panal.compose.stack.CopiedFiles.Copy;
+import io.panal.core.codec.PackedFiles;
+import io.panal.core.manager.scheduler.Constraint;
+import io.panal.core.model.ContainerSpec.ConfigReference;
+import io.panal.core.model.ContainerSpec.Mount;
+import io.panal.core.model.ContainerSpec.Mount.BindOptions;
+import io.panal.core.model.ContainerSpec.SecretReference;
+import io.panal.core.model.Node;
+import io.panal.core.text.Sizes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// The bind mounts of one service, of which none becomes an empty directory in silence.
+///
+/// An absolute source is a path of whichever node runs the task. A relative one is a path of the client's host: its
+/// files are copied to the nodes, or the service is pinned to the node that has them, or the mount is refused.
+final class BindMounts {
+    /// Paths that describe a node, so that each task is meant to get those of its own.
+    private static final List<String> OF_THE_SYSTEM = List.of(
+            "/proc /sys /dev /run /lib /boot /var/run /var/log /var/lib/docker /etc/localtime /etc/timezone /etc/machine-id"
+                    .split(" ", -1));
+
+    private final String name;
+    private final ProjectPart service;
+    private final Project project;
+    private final List<Copy> copies = new ArrayList<>();
+    private Optional<StackPlan.Pin> pin = Optional.empty();
+
+    /// @param name the service's full name
+    BindMounts(String name, ProjectPart service, Project project) {
+        this.name = name;
+        this.service = service;
+        this.project = project;
+    }
+
+    /// @return empty if a copy takes the place of the mount
+    Optional<Mount> plan(ProjectPart mount) {
+        if (mount.relativePath("source").isEmpty()) {
+            return Optional.of(ofEachNode(mount));
+        }
+        if (project.client().exists(source(mount))
+                || (creates(mount) && writer(mount).isPresent())) {
+            obstacle(mount).ifPresent(obstacle -> pin(mount, obstacle));
+        } else {
+            mount.refuse("source", "%s does not exist: create it, or correct the path".formatted(source(mount)));
+        }
+        boolean isCopied = copies.stream().anyMatch(copy -> copy.target().name().equals(target(mount)));
+        return isCopied ? Optional.empty() : Optional.of(bind(mount, creates(mount)));
+    }
+
+    private Mount ofEachNode(ProjectPart mount) {
+        String source = source(mount);
+        boolean isMeant =
+                isGlobal() || source.equals("/") || OF_THE_SYSTEM.stream().anyMatch(top -> isInside(source, top));
+        if (isMeant || !creates(mount)) {
+            return bind(mount, creates(mount));
+        }
+        if (writer(mount).isEmpty()) {
+            // Nothing would ever fill the new directory, so a node without the path rejects the task.
+            return bind(mount, false);
+        }
+        if (constraints().stream().noneMatch(BindMounts::namesOneNode)) {
+            mount.remark(
+                    "source",
+                    ("each node has its own %s, and a node without it starts the task with an empty directory: use a"
+                                    + " named volume, or a constraint such as node.hostname==NAME")
+                            .formatted(source));
+        }
+        return bind(mount, true);
+    }
+
+    /// Why files cannot be copied, and what to do if the service cannot be pinned either.
+    private record Obstacle(String why, String advice) {}
+
+    /// Copies the files if that is possible.
+    private Optional<Obstacle> obstacle(ProjectPart mount) {
+        if (!mount.says("read_only")) {
+            return Optional.of(new Obstacle(
+                    "it is mounted without `:ro`",
+                    "add `:ro` if the service only reads it, or use a named volume for data"));
+        }
+        Optional<ProjectPart> writer = writer(mount);
+        if (writer.isPresent()) {
+            return Optional.of(new Obstacle(
+                    writer.get().path() + " can write there", "add `:ro` there too, or use a named volume in both"));
+        }
+        Files found = project.client().files(source(mount), Contents.CONFIG_BYTES);
+        Optional<String> why = switch (found) {
+            case Files.Unfit(String unfit) -> Optional.of(unfit);
+            case Files.Whole(PackedFiles files) -> copy(mount, files);
+        };
+        return why.map(text -> new Obstacle(text, "mount less, or put the files into the image or a named volume"));
+    }
+
+    /// @return why not
+    private Optional<String> copy(ProjectPart mount, PackedFiles files) {
+        boolean isSecret = CopiedFiles.arePrivate(files);
+        int limit = isSecret ? Contents.SECRET_BYTES : Contents.CONFIG_BYTES;
+        if (CopiedFiles.content(files).length >= limit) {
+            return Optional.of(
+                    "it %sis larger than %s".formatted(isSecret ? "has private files and " : "", Sizes.binary(limit)));
+        }
+        if (files.top().kind() == PackedFiles.Kind.DIRECTORY && files.entries().size() == 1) {
+            mount.remark(
+                    "source", "%s is empty, and tasks see new files only after a deployment".formatted(typed(mount)));
+        }
+        copies.add(project.copies().add(name, mount, files, project));
+        return Optional.empty();
+    }
+
+    /// A writable mount of the same path, or of one above or below it, in any service. `/` and the like do not
+    /// count.
+    private Optional<ProjectPart> writer(ProjectPart mount) {
+        String own = source(mount);
+        return Stream.of("services", "jobs")
+                .flatMap(kind -> project.root().named(kind).values().stream())
+                .flatMap(other -> other.parts("volumes").stream())
+                .filter(other -> other.text("type").orElse("").equals("bind") && !other.says("read_only"))
+                .filter(other -> isInside(source(other), own)
+                        || (isInside(own, source(other)) && !OF_THE_SYSTEM.contains(source(other))))
+                .findFirst();
+    }
+
+    private void pin(ProjectPart mount, Obstacle obstacle) {
+        String stays = "%s cannot be copied to the nodes, because %s".formatted(typed(mount), obstacle.why());
+        String otherwise = "%s; for a path that the nodes have, write an absolute one".formatted(obstacle.advice());
+        switch (project.client().sharing(source(mount))) {
+            case Sharing.NotAsked _ ->
+                mount.remark("source", stays + ": the stack can be deployed only on a node that has this path");
+            case Sharing.None(String why) -> mount.refuse("source", "%s, and %s: %s".formatted(stays, why, otherwise));
+            case Sharing.With with -> {
+                String node = with.node().hostname();
+                conflict(with)
+                        .ifPresent(why -> mount.refuse(
+                                "source",
+                                "%s, and only node %s has it, but %s: %s".formatted(stays, node, why, otherwise)));
+                String empty = project.client().exists(source(mount)) ? "" : "; it is new and starts empty";
+                mount.remark("source", "%s runs only on node %s: %s%s".formatted(name, node, stays, empty));
+                boolean hasData = writer(mount).isPresent();
+                if (pin.isEmpty() || hasData) {
+                    pin = Optional.of(new StackPlan.Pin(
+                            name,
+                            "node.id==" + with.node().id().value(),
+                            hasData ? Optional.of(target(mount)) : Optional.empty(),
+                            mount.place("source")));
+                }
+            }
+        }
+    }
+
+    /// What the file says against running all tasks on that node.
+    private Optional<String> conflict(Sharing.With with) {
+        ProjectPart deploy = service.part("deploy");
+        List<Constraint> constraints = constraints();
+        long most = deploy.part("placement").number("max_replicas_per_node").orElse(0L);
+        long replicas =
+                deploy.number("replicas").or(() -> service.number("scale")).orElse(1L);
+        if (!Constraint.allMatch(constraints, with.node())) {
+            return Optional.of("the service's constraints exclude that node");
+        }
+        if (most > 0 && replicas > most) {
+            return Optional.of("`max_replicas_per_node` allows only %d of %d tasks there".formatted(most, replicas));
+        }
+        return with.others().stream()
+                .filter(other -> isGlobal() && Constraint.allMatch(constraints, other))
+                .map(Node::hostname)
+                .findFirst()
+                .map(other -> "the service is global and also runs on " + other);
+    }
+
+    private List<Constraint> constraints() {
+        return DeploySection.constraints(service.part("deploy").part("placement"));
+    }
+
+    private static boolean namesOneNode(Constraint constraint) {
+        return constraint.equal() && List.of("node.id", "node.hostname").contains(constraint.key());
+    }
+
+    private boolean isGlobal() {
+        return service.part("deploy").text("mode").orElse("").startsWith("global");
+    }
+
+    private static boolean isInside(String path, String top) {
+        return path.equals(top) || path.startsWith(top + "/");
+    }
+
+    private static String source(ProjectPart mount) {
+        return mount.text("source").orElse("");
+    }
+
+    private static String typed(ProjectPart mount) {
+        return mount.relativePath("source").orElse("");
+    }
+
+    private static String target(ProjectPart mount) {
+        return mount.text("target").orElse("");
+    }
+
+    private static boolean creates(ProjectPart mount) {
+        return mount.part("bind").says("create_host_path");
+    }
+
+    private static Mount bind(ProjectPart mount, boolean creates) {
+        ProjectPart bind = mount.part("bind");
+        String below = bind.text("recursive").orElse("enabled");
+        var options = new BindOptions(
+                bind.text("propagation").orElse(""),
+                below.equals("disabled"),
+                creates,
+                below.equals("writable"),
+                below.equals("readonly"));
+        return new Mount(
+                "bind",
+                source(mount),
+                target(mount),
+                mount.says("read_only"),
+                "",
+                Optional.of(options).filter(_ -> mount.has("bind")),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty());
+    }
+
+    /// This and the following methods answer for the mounts that were planned so far.
+    Optional<StackPlan.Pin> pin() {
+        return pin;
+    }
+
+    Stream<ConfigReference> configs() {
+        return copies.stream()
+                .filter(copy -> !copy.isSecret())
+                .map(copy -> new ConfigReference(Optional.of(copy.target()), "", copy.name()));
+    }
+
+    Stream<SecretReference> secrets() {
+        return copies.stream()
+                .filter(Copy::isSecret)
+                .map(copy -> new SecretReference(Optional.of(copy.target()), "", copy.name()));
+    }
+}

@@ -1,0 +1,91 @@
+package io.panal.compose.stack;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.compose.reading.Projects;
+import io.panal.compose.reading.ReadResult;
+import io.panal.compose.reading.Request;
+import io.panal.core.codec.Codec;
+import io.panal.core.codec.PackedFiles;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// What becomes of a bind mount, on a client that is the manager `m` and on one that is no node.
+class BindMountsTest {
+    /// The name of a path says what is there.
+    private record Host(boolean isNode) implements ClientHost {
+        @Override
+        public boolean exists(String path) {
+            return !path.endsWith("new");
+        }
+
+        @Override
+        public Files files(String path, int atMostBytes) {
+            var file = new PackedFiles.Entry(
+                    "",
+                    PackedFiles.Kind.FILE,
+                    path.contains("key") ? 0600 : 0644,
+                    new PackedFiles.Owner(7, 8),
+                    new byte[path.contains("large") ? 600_000 : 1]);
+            return new Files.Whole(new PackedFiles(List.of(file)));
+        }
+
+        @Override
+        public Sharing sharing(String path) {
+            return isNode
+                    ? new Sharing.With(
+                            Node.admitted(new Id<>("m"), Node.Role.MANAGER, ""),
+                            List.of(Node.admitted(new Id<>("w"), Node.Role.WORKER, "")))
+                    : new Sharing.None("it is far");
+        }
+    }
+
+    private static String planned(boolean isNode, String volume, String more) {
+        String yaml = "services: {a: {image: x, volumes: [%s], %s}, b: {image: x, volumes: ['%s:/b']}}"
+                .formatted(volume, more, volume.contains("shared") ? "./shared/in" : "/run/b");
+        var folder = new Folder(Path.of("nowhere"), Map.of("compose.yaml", yaml), Map.of());
+        var request = new Request("/project", List.of(), List.of(), List.of(), Optional.of("s"), new TreeMap<>());
+        var read = (ReadResult.Read) Projects.read(request, folder);
+        return switch (Stacks.plan(read.project(), folder, new Host(isNode), Map.of())) {
+            case Planning.Refused refused -> "refused " + refused.problems();
+            case Planning.Planned planned ->
+                planned.remarks()
+                        + new String(Codec.JSON.write(planned.plan().services().getFirst()), StandardCharsets.UTF_8);
+        };
+    }
+
+    @ParameterizedTest(name = "{1} {2}")
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            false | ./conf:/c:ro       | ``                     | "Configs":[{"File":{"Name":"/c","UID":"0","GID":"0","Mode":420} | Mounts
+            false | ~/key:/c:ro        | ``                     | "Secrets":[{"File":{"Name":"/c","UID":"7","GID":"8","Mode":384} | Configs
+            false | ./a:/x/y:ro, ./b:/x_y:ro | ``               | "ConfigName":"s_a_x_y-                 | Mounts
+            true  | ./large:/c:ro      | ``                     | "Configs"                              | node.id
+            true  | ./large-key:/c:ro  | ``                     | has private files and is larger than 500KiB | refused
+            true  | ./new:/c:ro        | ``                     | /project/new does not exist            | node.id
+            true  | ./new:/c           | ``                     | it is new and starts empty             | refused
+            true  | {type: bind, source: ./new, target: /c} | `` | /project/new does not exist           | node.id
+            true  | ./shared:/c:ro     | ``                     | services.b.volumes[0] can write there  | Configs
+            false | ./data:/c          | ``                     | , and it is far: add               | node.id
+            true  | ./data:/c          | deploy: {replicas: 3, placement: {constraints: [node.role==manager]}} | ["node.role==manager","node.id==m"] | empty
+            true  | ./data:/c          | deploy: {placement: {constraints: [node.role==worker]}}      | constraints exclude that node | node.id
+            true  | ./data:/c          | deploy: {replicas: 2, placement: {max_replicas_per_node: 1}} | allows only 1 of 2 tasks      | node.id
+            true  | ./data:/c          | deploy: {mode: global} | is global and also runs on             | node.id
+            true  | ./data:/c          | deploy: {mode: global, placement: {constraints: [node.role==manager]}} | node.id==m | refused
+            true  | /project/conf:/c:ro | ``                    | "Source":"/project/conf"               | CreateMountpoint
+            true  | /srv/data:/c       | ``                     | each node has its own /srv/data        | node.id
+            true  | /srv/data:/c       | deploy: {placement: {constraints: [node.hostname==w]}} | CreateMountpoint | each node
+            false | /srv/data:/c:ro    | deploy: {mode: global} | CreateMountpoint                       | each node
+            false | /var/run/docker.sock:/s, /etc/timezone:/t:ro | `` | "ReadOnly":true,"BindOptions":{"CreateMountpoint":true} | each node
+            """)
+    void isCopiedPinnedOrRefused(boolean isNode, String volume, String more, String said, String notSaid) {
+        assertThat(planned(isNode, volume, more)).contains(said).doesNotContain(notSaid);
+    }
+}

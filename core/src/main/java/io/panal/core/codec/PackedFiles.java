@@ -1,0 +1,146 @@
+package io.panal.core.codec;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// A directory or a file as the content of one config or secret. A task gets the files instead of the bytes.
+///
+/// The form has no times and no compression, so that the same files give the same bytes on every host. No path
+/// leads out of the tree or through a link.
+///
+/// @param entries first the top, whose path is empty; each other one comes after its directory
+public record PackedFiles(List<Entry> entries) {
+    /// Each file takes a page of a node's memory, however small it is.
+    public static final int MOST_ENTRIES = 2000;
+
+    private static final byte[] BEGINNING = "\0panal files 1\n".getBytes(UTF_8);
+    private static final int PERMISSIONS = 0777;
+
+    public enum Kind {
+        DIRECTORY,
+        FILE,
+        LINK
+    }
+
+    public record Owner(int user, int group) {
+        public static final Owner ROOT = new Owner(0, 0);
+    }
+
+    /// @param path below the top, such as `css/site.css`
+    /// @param content of a file, or the target of a link; must not be changed
+    @SuppressWarnings("ArrayRecordComponent")
+    public record Entry(String path, Kind kind, int mode, Owner owner, byte[] content) {
+        /// The size of the packed entry.
+        public int bytes() {
+            return 1 + 5 * Integer.BYTES + path.getBytes(UTF_8).length + content.length;
+        }
+
+        public boolean isSameAs(Entry other) {
+            return kind == other.kind
+                    && mode == other.mode
+                    && owner.equals(other.owner)
+                    && Arrays.equals(content, other.content);
+        }
+    }
+
+    /// @throws IllegalArgumentException if the entries are not one tree
+    public PackedFiles {
+        entries = List.copyOf(entries);
+        if (entries.isEmpty() || entries.size() > MOST_ENTRIES) {
+            throw damaged("they have %d entries".formatted(entries.size()));
+        }
+        Map<String, Kind> seen = new TreeMap<>();
+        for (Entry entry : entries) {
+            boolean fits = seen.isEmpty() ? entry.path().isEmpty() && entry.kind() != Kind.LINK : isBelow(entry, seen);
+            if (!fits || (entry.mode() & ~PERMISSIONS) != 0 || seen.put(entry.path(), entry.kind()) != null) {
+                throw damaged("the entry \"%s\" is not allowed".formatted(entry.path()));
+            }
+        }
+    }
+
+    private static boolean isBelow(Entry entry, Map<String, Kind> seen) {
+        int slash = entry.path().lastIndexOf('/');
+        String name = entry.path().substring(slash + 1);
+        return slash != 0
+                && !List.of("", ".", "..").contains(name)
+                && name.indexOf(0) < 0
+                && seen.get(entry.path().substring(0, Math.max(0, slash))) == Kind.DIRECTORY;
+    }
+
+    private static IllegalArgumentException damaged(String why) {
+        return new IllegalArgumentException("the packed files of a config or secret are damaged: " + why);
+    }
+
+    public static boolean isPacked(byte[] content) {
+        return Arrays.equals(content, 0, Math.min(content.length, BEGINNING.length), BEGINNING, 0, BEGINNING.length);
+    }
+
+    /// @return empty for the content of an ordinary config or secret
+    /// @throws IllegalArgumentException if it is damaged
+    public static Optional<PackedFiles> of(byte[] content) {
+        if (!isPacked(content)) {
+            return Optional.empty();
+        }
+        ByteBuffer in = ByteBuffer.wrap(content).position(BEGINNING.length);
+        List<Entry> entries = new ArrayList<>();
+        try {
+            while (in.hasRemaining()) {
+                entries.add(new Entry(
+                        new String(piece(in), UTF_8),
+                        kind(in.get()),
+                        in.getInt(),
+                        new Owner(in.getInt(), in.getInt()),
+                        piece(in)));
+            }
+        } catch (BufferUnderflowException _) {
+            throw damaged("they end too early");
+        }
+        return Optional.of(new PackedFiles(entries));
+    }
+
+    private static Kind kind(byte letter) {
+        return Arrays.stream(Kind.values())
+                .filter(kind -> letter(kind) == letter)
+                .findFirst()
+                .orElseThrow(() -> damaged("an entry has an unknown type"));
+    }
+
+    private static byte letter(Kind kind) {
+        return (byte) kind.name().charAt(0);
+    }
+
+    private static byte[] piece(ByteBuffer in) {
+        int length = in.getInt();
+        if (length < 0 || length > in.remaining()) {
+            throw new BufferUnderflowException();
+        }
+        byte[] piece = new byte[length];
+        in.get(piece);
+        return piece;
+    }
+
+    public byte[] packed() {
+        ByteBuffer out = ByteBuffer.allocate(
+                BEGINNING.length + entries.stream().mapToInt(Entry::bytes).sum());
+        out.put(BEGINNING);
+        for (Entry entry : entries) {
+            byte[] path = entry.path().getBytes(UTF_8);
+            out.putInt(path.length).put(path).put(letter(entry.kind())).putInt(entry.mode());
+            out.putInt(entry.owner().user()).putInt(entry.owner().group());
+            out.putInt(entry.content().length).put(entry.content());
+        }
+        return out.array();
+    }
+
+    public Entry top() {
+        return entries.getFirst();
+    }
+}

@@ -1,0 +1,45 @@
+package io.panal.core.codec;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.panal.core.codec.PackedFiles.Entry;
+import io.panal.core.codec.PackedFiles.Kind;
+import io.panal.core.codec.PackedFiles.Owner;
+import java.util.Arrays;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class PackedFilesTest {
+    private static final Entry TOP = entry("", Kind.DIRECTORY, 0755);
+
+    private static Entry entry(String path, Kind kind, int mode) {
+        return new Entry(path, kind, mode, Owner.ROOT, new byte[0]);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", "..", "../x", "/x", "d/..", "d/../x", "d//x", "link/x", "link", "missing/x", "a\0b"})
+    void noPathLeadsOutOfTheTreeOrThroughALink(String path) {
+        List<Entry> entries = List.of(
+                TOP, entry("d", Kind.DIRECTORY, 0755), entry("link", Kind.LINK, 0777), entry(path, Kind.FILE, 0644));
+
+        assertThatThrownBy(() -> new PackedFiles(entries)).hasMessageContaining("is not allowed");
+    }
+
+    @Test
+    void theTopIsNoLinkAndNoFileSetsItsUser() {
+        assertThatThrownBy(() -> new PackedFiles(List.of(entry("", Kind.LINK, 0777))))
+                .hasMessageContaining("is not allowed");
+        assertThatThrownBy(() -> new PackedFiles(List.of(TOP, entry("x", Kind.FILE, 04755))))
+                .hasMessageContaining("is not allowed");
+    }
+
+    @Test
+    void contentThatIsCutOffIsDamaged() {
+        byte[] whole = new PackedFiles(List.of(TOP)).packed();
+
+        assertThatThrownBy(() -> PackedFiles.of(Arrays.copyOf(whole, whole.length - 1)))
+                .hasMessageContaining("end too early");
+    }
+}

@@ -1,0 +1,52 @@
+package io.panal.node.work;
+
+import io.panal.containers.lifecycle.FileArchive;
+import io.panal.core.codec.PackedFiles;
+import io.panal.images.archive.FileNames;
+import io.panal.images.archive.TarEntry;
+import io.panal.kernel.system.PrivateRoot;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+
+/// Unpacks the files of a config or secret. They are a stranger's, so their directory is the root meanwhile.
+final class PackedTrees {
+    private static final String TOP = "files";
+
+    private PackedTrees() {}
+
+    private record Piece(TarEntry entry, InputStream content) {}
+
+    /// @param directory must not exist
+    /// @return the top of the files, inside the directory
+    static Path unpack(PackedFiles files, Path directory) throws IOException {
+        Instant now = Instant.now();
+        Piece[] pieces = files.entries().stream()
+                .map(entry -> new Piece(header(entry, now), new ByteArrayInputStream(entry.content())))
+                .toArray(Piece[]::new);
+        FileArchive.rehearse();
+        Files.createDirectory(directory);
+        return PrivateRoot.in(directory, List.of(), () -> {
+            for (Piece piece : pieces) {
+                FileArchive.unpack(piece.entry(), piece.content(), Path.of("/"), false);
+            }
+            return directory.resolve(TOP);
+        });
+    }
+
+    private static TarEntry header(PackedFiles.Entry entry, Instant now) {
+        String name = TOP + "/" + entry.path();
+        var owner = new TarEntry.Owner(
+                Integer.toUnsignedLong(entry.owner().user()),
+                Integer.toUnsignedLong(entry.owner().group()));
+        return switch (entry.kind()) {
+            case DIRECTORY -> TarEntry.directory(name, entry.mode(), owner, now);
+            case FILE -> TarEntry.file(name, entry.mode(), owner, now, entry.content().length);
+            case LINK -> TarEntry.symbolicLink(name, owner, now, FileNames.text(entry.content()));
+        };
+    }
+}
