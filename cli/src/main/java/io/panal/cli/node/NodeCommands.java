@@ -11,7 +11,8 @@ import java.util.Optional;
 
 /// The commands behind `node`.
 public final class NodeCommands {
-    private static final List<String> NAMES = List.of("demote", "inspect", "ls", "promote", "ps", "rm", "update");
+    private static final List<String> NAMES =
+            List.of("demote", "inspect", "ls", "promote", "ps", "rebalance", "rm", "update");
 
     private NodeCommands() {}
 
@@ -27,6 +28,7 @@ public final class NodeCommands {
                     case "ls", "list" -> NodeList.command();
                     case "promote" -> NodeRoleChange.promote();
                     case "ps" -> NodePs.command();
+                    case "rebalance" -> NodeRebalance.command();
                     case "rm", "remove" -> NodeRemove.command();
                     case "update" -> NodeUpdate.command();
                     default -> null;

@@ -26,7 +26,8 @@ public final class ClusterApi {
         boolean hosts = path.size() == 2 && path.getFirst().equals("swarm") && HOST_SWARM_CALLS.contains(path.get(1));
         return (CLUSTER_ROOTS.contains(path.getFirst()) && !hosts)
                 || OwnCalls.isOwn(path)
-                || PinnedVolumeCalls.isOwn(path);
+                || PinnedVolumeCalls.isOwn(path)
+                || RebalanceCalls.isOwn(path);
     }
 
     /// Whether the request asks for a new object, so that it cannot succeed without a commit.
@@ -58,7 +59,7 @@ public final class ClusterApi {
                 case "configs" -> SecretCalls.configs(ask, path);
                 case "networks" -> ClusterNetworkCalls.handle(ask, path);
                 case "panal" ->
-                    PinnedVolumeCalls.isOwn(path) ? PinnedVolumeCalls.handle(ask, path) : OwnCalls.handle(ask, path);
+                    own(ask, path);
                 default -> ask.notMine();
             };
         } catch (ApiRefusal refusal) {
@@ -66,5 +67,13 @@ public final class ClusterApi {
         } catch (Codec.Malformed malformed) {
             return ApiResult.Answered.refused(400, String.valueOf(malformed.getMessage()));
         }
+    }
+
+    /// The requests that Docker does not have.
+    private static ApiResult own(Ask ask, List<String> path) {
+        if (PinnedVolumeCalls.isOwn(path)) {
+            return PinnedVolumeCalls.handle(ask, path);
+        }
+        return RebalanceCalls.isOwn(path) ? RebalanceCalls.handle(ask, path) : OwnCalls.handle(ask, path);
     }
 }

@@ -14,6 +14,7 @@ import java.util.Optional;
 /// @param revision the settings for its new tasks
 /// @param endpoint ports and addresses, chosen by the allocator
 /// @param previousSpec the spec to which `rollback` returns
+/// @param rebalance the last moves of its tasks that a user has asked for
 @JsonInclude(Include.NON_EMPTY)
 public record Service(
         Id<Service> id,
@@ -23,7 +24,8 @@ public record Service(
         Optional<ServiceSpec> previousSpec,
         @JsonInclude(Include.ALWAYS) Endpoint endpoint,
         Optional<UpdateStatus> updateStatus,
-        Optional<JobStatus> jobStatus)
+        Optional<JobStatus> jobStatus,
+        Optional<Rebalance> rebalance)
         implements Stored<Service> {
 
     /// @param now the start of a job's first run
@@ -40,38 +42,74 @@ public record Service(
                     case ServiceSpec.Mode.Replicated _, ServiceSpec.Mode.Global _ -> Optional.empty();
                     case ServiceSpec.Mode.ReplicatedJob _, ServiceSpec.Mode.GlobalJob _ ->
                         Optional.of(new JobStatus(0, Optional.of(now), Optional.empty()));
-                });
+                },
+                Optional.empty());
     }
 
     /// A user changed the spec. The old spec is kept for a rollback, and the status of an earlier update is
     /// cleared.
     public Service respecified(ServiceSpec next, Id<Revision> nextRevision) {
-        return new Service(id, meta, next, nextRevision, Optional.of(spec), endpoint, Optional.empty(), jobStatus);
+        return new Service(
+                id,
+                meta,
+                next,
+                nextRevision,
+                Optional.of(spec),
+                endpoint,
+                Optional.empty(),
+                jobStatus,
+                rebalanceUnderWay());
     }
 
     /// A user returned to the previous spec. The other spec is kept, so that the user can return to it.
     public Service reverted(ServiceSpec former, Id<Revision> formerRevision, UpdateStatus status) {
         return new Service(
-                id, meta, former, formerRevision, Optional.of(spec), endpoint, Optional.of(status), jobStatus);
+                id,
+                meta,
+                former,
+                formerRevision,
+                Optional.of(spec),
+                endpoint,
+                Optional.of(status),
+                jobStatus,
+                rebalance);
     }
 
     /// The updater returned to the previous spec after a failed update. The failed spec is not kept.
     public Service rolledBack(ServiceSpec former, Id<Revision> formerRevision, UpdateStatus status) {
         return new Service(
-                id, meta, former, formerRevision, Optional.empty(), endpoint, Optional.of(status), jobStatus);
+                id,
+                meta,
+                former,
+                formerRevision,
+                Optional.empty(),
+                endpoint,
+                Optional.of(status),
+                jobStatus,
+                rebalance);
     }
 
     public Service endowed(Endpoint given) {
-        return new Service(id, meta, spec, revision, previousSpec, given, updateStatus, jobStatus);
+        return new Service(id, meta, spec, revision, previousSpec, given, updateStatus, jobStatus, rebalance);
     }
 
     public Service updating(UpdateStatus status) {
-        return new Service(id, meta, spec, revision, previousSpec, endpoint, Optional.of(status), jobStatus);
+        return new Service(id, meta, spec, revision, previousSpec, endpoint, Optional.of(status), jobStatus, rebalance);
+    }
+
+    public Service rebalancing(Rebalance next) {
+        return new Service(
+                id, meta, spec, revision, previousSpec, endpoint, updateStatus, jobStatus, Optional.of(next));
+    }
+
+    public Optional<Rebalance> rebalanceUnderWay() {
+        return rebalance.filter(Rebalance::isUnderWay);
     }
 
     /// Runs the job again from the beginning.
     public Service iterated(JobStatus next) {
-        return new Service(id, meta, spec, revision, previousSpec, endpoint, updateStatus, Optional.of(next));
+        return new Service(
+                id, meta, spec, revision, previousSpec, endpoint, updateStatus, Optional.of(next), rebalance);
     }
 
     /// Makes a new job wait for the first time of its schedule.
@@ -81,7 +119,7 @@ public record Service(
 
     @Override
     public Service stamped(Meta stamp) {
-        return new Service(id, stamp, spec, revision, previousSpec, endpoint, updateStatus, jobStatus);
+        return new Service(id, stamp, spec, revision, previousSpec, endpoint, updateStatus, jobStatus, rebalance);
     }
 
     /// @param spec for which ports and addresses were allocated; if it differs from the service's spec, they must

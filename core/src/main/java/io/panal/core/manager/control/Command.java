@@ -66,6 +66,15 @@ public sealed interface Command {
 
     record RemoveService(Id<Service> id) implements Command {}
 
+    /// Spreads tasks over the nodes again.
+    ///
+    /// @param ids the services whose tasks may move; empty for all
+    record RebalanceServices(List<Id<Service>> ids) implements Command {
+        public RebalanceServices {
+            ids = List.copyOf(ids);
+        }
+    }
+
     record CreateNetwork(Id<Network> id, Network.NetworkSpec spec) implements Command {}
 
     record RemoveNetwork(Id<Network> id) implements Command {}

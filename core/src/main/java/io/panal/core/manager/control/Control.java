@@ -30,6 +30,7 @@ public final class Control {
             case Command.CreateService create -> ServiceControl.create(create, turn);
             case Command.UpdateService update -> ServiceControl.update(update, turn);
             case Command.RemoveService remove -> ServiceControl.remove(remove, turn);
+            case Command.RebalanceServices rebalance -> ServiceControl.rebalance(rebalance, turn);
             case Command.CreateNetwork create -> NetworkControl.create(create, turn);
             case Command.RemoveNetwork remove -> NetworkControl.remove(remove, turn);
             case Command.HostGuest host -> GuestControl.host(host, turn);

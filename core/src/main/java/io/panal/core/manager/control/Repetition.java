@@ -27,6 +27,7 @@ public final class Repetition {
             case Command.CreateService _,
                     Command.UpdateService _,
                     Command.RemoveService _,
+                    Command.RebalanceServices _,
                     Command.CreateNetwork _,
                     Command.RemoveNetwork _,
                     Command.HostGuest _,
@@ -113,6 +114,7 @@ public final class Repetition {
                         found -> found.spec().labels().equals(changed.labels()));
             case Command.HostGuest _,
                     Command.ChangeVolume _,
+                    Command.RebalanceServices _,
                     Command.DropGuests _,
                     Command.CreateCluster _,
                     Command.ForceNewCluster _,

@@ -1,6 +1,7 @@
 package io.panal.core.manager.control;
 
 import io.panal.core.manager.allocator.PublishedPorts;
+import io.panal.core.manager.orchestrator.Rebalancer;
 import io.panal.core.manager.orchestrator.Revisions;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
@@ -150,5 +151,10 @@ final class ServiceControl {
         }
         turn.delete(Kind.SERVICE, command.id());
         return Answers.done(command.id());
+    }
+
+    static Answer rebalance(Command.RebalanceServices command, Turn turn) {
+        Rebalancer.begin(command.ids(), turn);
+        return Answers.done(turn.view().cluster().orElseThrow().id());
     }
 }

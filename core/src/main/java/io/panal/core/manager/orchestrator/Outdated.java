@@ -12,8 +12,10 @@ import io.panal.core.model.TaskSpec;
 import io.panal.core.model.TaskState;
 import io.panal.core.store.View;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /// Decides whether a task differs from its service's present spec.
 public final class Outdated {
@@ -25,7 +27,15 @@ public final class Outdated {
     /// Tasks that ran before an update that they are to follow (`depends_on` with `restart`).
     private final Optional<Instant> renewed;
 
+    /// Tasks that a rebalance replaces.
+    private final Set<Id<Task>> leaving;
+
     public Outdated(View view, Service service) {
+        this(view, service, Collections.emptyNavigableSet());
+    }
+
+    Outdated(View view, Service service, Set<Id<Task>> leaving) {
+        this.leaving = leaving;
         this.view = view;
         this.service = service;
         this.current = view.revisions().require(service.revision());
@@ -37,6 +47,7 @@ public final class Outdated {
     public boolean is(Task task) {
         return isOfAnotherSpec(task)
                 || isOnOtherNetworks(task)
+                || (!leaving.isEmpty() && leaving.contains(task.id()))
                 || renewed.filter(since -> task.pace()
                                 .runningSince()
                                 .filter(began -> began.isBefore(since))

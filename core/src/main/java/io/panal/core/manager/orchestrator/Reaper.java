@@ -3,6 +3,7 @@ package io.panal.core.manager.orchestrator;
 import io.panal.core.manager.turn.Plan;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
+import io.panal.core.model.Rebalance;
 import io.panal.core.model.Revision;
 import io.panal.core.model.Service;
 import io.panal.core.model.Task;
@@ -37,11 +38,7 @@ final class Reaper {
                 .flatMap(cluster -> cluster.spec().orchestration().taskHistoryRetentionLimit())
                 .orElse(DEFAULT_HISTORY);
         if (kept >= 0) {
-            Optional<Instant> updating = view.services()
-                    .find(service)
-                    .flatMap(Service::updateStatus)
-                    .filter(status -> status.completedAt().isEmpty())
-                    .flatMap(Service.UpdateStatus::startedAt);
+            Optional<Instant> updating = view.services().find(service).flatMap(Reaper::replacingSince);
             NavigableSet<Long> over = iterationsOver(service, kept, view);
             for (Slot slot : slots) {
                 if (over.contains(slot.key().iteration())) {
@@ -54,6 +51,14 @@ final class Reaper {
             }
         }
         return plan.plan();
+    }
+
+    /// The start of an update or a rebalance that has not ended.
+    private static Optional<Instant> replacingSince(Service service) {
+        return service.updateStatus()
+                .filter(status -> status.completedAt().isEmpty())
+                .flatMap(Service.UpdateStatus::startedAt)
+                .or(() -> service.rebalanceUnderWay().map(Rebalance::startedAt));
     }
 
     /// For a job with a schedule, the history limit also limits the number of iterations.

@@ -13,12 +13,13 @@ import java.util.NavigableMap;
 
 /// Runs all steps of a turn for one service, in their order.
 ///
-/// For a replicated service, only the changed slots are examined. During an update all slots are, because its
+/// For a replicated service, only the changed slots are examined. During an update or a rebalance all are, because its
 /// progress depends on all of them. Tasks are grouped into slots again only after a step that changed the state.
 public final class Services {
     private final Id<Service> id;
     private final Turn turn;
     private final Agenda agenda;
+    private final boolean isRebalancing;
     private Agenda.Look look;
     private View sorted;
     private List<Task> tasks;
@@ -28,7 +29,9 @@ public final class Services {
         this.id = look.service();
         this.turn = turn;
         this.agenda = agenda;
-        this.look = isAskedInParts(turn.view().services().require(id)) ? look : look.widened();
+        Service service = turn.view().services().require(id);
+        this.isRebalancing = service.rebalanceUnderWay().isPresent();
+        this.look = isAskedInParts(service) && !isRebalancing ? look : look.widened();
         this.sorted = turn.view();
         this.tasks = tasks(this.look, sorted);
         this.slots = Slot.of(tasks);
@@ -64,6 +67,9 @@ public final class Services {
         step((service, present) -> each(present, (restarts, slot, plan) -> restarts.settle(service, slot, plan)));
         step(this::counted);
         widen();
+        if (isRebalancing) {
+            step((service, present) -> again(Rebalancer.reconcile(service, present.values(), turn)));
+        }
         step(this::updated);
         Dependencies.followers(turn.view().services().require(id), turn).forEach(agenda::wake);
         step((service, present) -> each(present, (restarts, slot, plan) -> restarts.promote(service, slot, plan)));

@@ -43,7 +43,7 @@ final class Updater {
     /// @param served whether a task of the old spec was running in the slot; if so, a new task that waits for a
     ///     node counts against the parallelism
     /// @param attempt the first task that the update created in the slot; empty before that
-    private record Progress(Slot slot, boolean dirty, boolean served, Optional<Task> attempt) {
+    record Progress(Slot slot, boolean dirty, boolean served, Optional<Task> attempt) {
         /// Whether the slot's task waits for a node.
         boolean isOpen() {
             return !slot.wanted().isEmpty() && slot.wanted().stream().noneMatch(Task::isAssigned);
@@ -51,11 +51,16 @@ final class Updater {
     }
 
     private Updater(Service service, Turn turn) {
+        this(service, turn, new Outdated(turn.view(), service), turn.plan());
+    }
+
+    /// The [Rebalancer] uses the same rules for the tasks that it moves.
+    Updater(Service service, Turn turn, Outdated outdated, Plan.Builder plan) {
         this.service = service;
         this.view = turn.view();
         this.turn = turn;
-        this.plan = turn.plan();
-        this.outdated = new Outdated(view, service);
+        this.plan = plan;
+        this.outdated = outdated;
     }
 
     static Plan reconcile(Service service, Collection<Slot> slots, Turn turn) {
@@ -171,7 +176,7 @@ final class Updater {
                         .noneMatch(task -> !outdated.is(task) && task.status().state() == TaskState.RUNNING);
     }
 
-    private Progress progressOf(Slot slot, Instant since) {
+    Progress progressOf(Slot slot, Instant since) {
         Optional<Task> attempt = Optional.empty();
         boolean isBehind = false;
         boolean isServed = false;
@@ -200,21 +205,34 @@ final class Updater {
                 left.add(progress);
             }
         }
-        Duration monitor = configuration.monitor().orElse(Duration.ofSeconds(5));
-        List<Task> failed = tried.stream()
-                .flatMap(progress -> progress.attempt().stream())
-                .filter(task -> hasFailed(task, monitor))
-                .toList();
-        int total = tried.size() + left.size();
-        boolean isTooMuch = !failed.isEmpty() && (double) failed.size() / total > configuration.maxFailureRatio();
-        if (isTooMuch && configuration.failureAction() != ServiceSpec.FailureAction.CONTINUE) {
-            giveUp(configuration.failureAction(), status, failed.getLast());
+        Optional<Task> failed = decisiveFailure(configuration, tried, tried.size() + left.size());
+        if (failed.isPresent()) {
+            giveUp(configuration.failureAction(), status, failed.get());
             return;
         }
         proceed(configuration, status, tried, left);
         if (left.isEmpty()) {
-            finish(status, tried, monitor);
+            finish(status, tried, monitor(configuration));
         }
+    }
+
+    static Duration monitor(UpdateConfig configuration) {
+        return configuration.monitor().orElse(Duration.ofSeconds(5));
+    }
+
+    /// The last task that has failed, if so many have that the failure action applies.
+    ///
+    /// @param total the slots that have been or will be tried
+    Optional<Task> decisiveFailure(UpdateConfig configuration, List<Progress> tried, int total) {
+        Duration monitor = monitor(configuration);
+        List<Task> failed = tried.stream()
+                .flatMap(progress -> progress.attempt().stream())
+                .filter(task -> hasFailed(task, monitor))
+                .toList();
+        boolean isTooMuch = !failed.isEmpty() && (double) failed.size() / total > configuration.maxFailureRatio();
+        return isTooMuch && configuration.failureAction() != ServiceSpec.FailureAction.CONTINUE
+                ? Optional.of(failed.getLast())
+                : Optional.empty();
     }
 
     /// Whether a task ended by itself before it was running, or soon afterwards.
@@ -268,7 +286,7 @@ final class Updater {
 
     /// How many slots count against the parallelism. If the cluster has no room for all replicas, as many tasks
     /// may wait for a node as before the update.
-    private long busy(List<Progress> tried, Duration delay) {
+    long busy(List<Progress> tried, Duration delay) {
         long waiting = 0;
         long waitedBefore = 0;
         long others = 0;
@@ -306,7 +324,7 @@ final class Updater {
         return turn.dated(attempt.pace().runningSince().orElse(attempt.status().timestamp()));
     }
 
-    private void replace(Slot slot, Order order) {
+    void replace(Slot slot, Order order) {
         List<Task> wanted = slot.wanted();
         boolean isFilled = wanted.stream().anyMatch(task -> !outdated.is(task));
         boolean startFirst = order == Order.START_FIRST

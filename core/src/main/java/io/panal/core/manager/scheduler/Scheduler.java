@@ -3,7 +3,9 @@ package io.panal.core.manager.scheduler;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import io.panal.core.model.Rebalance;
 import io.panal.core.model.Revision;
+import io.panal.core.model.Service;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
 import io.panal.core.store.View;
@@ -68,7 +70,7 @@ public final class Scheduler {
             List<Task> homeless = group.getValue().stream()
                     .filter(task -> task.nodeId().isEmpty())
                     .toList();
-            List<Task> free = withoutPinned(homeless, need);
+            List<Task> free = move(withoutPinned(homeless, need), need);
             if (!free.isEmpty()) {
                 spread(free, need);
             }
@@ -142,6 +144,29 @@ public final class Scheduler {
             counts.put(refusal.get(), 1);
             refuse(task, Refusal.explained(counts));
         }
+    }
+
+    /// Assigns tasks to the nodes that a rebalance has planned for them, where these still have room.
+    ///
+    /// @return the other tasks
+    private List<Task> move(List<Task> tasks, Need need) {
+        Optional<Rebalance> rebalance =
+                turn.view().services().find(need.service()).flatMap(Service::rebalanceUnderWay);
+        if (rebalance.isEmpty()) {
+            return tasks;
+        }
+        List<Task> others = new ArrayList<>();
+        for (Task task : tasks) {
+            Optional<Node> planned = Balance.destination(task, rebalance.get(), turn.view())
+                    .filter(node ->
+                            Candidate.of(node, need, turn.view()).refusal(need).isEmpty());
+            if (planned.isPresent() && turn.takes(task)) {
+                turn.put(task.assignedTo(planned.get().id(), turn.now()));
+            } else {
+                others.add(task);
+            }
+        }
+        return others;
     }
 
     private void spread(List<Task> tasks, Need need) {

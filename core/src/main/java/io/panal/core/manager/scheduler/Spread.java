@@ -70,7 +70,7 @@ final class Spread {
                 .iterator();
     }
 
-    private static List<String> labels(TaskSpec spec) {
+    static List<String> labels(TaskSpec spec) {
         return spec.placement().map(TaskSpec.Placement::preferences).orElse(List.of()).stream()
                 .flatMap(preference -> preference.spread().stream())
                 .map(TaskSpec.Placement.Spread::spreadDescriptor)
@@ -91,7 +91,7 @@ final class Spread {
         }
     }
 
-    private static String value(Node node, String label) {
+    static String value(Node node, String label) {
         String lower = label.toLowerCase(Locale.ROOT);
         Map<String, String> nodeLabels = node.spec().labels();
         Map<String, String> engineLabels =

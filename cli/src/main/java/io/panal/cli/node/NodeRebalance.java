@@ -1,0 +1,150 @@
+package io.panal.cli.node;
+
+import io.panal.cli.client.EngineClient;
+import io.panal.cli.client.RequestPath;
+import io.panal.cli.command.Arguments;
+import io.panal.cli.command.CommandFailure;
+import io.panal.cli.command.CommandUsage;
+import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
+import io.panal.cli.json.JsonObject;
+import io.panal.cli.shown.Text;
+import io.panal.cli.table.Columns;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// `node rebalance`: spreads the tasks of replicated services over the nodes again.
+final class NodeRebalance implements Subcommand.Action {
+    private static final Duration POLL = Duration.ofMillis(250);
+    private static final CommandUsage USAGE = CommandUsage.of(
+            "panal node rebalance",
+            "[OPTIONS] [SERVICE...]",
+            "Spread tasks over the nodes again, within each service's update rules",
+            """
+            -d, --detach   Exit immediately instead of waiting for the tasks to move
+            --dry-run   Only show which tasks would move
+            """,
+            CommandUsage.Arity.ANY);
+
+    private NodeRebalance() {}
+
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new NodeRebalance());
+    }
+
+    @Override
+    public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
+        EngineClient engine = session.engine();
+        JsonObject plan = engine.get(path("/panal/rebalance/plan", arguments));
+        for (JsonObject staying : plan.trees("Staying")) {
+            session.out().println("%s is left alone: %s.".formatted(staying.text("Service"), staying.text("Reason")));
+        }
+        String path = path("/panal/rebalance", arguments);
+        if (arguments.isOn("dry-run")) {
+            table(plan.trees("Moves"), session);
+        } else {
+            // The leader plans again, so its moves are shown. An earlier rebalance that still runs is among them.
+            Set<String> over = engine.list(path).stream()
+                    .filter(one -> !one.isTrue("UnderWay"))
+                    .map(NodeRebalance::identity)
+                    .collect(Collectors.toSet());
+            var _ = engine.post(path, null);
+            List<JsonObject> begun = current(engine, path, over);
+            table(moves(begun), session);
+            if (!arguments.isOn("detach") && !begun.isEmpty()) {
+                conclude(follow(session, path, over), session);
+            }
+        }
+        if (plan.isTrue("Partial")) {
+            session.out().println("That is the most for one rebalance: run the command again afterwards.");
+        }
+        return 0;
+    }
+
+    private static String path(String base, Arguments arguments) {
+        return RequestPath.of(base)
+                .with("services", String.join(",", arguments.operands()))
+                .toString();
+    }
+
+    private static String identity(JsonObject rebalance) {
+        return rebalance.text("Service") + " " + rebalance.text("StartedAt");
+    }
+
+    private static List<JsonObject> current(EngineClient engine, String path, Set<String> over) throws IOException {
+        return engine.list(path).stream()
+                .filter(one -> !over.contains(identity(one)))
+                .toList();
+    }
+
+    private static List<JsonObject> moves(List<JsonObject> rebalances) {
+        return rebalances.stream().flatMap(one -> one.trees("Moves").stream()).toList();
+    }
+
+    private static void table(List<JsonObject> moves, Session session) {
+        String rows = moves.stream()
+                .map(move -> "%s\t%s\t%s\n".formatted(move.text("Task"), move.text("From"), move.text("To")))
+                .sorted(Text.NATURAL)
+                .collect(Collectors.joining());
+        session.out().print(moves.isEmpty() ? "No task needs to move.\n" : Columns.align("TASK\tFROM\tTO\n" + rows));
+        session.out().flush();
+    }
+
+    /// Prints each change of a move, until all rebalances have ended.
+    private static List<JsonObject> follow(Session session, String path, Set<String> over)
+            throws CommandFailure, IOException {
+        Map<String, String> said = new HashMap<>();
+        while (true) {
+            List<JsonObject> now = current(session.engine(), path, over);
+            for (JsonObject move : moves(now)) {
+                String line = line(move);
+                if (!line.isEmpty() && !line.equals(said.put(move.text("Task"), line))) {
+                    session.out().println(move.text("Task") + ": " + line);
+                }
+            }
+            session.out().flush();
+            if (now.stream().noneMatch(one -> one.isTrue("UnderWay"))) {
+                return now;
+            }
+            try {
+                session.pause(POLL);
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+                throw CommandFailure.because("interrupted; the tasks continue to move");
+            }
+        }
+    }
+
+    private static String line(JsonObject move) {
+        String why = move.text("Err").isEmpty() ? "" : " (" + move.text("Err").replace('\n', ' ') + ")";
+        return switch (move.text("State")) {
+            case "starting" -> "starting on " + move.text("To") + why;
+            case "moved" -> "runs on " + move.text("To");
+            case "failed" -> "did not start on " + move.text("To") + why;
+            case "stayed" -> "stays on " + move.text("From");
+            default -> "";
+        };
+    }
+
+    private static void conclude(List<JsonObject> ended, Session session) throws CommandFailure {
+        List<JsonObject> moves = moves(ended);
+        long moved = moves.stream()
+                .filter(move -> move.text("State").equals("moved"))
+                .count();
+        String reasons = ended.stream()
+                .filter(one -> !one.text("Message").isEmpty())
+                .map(one -> "; %s: %s".formatted(one.text("Service"), one.text("Message")))
+                .collect(Collectors.joining());
+        if (moved < moves.size() || !reasons.isEmpty()) {
+            throw CommandFailure.because(
+                    "%d of %d tasks have moved%s. Look at `panal service ps`, then run the command again"
+                            .formatted(moved, moves.size(), reasons));
+        }
+        session.out().println(moved == 1 ? "1 task has moved." : moved + " tasks have moved.");
+    }
+}

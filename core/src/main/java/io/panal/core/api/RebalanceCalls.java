@@ -1,0 +1,105 @@
+package io.panal.core.api;
+
+import io.panal.core.api.ApiResult.Answered;
+import io.panal.core.codec.Codec;
+import io.panal.core.manager.control.Command;
+import io.panal.core.manager.orchestrator.Rebalancer;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.Rebalance;
+import io.panal.core.model.Service;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskState;
+import io.panal.core.store.View;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/// `/panal/rebalance`: POST begins a rebalance, GET tells the progress of each service's last one, and
+/// `GET /panal/rebalance/plan` tells what a new one would do. The parameter `services` has names between commas.
+final class RebalanceCalls {
+    private RebalanceCalls() {}
+
+    static boolean isOwn(List<String> path) {
+        return path.equals(List.of("panal", "rebalance")) || path.equals(List.of("panal", "rebalance", "plan"));
+    }
+
+    static ApiResult handle(Ask ask, List<String> path) {
+        View view = ask.view();
+        List<Id<Service>> named = Stream.of(ask.query().text("services").split(","))
+                .filter(name -> !name.isEmpty())
+                .map(name -> Lookup.service(view, name).id())
+                .toList();
+        return switch (ask.request().method() + " " + path.getLast()) {
+            case "POST rebalance" ->
+                new ApiResult.Submit(new Command.RebalanceServices(named), _ -> Answered.empty(204));
+            case "GET plan" -> Answered.json(200, plan(Rebalancer.propose(named, view), view));
+            case "GET rebalance" ->
+                new ApiResult.Listed(view.services().all().stream()
+                        .filter(service -> named.isEmpty() || named.contains(service.id()))
+                        .flatMap(service -> service.rebalance().map(own -> progress(service, own, view)).stream()));
+            default -> ask.notMine();
+        };
+    }
+
+    private static ObjectNode plan(Rebalancer.Proposal proposal, View view) {
+        ObjectNode node = JsonNodeFactory.instance.objectNode();
+        ArrayNode moves = node.putArray("Moves");
+        proposal.moves()
+                .byService()
+                .forEach((id, own) ->
+                        own.forEach(move -> moves.add(move(view.services().require(id), move, view))));
+        ArrayNode staying = node.putArray("Staying");
+        proposal.staying()
+                .forEach((id, why) -> staying.addObject()
+                        .put("Service", view.services().require(id).spec().name())
+                        .put("Reason", why));
+        return node.put("Partial", proposal.moves().isPartial());
+    }
+
+    private static ObjectNode move(Service service, Rebalance.Move move, View view) {
+        return JsonNodeFactory.instance
+                .objectNode()
+                .put("Task", service.spec().name() + "." + move.slot())
+                .put("From", hostname(move.from(), view))
+                .put("To", hostname(move.to(), view));
+    }
+
+    private static String hostname(Id<Node> node, View view) {
+        return view.nodes().find(node).map(Node::hostname).orElse(node.value());
+    }
+
+    private static ObjectNode progress(Service service, Rebalance rebalance, View view) {
+        ObjectNode node = JsonNodeFactory.instance
+                .objectNode()
+                .put("Service", service.spec().name())
+                .put("StartedAt", Codec.text(rebalance.startedAt()))
+                .put("UnderWay", rebalance.isUnderWay())
+                .put("Message", rebalance.message());
+        ArrayNode moves = node.putArray("Moves");
+        for (Rebalance.Move move : rebalance.moves()) {
+            Optional<Task> fresh = view.tasksIn(service.id(), move.slot(), "").stream()
+                    .filter(rebalance::isLater)
+                    .max(Comparator.comparing(task -> task.meta().createdAt()));
+            String state = fresh.map(task -> state(task, move)).orElse(rebalance.isUnderWay() ? "waiting" : "stayed");
+            ObjectNode told = move(service, move, view).put("State", state);
+            fresh.flatMap(Task::nodeId).ifPresent(actual -> told.put("To", hostname(actual, view)));
+            moves.add(told.put("Err", fresh.map(task -> task.status().err()).orElse("")));
+        }
+        return node;
+    }
+
+    private static String state(Task fresh, Rebalance.Move move) {
+        if (!fresh.isLive()) {
+            return "failed";
+        }
+        if (fresh.status().state() != TaskState.RUNNING) {
+            return "starting";
+        }
+        return fresh.nodeId().equals(Optional.of(move.from())) ? "stayed" : "moved";
+    }
+}

@@ -1,0 +1,177 @@
+package io.panal.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskState;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// `panal node rebalance` in a swarm of three managers and a worker, which was away while the services were created.
+class RebalanceTest {
+    private final SimulatedSwarm swarm = SimulatedSwarm.of(new World(7), 3, 1);
+    private final StackClient client = new StackClient(swarm, swarm.machines().get(1));
+    private final SimulatedMachine returned = swarm.machines().getLast();
+
+    private String must(String command) {
+        int status = client.panal(command.split(" +"));
+        String printed = client.printed();
+        assertThat(status).as(printed).isZero();
+        return printed;
+    }
+
+    private void createWhileAway(String... services) {
+        swarm.crash(returned);
+        swarm.world().advance(Duration.ofSeconds(30));
+        for (String service : services) {
+            must("service create --quiet --name " + service);
+        }
+        swarm.restart(returned);
+        swarm.world().advance(Duration.ofSeconds(30));
+    }
+
+    private List<Task> running() {
+        return swarm.view().tasks().all().stream()
+                .filter(task -> task.isWanted() && task.status().state() == TaskState.RUNNING)
+                .toList();
+    }
+
+    private List<Long> spread() {
+        return swarm.machines().stream()
+                .map(machine -> running().stream()
+                        .filter(task -> task.nodeId().equals(Optional.of(machine.id())))
+                        .count())
+                .toList();
+    }
+
+    private Service web() {
+        return swarm.view().serviceNamed("web").orElseThrow();
+    }
+
+    @ParameterizedTest(name = "{0}: at least {1} run")
+    @CsvSource({"stop-first, 11", "start-first, 12"})
+    void theFewestTasksMoveWithinTheUpdateRulesAlsoUnderANewLeader(String order, int least) {
+        createWhileAway("web --replicas 12 --update-delay 20s --update-order %s web:1".formatted(order));
+        List<Task> before = running();
+        assertThat(must("node rebalance --dry-run").lines()).hasSize(1 + 3);
+        assertThat(web().rebalance()).isEmpty();
+
+        must("node rebalance --detach");
+        swarm.world().advance(Duration.ofSeconds(5));
+        SimulatedMachine leader = swarm.managers().stream()
+                .filter(ManagerSeat::isLeading)
+                .findFirst()
+                .orElseThrow()
+                .machine();
+        swarm.stopDaemon(leader);
+        swarm.world().advance(Duration.ofSeconds(4));
+        swarm.restart(leader);
+        assertThat(spread().getLast()).isEqualTo(1);
+        boolean hasEnded = swarm.world()
+                .until(
+                        () -> {
+                            assertThat(running().size()).isBetween(least, least + 1);
+                            return web().rebalanceUnderWay().isEmpty();
+                        },
+                        Duration.ofMinutes(2));
+
+        assertThat(hasEnded).isTrue();
+        assertThat(spread()).containsExactly(3L, 3L, 3L, 3L);
+        List<Instant> starts = running().stream()
+                .filter(task -> before.stream().noneMatch(old -> old.id().equals(task.id())))
+                .map(task -> task.meta().createdAt())
+                .sorted()
+                .toList();
+        assertThat(starts).hasSize(3);
+        assertThat(Duration.between(starts.getFirst(), starts.getLast())).isGreaterThan(Duration.ofSeconds(40));
+        assertThat(web().updateStatus()).isEmpty();
+        assertThat(must("node rebalance")).isEqualTo("No task needs to move.\n");
+    }
+
+    @ParameterizedTest(name = "{0}: {1} move")
+    @CsvSource(delimiter = '|', textBlock = """
+            web --replicas 9 --constraint node.role==manager web:1                | 0
+            web --replicas 12 --replicas-max-per-node 4 web:1                     | 3
+            web --replicas 3 web:1                                                | 0
+            a web:1; b web:1; c web:1; d web:1; e web:1; f web:1; g web:1; h web:1 | 2
+            """)
+    void onlyMovesThatHelpAndAreAllowedAreMade(String services, long moved) {
+        createWhileAway(services.split("; "));
+
+        must("node rebalance");
+
+        assertThat(spread().getLast()).isEqualTo(moved);
+        assertThat(swarm.view().tasks().size()).isEqualTo(running().size() + (int) moved);
+    }
+
+    @Test
+    void preferencesDecideBeforeNodes() {
+        must("node update --label-add zone=b " + returned.id());
+        createWhileAway("web --replicas 6 --placement-pref spread=node.labels.zone web:1");
+
+        assertThat(must("node rebalance web")).endsWith("3 tasks have moved.\n");
+
+        assertThat(spread()).containsExactly(1L, 1L, 1L, 3L);
+    }
+
+    @Test
+    void aNodeGetsOnlyWhatItHasRoomFor() {
+        long memory = swarm.view()
+                .nodes()
+                .require(returned.id())
+                .description()
+                .orElseThrow()
+                .resources()
+                .memoryBytes();
+        createWhileAway("web --replicas 12 --reserve-memory %d web:1".formatted(memory / 5));
+        must("service create --quiet --name big --constraint node.role==worker --reserve-memory %d web:1"
+                .formatted(memory * 7 / 10));
+
+        assertThat(must("node rebalance")).endsWith("1 task has moved.\n");
+    }
+
+    @Test
+    void pinnedTasksStayAndTheCommandSaysSo() {
+        createWhileAway("web --replicas 8 --mount type=volume,source=data{{.Task.Slot}},target=/data web:1");
+
+        assertThat(must("node rebalance")).contains("web is left alone: it is pinned", "No task needs to move.");
+    }
+
+    @Test
+    void aFailureStopsTheMovesAndRollsNoSpecBack() {
+        createWhileAway(
+                "web --replicas 12 --update-order start-first --update-failure-action rollback --update-delay 5s old:1");
+        must("service update --quiet --constraint-add node.role==manager --image web:1 web");
+        must("service update --quiet --constraint-rm node.role==manager web");
+        ServiceSpec spec = web().spec();
+        swarm.images().say("web", new ImageBehaviour.Fate.Refused("no such image"));
+
+        assertThat(client.panal("node", "rebalance")).isEqualTo(1);
+
+        assertThat(client.printed()).contains("0 of 3 tasks have moved", "failed on its new node", "no such image");
+        assertThat(spread()).containsExactly(4L, 4L, 4L, 0L);
+        assertThat(web().spec()).isEqualTo(spec);
+    }
+
+    @Test
+    void anUpdateTakesOverFromARebalance() {
+        createWhileAway("web --replicas 12 --update-order start-first web:1");
+        swarm.images().say("web", new ImageBehaviour.Fate.Checked(Optional.empty(), Optional.empty()));
+        must("node rebalance --detach");
+        swarm.world().advance(Duration.ofSeconds(5));
+
+        must("service update --quiet --image next:1 web");
+
+        assertThat(web().rebalance().orElseThrow().message()).contains("an update");
+        assertThat(swarm.view().tasks().all().stream().filter(Task::isWanted))
+                .hasSize(12)
+                .allMatch(task -> task.origin().revision().equals(web().revision()));
+    }
+}
