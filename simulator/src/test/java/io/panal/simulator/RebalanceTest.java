@@ -142,6 +142,7 @@ class RebalanceTest {
         createWhileAway("web --replicas 8 --mount type=volume,source=data{{.Task.Slot}},target=/data web:1");
 
         assertThat(must("node rebalance")).contains("web is left alone: it is pinned", "No task needs to move.");
+        assertThat(must("service why web")).containsPattern("Volume data8 is pinned to \\S+manager-\\d\\.");
     }
 
     @Test

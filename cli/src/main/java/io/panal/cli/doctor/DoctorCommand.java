@@ -123,6 +123,7 @@ public final class DoctorCommand implements Subcommand.Action {
         List<JsonObject> nodes = engine.list("/nodes");
         checks.put("quorum", SwarmChecks.quorum(nodes));
         checks.put("nodes", SwarmChecks.nodes(nodes));
+        checks.put("volumes", VolumeChecks.of(engine.list("/panal/volumes"), nodes, session.now()));
         checks.put(
                 "certificates",
                 SwarmChecks.certificates(

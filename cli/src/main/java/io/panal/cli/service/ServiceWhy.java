@@ -1,6 +1,7 @@
 package io.panal.cli.service;
 
 import io.panal.cli.client.EngineClient;
+import io.panal.cli.client.RefusedException;
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandFailure;
@@ -10,6 +11,8 @@ import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.progress.ProgressState;
 import io.panal.cli.progress.Reasons;
+import io.panal.cli.shown.Text;
+import io.panal.core.text.Sizes;
 import java.io.IOException;
 import java.util.List;
 import java.util.Map;
@@ -43,7 +46,42 @@ final class ServiceWhy implements Subcommand.Action {
                 .println("%d of %d tasks of %s run."
                         .formatted(standing.running(), standing.wanted(), service.text("Spec.Name")));
         new Reasons(engine, session.now()).of(service, standing).forEach(session.out()::println);
+        volumes(engine, service.text("Spec.Name")).forEach(session.out()::println);
         new CrashLoops(engine, session.now()).of(service, tasks).forEach(session.out()::println);
         return 0;
+    }
+
+    /// A line for each pinned volume of the service; Docker daemons have none.
+    private static List<String> volumes(EngineClient engine, String service) throws IOException {
+        try {
+            return engine.list("/panal/volumes").stream()
+                    .filter(volume -> volume.texts("PinnedServices").contains(service))
+                    .map(ServiceWhy::line)
+                    .toList();
+        } catch (RefusedException refused) {
+            if (refused.isNotFound()) {
+                return List.of();
+            }
+            throw refused;
+        }
+    }
+
+    private static String line(JsonObject volume) {
+        var line = new StringBuilder(
+                volume.text("Problem").isEmpty()
+                        ? "Volume %s is pinned to %s".formatted(volume.text("Name"), volume.text("Hostname"))
+                        : Text.capital(volume.text("Problem")));
+        if (!volume.text("Notice").isEmpty()) {
+            line.append("; ").append(volume.text("Notice"));
+        }
+        if (volume.has("Transfer")) {
+            line.append("; a %s to %s is under way (%s, %s copied)"
+                    .formatted(
+                            volume.text("Transfer.Kind"),
+                            volume.text("Transfer.Hostname"),
+                            volume.text("Transfer.Phase"),
+                            Sizes.decimal(volume.number("Transfer.DoneBytes"))));
+        }
+        return line + ".";
     }
 }

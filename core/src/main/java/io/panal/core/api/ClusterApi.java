@@ -58,8 +58,7 @@ public final class ClusterApi {
                 case "secrets" -> SecretCalls.secrets(ask, path);
                 case "configs" -> SecretCalls.configs(ask, path);
                 case "networks" -> ClusterNetworkCalls.handle(ask, path);
-                case "panal" ->
-                    own(ask, path);
+                case "panal" -> own(ask, path);
                 default -> ask.notMine();
             };
         } catch (ApiRefusal refusal) {

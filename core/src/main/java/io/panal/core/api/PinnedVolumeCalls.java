@@ -131,6 +131,14 @@ final class PinnedVolumeCalls {
                 .settledUntil()
                 .flatMap(until -> VolumeSettings.of(volume).schedule().flatMap(cron -> cron.next(until)))
                 .ifPresent(next -> node.set("NextBackupAt", Codec.JSON.tree(next)));
+        // The first scheduled time that no good backup has followed.
+        volume.backups()
+                .lastGood()
+                .or(volume.backups()::last)
+                .map(Volume.Outcome::at)
+                .or(volume.backups()::settledUntil)
+                .flatMap(since -> VolumeSettings.of(volume).schedule().flatMap(cron -> cron.next(since)))
+                .ifPresent(due -> node.set("BackupDueAt", Codec.JSON.tree(due)));
         return node;
     }
 

@@ -116,6 +116,9 @@ public record Volume(
     /// @param error empty if it succeeded
     /// @param result the id of a transfer's target, or of a backup's snapshot
     public record Outcome(String id, Instant at, String error, String result) {
+        /// The error of what a user has cancelled.
+        public static final String CANCELLED = "it was cancelled";
+
         public boolean isGood() {
             return error.isEmpty();
         }

@@ -156,7 +156,7 @@ final class VolumeControl {
     }
 
     private static Answer cancel(Volume volume, Turn turn) {
-        String why = "it was cancelled";
+        String why = Volume.Outcome.CANCELLED;
         if (volume.transfer().isPresent()) {
             Transfers.abort(volume.transfer().get().id(), why, turn);
         } else if (volume.backups().current().isPresent()) {

@@ -4,9 +4,12 @@ import io.panal.core.api.Standing;
 import io.panal.core.model.Node;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
+import io.panal.core.model.Volume;
 import io.panal.core.store.View;
+import io.panal.core.volume.VolumeWaits;
 import io.panal.node.metrics.Exposition;
 import io.panal.node.swarm.Swarm;
+import java.util.Collection;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -38,6 +41,7 @@ public record SwarmMetrics(Swarm swarm) {
         if (copy.isPresent() && swarm.standing() instanceof Standing.Manager standing) {
             standing(out, standing, copy.get());
             objects(out, copy.get());
+            volumes(out, copy.get());
             measures.flatMap(Swarm.Measures::transactions)
                     .ifPresent(times -> out.family(
                                     "swarm_raft_transaction_latency_seconds",
@@ -84,6 +88,35 @@ public record SwarmMetrics(Swarm swarm) {
                 "swarm_manager_%s_total".formatted(kind),
                 "How many %s the swarm has".formatted(kind),
                 count.apply(view)));
+    }
+
+    private static void volumes(Exposition out, View view) {
+        Collection<Volume> volumes = view.volumes().all();
+        Exposition.Family sizes = out.family(
+                "panal_volume_size_bytes", "gauge", "Size of a pinned volume when its node last measured it");
+        volumes.forEach(
+                volume -> sizes.sample(labels(volume), volume.condition().sizeBytes()));
+        Exposition.Family usable =
+                out.family("panal_volume_usable", "gauge", "Whether a pinned volume's node is up and has its data");
+        for (Volume volume : volumes) {
+            boolean isUsable = volume.condition().state() == Volume.State.PRESENT
+                    && VolumeWaits.unreachable(volume, view).isEmpty();
+            usable.sample(labels(volume), isUsable ? 1 : 0);
+        }
+        Exposition.Family backups = out.family(
+                "panal_volume_last_good_backup_seconds",
+                "gauge",
+                "End of a pinned volume's last good backup in Unix seconds; 0 if there is none");
+        volumes.forEach(volume -> backups.sample(
+                labels(volume),
+                volume.backups()
+                        .lastGood()
+                        .map(good -> good.at().getEpochSecond())
+                        .orElse(0L)));
+    }
+
+    private static Map<String, String> labels(Volume volume) {
+        return Map.of("volume", volume.name(), "node", volume.home().hostname());
     }
 
     private static String word(Enum<?> state) {
