@@ -27,6 +27,7 @@ import io.panal.kernel.time.Stopwatch;
 import io.panal.network.dataplane.Dataplane;
 import io.panal.network.local.LocalNetworks;
 import io.panal.network.local.SwarmAttachments;
+import io.panal.node.backup.Restic;
 import io.panal.node.backup.VolumeBackups;
 import io.panal.node.configuration.Configuration;
 import io.panal.node.engine.Engine;
@@ -211,7 +212,10 @@ public final class Daemon {
                     options.registries().makesImages()
                             ? new MadeImages(options.directories().data().resolve("made-images"))
                             : Substitutes.NONE);
-            var keeping = new VolumeKeeper.Parts(volumes, containers, shared, images::ensure, new VolumeBackups());
+            Restic.Setup restic = Restic.Setup.standard(options.directories().run());
+            var backups = new VolumeBackups(opened.containers(), volumes.root().resolve(".backups"), restic);
+            backups.recover();
+            var keeping = new VolumeKeeper.Parts(volumes, containers, shared, images::ensure, backups);
             SwarmNode node = new SwarmNode(new SwarmNode.Host(
                     options.directories().data(),
                     options.directories().run(),
@@ -224,7 +228,7 @@ public final class Daemon {
                             new VolumeKeeper(keeping, here.node()),
                             here,
                             agent),
-                    new NodeStreams(opened.containers(), opened.dataplane(), tasksSocket()),
+                    new NodeStreams(opened.containers(), opened.dataplane(), tasksSocket(), restic),
                     attachments,
                     shared,
                     events,
@@ -256,7 +260,7 @@ public final class Daemon {
                                     new SwarmEngines(node, tasksSocket()),
                                     events,
                                     registries),
-                            new Engine.Host(containers, images, volumes, registry));
+                            new Engine.Host(containers, images, volumes, registry, restic));
                     HttpServer metrics = new HttpServer(engine.metricsHandler(), ClientLimits.standard(), Map.of());
                     HttpServer tasks =
                             new HttpServer(engine.tasksHandler(), ClientLimits.ofRoot(), Engine.headers(VERSION));

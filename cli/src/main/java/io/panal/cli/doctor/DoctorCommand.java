@@ -128,6 +128,10 @@ public final class DoctorCommand implements Subcommand.Action {
                 "certificates",
                 SwarmChecks.certificates(
                         engine.get("/swarm"), measure(engine, "panal_node_certificate_end_seconds"), session.now()));
+        Map<String, String> labels = engine.get("/swarm").strings("Spec.Labels");
+        if (labels.containsKey("io.panal.backup.schedule")) {
+            checks.put("backup of the swarm", SwarmChecks.backup(labels));
+        }
         if (session.endpoint().place() instanceof DaemonAddress.Place.Unix) {
             checks.put("connections to other nodes", SwarmChecks.ways(host, nodes, info.text("Swarm.NodeAddr")));
         }

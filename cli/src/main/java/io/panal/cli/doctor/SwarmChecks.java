@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -39,6 +40,16 @@ final class SwarmChecks {
                                 .formatted(reachable, managers.size()),
                         "start the others, or replace them: docker node demote NODE and docker node promote OTHER"))
                 : List.of();
+    }
+
+    /// @param labels the swarm's
+    static List<Finding> backup(Map<String, String> labels) {
+        String error = labels.getOrDefault("io.panal.backup.error", "");
+        return error.isEmpty()
+                ? List.of()
+                : List.of(new Finding(
+                        "at %s: %s".formatted(labels.get("io.panal.backup.last"), error),
+                        "remove the cause, then run: panal swarm backup"));
     }
 
     static List<Finding> nodes(List<JsonObject> nodes) {

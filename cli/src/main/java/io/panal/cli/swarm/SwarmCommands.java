@@ -6,8 +6,18 @@ import java.util.Optional;
 
 /// The commands behind `swarm`.
 public final class SwarmCommands {
-    private static final List<String> NAMES =
-            List.of("ca", "init", "invite", "join", "join-token", "leave", "unlock", "unlock-key", "update");
+    private static final List<String> NAMES = List.of(
+            "backup",
+            "ca",
+            "init",
+            "invite",
+            "join",
+            "join-token",
+            "leave",
+            "restore",
+            "unlock",
+            "unlock-key",
+            "update");
 
     private SwarmCommands() {}
 
@@ -18,12 +28,14 @@ public final class SwarmCommands {
     private static Optional<Subcommand> find(String name) {
         return Optional.ofNullable(
                 switch (name) {
+                    case "backup" -> SwarmBackup.command();
                     case "ca" -> SwarmAuthority.command();
                     case "init" -> SwarmInit.command();
                     case "invite" -> SwarmInvite.command();
                     case "join" -> SwarmJoin.command();
                     case "join-token" -> JoinTokenCommand.command();
                     case "leave" -> SwarmLeave.command();
+                    case "restore" -> SwarmRestore.command();
                     case "unlock" -> SwarmUnlock.command();
                     case "unlock-key" -> UnlockKey.command();
                     case "update" -> SwarmUpdate.command();

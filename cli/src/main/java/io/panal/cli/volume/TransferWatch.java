@@ -14,10 +14,10 @@ import java.util.Optional;
 
 /// Shows the progress of a move or a restore, until the services run with the new copy.
 final class TransferWatch {
-    private static final int INTERRUPTED = 130;
+    static final int INTERRUPTED = 130;
 
     /// Long enough for the managers to elect a leader, and for a daemon to start again.
-    private static final Duration MANAGERS_PATIENCE = Duration.ofSeconds(60);
+    static final Duration MANAGERS_PATIENCE = Duration.ofSeconds(60);
 
     private static final Duration START_PATIENCE = Duration.ofMinutes(3);
 

@@ -14,7 +14,8 @@ import java.util.Optional;
 public final class VolumeCommands {
     static final String PATH = "/panal/volumes/";
 
-    private static final List<String> NAMES = List.of("cancel", "forget", "inspect", "ls", "move", "rm");
+    private static final List<String> NAMES =
+            List.of("backup", "cancel", "forget", "inspect", "ls", "move", "restore", "rm", "snapshots");
 
     private VolumeCommands() {}
 
@@ -25,12 +26,15 @@ public final class VolumeCommands {
     private static Optional<Subcommand> find(String name) {
         return Optional.ofNullable(
                 switch (name) {
+                    case "backup" -> VolumeBackup.command();
                     case "cancel" -> cancel();
                     case "forget" -> VolumeRemove.forget();
                     case "inspect" -> inspect();
                     case "ls", "list" -> VolumeList.command();
                     case "move" -> VolumeMove.command();
+                    case "restore" -> VolumeRestore.restore();
                     case "rm", "remove" -> VolumeRemove.remove();
+                    case "snapshots" -> VolumeRestore.snapshots();
                     default -> null;
                 });
     }

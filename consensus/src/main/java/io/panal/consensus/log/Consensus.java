@@ -62,11 +62,21 @@ public final class Consensus implements AutoCloseable {
     /// @throws IOException if the port is in use or the directory is unusable
     public static Consensus bootstrap(ConsensusSettings settings, StateAndListener hosted, SecurePort port)
             throws IOException {
+        return bootstrap(settings, hosted, port, 1);
+    }
+
+    /// Creates a new log of a later [#generation], for a swarm that is restored.
+    public static Consensus bootstrap(
+            ConsensusSettings settings, StateAndListener hosted, SecurePort port, long generation) throws IOException {
         new DiskRoom(settings.directory()).refuseShortage();
         if (Files.exists(settings.log())) {
             throw new IOException(settings.log() + " holds a log already");
         }
-        var consensus = new Consensus(settings, KeyRing.begin(settings, DataKeys.create()), hosted, port, Entry.ALONE);
+        KeyRing keys = KeyRing.begin(settings, DataKeys.create());
+        if (generation > 1) {
+            new Generation(generation).save(settings);
+        }
+        var consensus = new Consensus(settings, keys, hosted, port, Entry.ALONE);
         consensus.start();
         return consensus;
     }

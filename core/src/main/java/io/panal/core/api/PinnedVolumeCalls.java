@@ -169,11 +169,13 @@ final class PinnedVolumeCalls {
     }
 
     private static ObjectNode shown(Volume.Outcome outcome, String result) {
+        String[] words = outcome.result().split(" ", 2);
         return JsonNodeFactory.instance
                 .objectNode()
                 .put("ID", outcome.id())
                 .put("Error", outcome.error())
-                .put(result, outcome.result())
+                .put(result, words[0])
+                .put("Warning", words.length > 1 ? words[1] : "")
                 .set("At", Codec.JSON.tree(outcome.at()));
     }
 

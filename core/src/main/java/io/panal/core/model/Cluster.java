@@ -65,7 +65,8 @@ public record Cluster(
             Optional<Rotation> rotation,
             String generationKey) {
 
-        /// Starts a change to another root certificate, which signs all new certificates from now on. Cancels an
+        /// Starts a change to another root certificate, which signs all new certificates from now on.
+        /// Cancels an
         /// earlier change. A change to the present root only gives its key to the swarm, or takes it away.
         public Authority rotating(Rotation next) {
             boolean isBack = next.caCertificate().equals(caCertificate);
@@ -174,6 +175,11 @@ public record Cluster(
         public ClusterSpec signedBy(List<ExternalCa> externals) {
             var next = new CaConfig(caConfig.nodeCertExpiry(), externals, caConfig.forceRotate());
             return new ClusterSpec(name, labels, orchestration, raft, dispatcher, next, taskDefaults, encryptionConfig);
+        }
+
+        public ClusterSpec withLabels(Map<String, String> next) {
+            return new ClusterSpec(
+                    name, next, orchestration, raft, dispatcher, caConfig, taskDefaults, encryptionConfig);
         }
 
         /// The names of the [HostWishes] that services may use; empty unless an administrator has allowed some.

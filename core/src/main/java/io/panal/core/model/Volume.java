@@ -114,7 +114,8 @@ public record Volume(
     /// The end of a transfer or a backup.
     ///
     /// @param error empty if it succeeded
-    /// @param result the id of a transfer's target, or of a backup's snapshot
+    /// @param result the id of a transfer's target, or of a backup's snapshot, which a blank and a warning may
+    ///   follow
     public record Outcome(String id, Instant at, String error, String result) {
         /// The error of what a user has cancelled.
         public static final String CANCELLED = "it was cancelled";

@@ -78,8 +78,13 @@ public record VolumeSettings(
 
     /// Labels that cannot be read say nothing: the leader that accepted them may have known newer time zones.
     public static VolumeSettings of(Volume volume) {
+        return orNone(volume.labels());
+    }
+
+    /// As [#of(Volume)], for the labels in an order.
+    public static VolumeSettings orNone(Map<String, String> labels) {
         try {
-            return of(volume.labels());
+            return of(labels);
         } catch (Malformed _) {
             return NONE;
         }

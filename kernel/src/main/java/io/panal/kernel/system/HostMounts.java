@@ -30,6 +30,7 @@ public final class HostMounts {
             Map.entry("sync", 16L),
             Map.entry("mand", 64L),
             Map.entry("dirsync", 128L),
+            Map.entry("nosymfollow", 256L),
             Map.entry("noatime", 1024L),
             Map.entry("nodiratime", 2048L),
             Map.entry("bind", BIND),

@@ -11,9 +11,11 @@ import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
 import io.panal.images.client.RegistryClient;
 import io.panal.network.local.InvalidNetworkException;
+import io.panal.node.backup.Restic;
 import io.panal.node.buildkit.Buildkit;
 import io.panal.node.engine.build.BuildCalls;
 import io.panal.node.engine.build.BuildkitBuilds;
+import io.panal.node.engine.cluster.BackupCalls;
 import io.panal.node.engine.cluster.ClusterCalls;
 import io.panal.node.engine.cluster.InvitationCalls;
 import io.panal.node.engine.cluster.MembershipCalls;
@@ -81,7 +83,12 @@ public final class Engine implements Handler, AutoCloseable {
             RegistryClient registries) {}
 
     /// What the engine needs for this host's half.
-    public record Host(ContainerServices services, LocalImages images, Volumes volumes, SwarmRegistry registry) {}
+    public record Host(
+            ContainerServices services,
+            LocalImages images,
+            Volumes volumes,
+            SwarmRegistry registry,
+            Restic.Setup restic) {}
 
     private final Router router;
     private final Containers containers;
@@ -89,6 +96,7 @@ public final class Engine implements Handler, AutoCloseable {
     private final MetricCalls metrics;
     private final RemoteTasks remote;
     private final InvitationCalls invitations;
+    private final BackupCalls backups;
 
     public Engine(Parts parts, Host host) throws IOException {
         ContainerServices shared = host.services();
@@ -105,6 +113,8 @@ public final class Engine implements Handler, AutoCloseable {
         new SwarmRegistryCalls(host.registry(), parts.swarm()).routes(router);
         invitations = new InvitationCalls(parts.swarm());
         invitations.routes(router);
+        backups = new BackupCalls(parts.swarm(), host.restic());
+        backups.routes(router);
         var attached = new AttachedNetworks(shared.networks(), parts.swarm());
         var containerJson = new ContainerJson(shared.containers(), attached, Clock.systemUTC());
         var uploads = new UploadedArchives(parts.facts().dataRoot().resolve("archives"));
@@ -187,6 +197,7 @@ public final class Engine implements Handler, AutoCloseable {
         containers.stopSupervising();
         buildkit.close();
         invitations.close();
+        backups.close();
     }
 
     @Override

@@ -9,11 +9,16 @@ import io.panal.core.store.Change;
 import io.panal.core.store.Snapshot;
 import io.panal.core.store.View;
 import io.panal.kernel.time.Deadline;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -23,6 +28,15 @@ import tools.jackson.core.exc.JacksonIOException;
 
 /// This manager's copy of the cluster's state; notifies watchers of changes.
 public final class ClusterState implements ReplicatedState {
+    /// A restored swarm's log begins with its state in parts of this size, far fewer than lie between two
+    /// snapshots.
+    static final int PART_BYTES = 1 << 20;
+
+    /// The first byte of such an entry. That of a batch is the colon of Smile's header.
+    private static final byte PART = 'p';
+    private static final byte LAST_PART = 'l';
+
+    private final List<InputStream> parts = new ArrayList<>();
     private final List<Watcher> watchers = new CopyOnWriteArrayList<>();
     private final ChangeSignal advanced = new ChangeSignal();
     private volatile View view = View.EMPTY;
@@ -70,8 +84,32 @@ public final class ClusterState implements ReplicatedState {
         return entry;
     }
 
+    /// The entry with the part of a whole state that begins at `from`.
+    static byte[] partOf(byte[] whole, int from) {
+        int length = Math.min(PART_BYTES, whole.length - from);
+        return ByteBuffer.allocate(1 + length)
+                .put(from + length == whole.length ? LAST_PART : PART)
+                .put(whole, from, length)
+                .array();
+    }
+
+    private void applyPart(long index, byte[] entry) {
+        parts.add(new ByteArrayInputStream(entry, 1, entry.length - 1));
+        if (entry[0] == LAST_PART) {
+            try {
+                restore(new SequenceInputStream(Collections.enumeration(List.copyOf(parts))), index);
+            } catch (IOException impossible) {
+                throw new IllegalStateException("cannot read from memory", impossible);
+            }
+        }
+    }
+
     @Override
     public void apply(long term, long index, byte[] entry) {
+        if (entry[0] == PART || entry[0] == LAST_PART) {
+            applyPart(index, entry);
+            return;
+        }
         Batch batch = proposed.filter(own -> Arrays.equals(own.entry(), entry))
                 .map(Proposed::batch)
                 .orElseGet(() -> Codec.BINARY.read(entry, Batch.class));
@@ -108,6 +146,7 @@ public final class ClusterState implements ReplicatedState {
     public void restore(InputStream from, long index) throws IOException {
         View before = view;
         View restored = read(from);
+        parts.clear();
         advance(restored);
         for (Watcher watcher : watchers) {
             watcher.applied(before, new Batch(Instant.EPOCH, List.of()), restored);

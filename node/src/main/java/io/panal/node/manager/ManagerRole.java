@@ -24,6 +24,7 @@ import io.panal.core.manager.control.Command;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import io.panal.core.store.Snapshot;
 import io.panal.core.store.View;
 import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Histogram;
@@ -63,7 +64,12 @@ public final class ManagerRole implements AutoCloseable {
 
     /// How this manager's membership in the log begins.
     public sealed interface Beginning {
-        record Bootstrap() implements Beginning {}
+        /// @param generation of the new log
+        record Bootstrap(long generation) implements Beginning {
+            public Bootstrap() {
+                this(1);
+            }
+        }
 
         record Restart() implements Beginning {}
 
@@ -97,7 +103,7 @@ public final class ManagerRole implements AutoCloseable {
         StateAndListener hosted = new StateAndListener(state, new Listener(endings));
         SecurePort port = new SecurePort(identity, server);
         switch (beginning) {
-            case Beginning.Bootstrap _ -> begin(Consensus.bootstrap(settings, hosted, port));
+            case Beginning.Bootstrap(long generation) -> begin(Consensus.bootstrap(settings, hosted, port, generation));
             case Beginning.Restart _ -> restart(settings, hosted, port);
             case Beginning.Join(JoiningInformation introduction) ->
                 begin(Consensus.join(settings, introduction, hosted, port));
@@ -262,6 +268,20 @@ public final class ManagerRole implements AutoCloseable {
     /// Waits until this node leads.
     public boolean awaitLeadership(Duration patience) throws InterruptedException {
         return await(runtime::isLeading, patience);
+    }
+
+    /// Writes a whole state into a new log. Close this role afterwards: its leader knows only the empty state.
+    public void append(View saved, Duration patience) throws IOException, InterruptedException {
+        if (!awaitLeadership(patience)) {
+            throw new IOException("this manager did not become the leader of a new log; see the daemon's log");
+        }
+        byte[] whole = Snapshot.write(saved);
+        for (int from = 0; from < whole.length; from += ClusterState.PART_BYTES) {
+            Submission outcome = consensus().submit(runtime.term(), ClusterState.partOf(whole, from));
+            if (!(outcome instanceof Submission.Committed)) {
+                throw new IOException("could not write the state into the log: " + outcome);
+            }
+        }
     }
 
     /// Waits until a leader is known.

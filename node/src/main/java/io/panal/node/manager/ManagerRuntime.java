@@ -141,6 +141,11 @@ public final class ManagerRuntime implements AutoCloseable {
         return isLeading() && !busy.isOver();
     }
 
+    /// The term in which this manager leads; 0 if it does not.
+    long term() {
+        return leadingTerm;
+    }
+
     void led(long term) {
         leadingTerm = term;
         LOG.log(

@@ -3,13 +3,11 @@ package io.panal.node.swarm;
 import static java.lang.System.Logger.Level.INFO;
 import static java.lang.System.Logger.Level.WARNING;
 
-import io.panal.consensus.identity.Authority;
 import io.panal.consensus.identity.CertificateFiles;
 import io.panal.consensus.identity.Credentials;
 import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.NodeName;
 import io.panal.consensus.identity.NodeRole;
-import io.panal.consensus.identity.SigningRequest;
 import io.panal.consensus.link.ByteStream;
 import io.panal.consensus.link.CertificateRenewal;
 import io.panal.consensus.link.ManagerLinks;
@@ -24,6 +22,7 @@ import io.panal.core.api.ClusterEvents;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import io.panal.core.store.View;
 import io.panal.kernel.time.Deadline;
 import io.panal.node.manager.KeyLock;
 import io.panal.node.manager.ManagerRecovery;
@@ -34,8 +33,6 @@ import io.panal.node.manager.TlsFacts;
 import io.panal.node.work.TaskDirectories;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.security.KeyPair;
-import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -193,6 +190,24 @@ final class ActiveMembership implements AutoCloseable {
         keyLock = Optional.of(new KeyLock(role, certificates, identity, renewals::atOnce));
         recoverIfHalted();
         return role;
+    }
+
+    /// Creates a log that begins with a saved state, and closes it.
+    ///
+    /// Its generation is the time in seconds, which is above that of any log of this swarm, even of one that was
+    /// recreated after the backup. A former manager that returns therefore becomes a worker.
+    void beginLog(View saved) throws IOException, InterruptedException {
+        var beginning = new ManagerRole.Beginning.Bootstrap(Instant.now().getEpochSecond());
+        var endings = new ManagerRole.Endings(() -> {}, () -> {}, _ -> {}, host.broken());
+        try (var role = new ManagerRole(settings(), identity, beginning, links, endings)) {
+            role.append(saved, MEMBER_PATIENCE);
+        } catch (IOException failed) {
+            Consensus.erase(raftOf(host));
+            throw new IOException(
+                    "could not restore the swarm: %s. Remove the cause, and restore it again"
+                            .formatted(failed.getMessage()),
+                    failed);
+        }
     }
 
     private void recoverIfHalted() {
@@ -406,30 +421,13 @@ final class ActiveMembership implements AutoCloseable {
             return Optional.empty();
         }
         try {
-            return Optional.of(signed(cluster.get(), identity.name(), own.roots()));
+            return Optional.of(SwarmEntry.signed(cluster.get(), identity.name(), own.roots(), Optional.of(identity)));
         } catch (IOException failed) {
             LOG.log(
                     WARNING,
                     () -> "could not replace the expired certificate; will try again reason=" + failed.getMessage());
             return Optional.empty();
         }
-    }
-
-    private Credentials signed(Cluster cluster, NodeName name, List<X509Certificate> roots) throws IOException {
-        if (!cluster.authority().hasSigningKey()) {
-            return SwarmKeys.external(
-                            cluster.authority(), cluster.spec().caConfig().externalCas(), Optional.of(identity))
-                    .orElseThrow()
-                    .credentials(name, roots);
-        }
-        Authority signer = SwarmKeys.signer(cluster.authority());
-        KeyPair key = SigningRequest.newKey();
-        X509Certificate next = signer.issue(
-                new SigningRequest(key.getPublic()),
-                name,
-                Instant.now(),
-                cluster.spec().caConfig().nodeCertExpiry().orElse(Authority.NODE_VALIDITY));
-        return new Credentials(key.getPrivate(), signer.chain(next), roots);
     }
 
     private void takeRoleLater() {
@@ -523,10 +521,11 @@ final class ActiveMembership implements AutoCloseable {
     void certify() throws IOException {
         Cluster cluster = manager.flatMap(role -> role.state().view().cluster())
                 .orElseThrow(() -> new IOException("the log contains no swarm"));
-        Credentials own = signed(
+        Credentials own = SwarmEntry.signed(
                 cluster,
                 new NodeName(details.nodeId(), NodeRole.MANAGER, details.clusterId()),
-                SwarmKeys.certificates(cluster.authority().caCertificate()));
+                SwarmKeys.certificates(cluster.authority().caCertificate()),
+                Optional.of(identity));
         identity.replace(own);
         certificates.save(own);
     }

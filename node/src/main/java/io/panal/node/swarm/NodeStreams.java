@@ -3,19 +3,22 @@ package io.panal.node.swarm;
 import io.panal.consensus.link.ByteStream;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.network.dataplane.Dataplane;
+import io.panal.node.backup.Restic;
 import java.io.IOException;
 import java.nio.file.Path;
 
 /// Answers the streams that managers open to this host, by their kind.
 ///
 /// @param engine socket on which the daemon answers requests about tasks
-public record NodeStreams(Containers containers, Dataplane dataplane, Path engine) implements WorkerRole.Streams {
+public record NodeStreams(Containers containers, Dataplane dataplane, Path engine, Restic.Setup restic)
+        implements WorkerRole.Streams {
     @Override
     public void opened(String kind, byte[] request, ByteStream stream) throws IOException, InterruptedException {
         switch (kind) {
             case SwarmLogs.KIND -> SwarmLogs.answer(containers, request, stream);
             case SwarmNetworks.KIND -> SwarmNetworks.answer(dataplane, request, stream);
             case SwarmEngines.KIND -> SwarmEngines.answer(engine, stream);
+            case NodeSnapshots.KIND -> NodeSnapshots.answer(restic, request, stream);
             default -> throw new IOException("this node does not know streams of kind " + kind);
         }
     }

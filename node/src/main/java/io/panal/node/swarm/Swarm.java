@@ -5,8 +5,12 @@ import io.panal.core.api.Standing;
 import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
 import io.panal.core.model.Cluster;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.Secret;
 import io.panal.core.store.View;
 import io.panal.kernel.time.Histogram;
+import io.panal.node.backup.Backup;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -26,7 +30,8 @@ public interface Swarm {
     /// Returns a state that includes every change that was answered before the call. Call it only on a manager.
     View view() throws IOException;
 
-    /// Returns the state without asking other managers, if this node leads and a majority has stored a change that it
+    /// Returns the state without asking other managers, if this node leads and a majority has stored a change
+    /// that it
     /// proposed in the last 100 ms. Unlike [#view], it lacks the changes of a leader that was elected since.
     default Optional<View> viewOfBusyLeader() {
         return Optional.empty();
@@ -46,10 +51,22 @@ public interface Swarm {
         return Optional.empty();
     }
 
+    /// Asks a node for a volume's snapshots in a repository. Call it only on a manager.
+    default List<Backup> snapshotsOn(Id<Node> node, Secret repository, String volume)
+            throws IOException, InterruptedException {
+        throw new IOException("this node cannot ask node " + node);
+    }
+
     /// Creates a swarm.
     ///
     /// @return this node's id in it
     String init(Init order) throws IOException;
+
+    /// Makes this node the only manager of a swarm with a saved state.
+    ///
+    /// @param order this node's addresses; only with `forceNewCluster` may it be in that swarm already
+    /// @return this node's id in it
+    String restore(Init order, View saved) throws IOException;
 
     /// Joins a swarm; refuses after 20 s and continues in the background.
     void join(Join order) throws IOException;

@@ -5,6 +5,7 @@ import static java.lang.System.Logger.Level.INFO;
 import io.panal.consensus.identity.Authority;
 import io.panal.consensus.identity.Credentials;
 import io.panal.consensus.identity.EncryptionKey;
+import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.JoinToken;
 import io.panal.consensus.identity.NodeName;
 import io.panal.consensus.identity.NodeRole;
@@ -47,6 +48,27 @@ public final class SwarmEntry {
                 key.getPrivate(),
                 List.of(authority.issue(new SigningRequest(key.getPublic()), name, Instant.now(), validity)),
                 List.of(authority.certificate()));
+    }
+
+    /// Issues a certificate with the key in a swarm's state, or asks its external CA.
+    ///
+    /// @param caller what this node shows to an external CA
+    static Credentials signed(Cluster cluster, NodeName name, List<X509Certificate> roots, Optional<Identity> caller)
+            throws IOException {
+        if (!cluster.authority().hasSigningKey()) {
+            return SwarmKeys.external(
+                            cluster.authority(), cluster.spec().caConfig().externalCas(), caller)
+                    .orElseThrow()
+                    .credentials(name, roots);
+        }
+        Authority signer = SwarmKeys.signer(cluster.authority());
+        KeyPair key = SigningRequest.newKey();
+        X509Certificate next = signer.issue(
+                new SigningRequest(key.getPublic()),
+                name,
+                Instant.now(),
+                cluster.spec().caConfig().nodeCertExpiry().orElse(Authority.NODE_VALIDITY));
+        return new Credentials(key.getPrivate(), signer.chain(next), roots);
     }
 
     public static Cluster cluster(Swarm.Init order, MembershipFile.Details details, Authority authority) {

@@ -48,7 +48,7 @@ public final class SwarmInitialization {
                 throw new HttpRefusal(503, new Standing.Locked().refusal().orElseThrow());
             }
             membership.refuseIfJoined();
-            MembershipFile.Details details = details(order);
+            MembershipFile.Details details = details(membership, order, Ids.fresh());
             begin(order, details);
             LOG.log(INFO, () -> "swarm created cluster=%s node=%s".formatted(details.clusterId(), details.nodeId()));
             return details.nodeId();
@@ -92,21 +92,7 @@ public final class SwarmInitialization {
         manager.consensus().removeOthers();
         membership.close();
         membership.keep(details, identity.credentials());
-        ActiveMembership begun = membership.startSaved(details, identity);
-        ManagerRole alone =
-                begun.manager().orElseThrow(() -> new IllegalStateException("the manager's files were saved"));
-        if (alone.halt().isPresent() || !alone.awaitLeadership(PATIENCE)) {
-            throw new HttpRefusal(
-                    500, alone.halted().orElse("this manager did not become the only leader; see the daemon's log"));
-        }
-        if (!wasManager) {
-            begun.certify();
-        }
-        Answer answer = alone.submit(new Command.ForceNewCluster(begun.nodeId(), details.advertiseAddress()), PATIENCE);
-        if (!(answer instanceof Answer.Done)) {
-            throw new HttpRefusal(500, "could not restart the swarm: " + answer);
-        }
-        begun.awaitOrders(SHOWN_PATIENCE);
+        leadAlone(membership.startSaved(details, identity), !wasManager);
         LOG.log(
                 INFO,
                 () -> "swarm restarted with this manager alone cluster=%s node=%s"
@@ -114,9 +100,27 @@ public final class SwarmInitialization {
         return details.nodeId();
     }
 
+    /// Waits until the only member of a log leads, and makes all other managers workers.
+    static void leadAlone(ActiveMembership begun, boolean needsCertificate) throws IOException, InterruptedException {
+        ManagerRole alone =
+                begun.manager().orElseThrow(() -> new IllegalStateException("the manager's files were saved"));
+        if (alone.halt().isPresent() || !alone.awaitLeadership(PATIENCE)) {
+            throw new HttpRefusal(
+                    500, alone.halted().orElse("this manager did not become the only leader; see the daemon's log"));
+        }
+        if (needsCertificate) {
+            begun.certify();
+        }
+        Answer answer = alone.submit(
+                new Command.ForceNewCluster(begun.nodeId(), begun.details().advertiseAddress()), PATIENCE);
+        if (!(answer instanceof Answer.Done)) {
+            throw new HttpRefusal(500, "could not restart the swarm: " + answer);
+        }
+        begun.awaitOrders(SHOWN_PATIENCE);
+    }
+
     /// Keeps the node's former addresses unless the request names others.
-    private static MembershipFile.Details formerAddresses(Swarm.Init order, MembershipFile.Details former)
-            throws IOException {
+    static MembershipFile.Details formerAddresses(Swarm.Init order, MembershipFile.Details former) throws IOException {
         NodeAddresses.HostPort listen = NodeAddresses.listen(order.listen());
         String advertise = order.advertise().isEmpty()
                 ? former.advertiseAddress()
@@ -128,12 +132,14 @@ public final class SwarmInitialization {
         return former.asOnlyManager(listen.toString(), advertise, dataPath);
     }
 
-    private MembershipFile.Details details(Swarm.Init order) throws IOException {
+    /// A new node as the only manager of a swarm.
+    static MembershipFile.Details details(SwarmMembership membership, Swarm.Init order, String clusterId)
+            throws IOException {
         NodeAddresses.HostPort listen = NodeAddresses.listen(order.listen());
         NodeAddresses.HostPort advertise = NodeAddresses.advertise(
                 membership.host().options().get().advertised(order.advertise(), listen), listen, "");
         return new MembershipFile.Details(
-                Ids.fresh(),
+                clusterId,
                 Ids.fresh(),
                 true,
                 listen.toString(),

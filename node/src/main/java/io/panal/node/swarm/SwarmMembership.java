@@ -16,6 +16,8 @@ import io.panal.node.manager.ManagerRole;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
@@ -237,6 +239,28 @@ final class SwarmMembership implements AutoCloseable {
                     "could not remove everything of the former swarm; trying again at the daemon's next start",
                     failed);
         }
+    }
+
+    /// Ends the membership, if there is one, for a log that is restored. Tasks keep running, and the node's id
+    /// stays,
+    /// so that a restore that fails can be repeated. The former log and its keys are kept in `swarm-before-TIME`.
+    void putAside() throws IOException {
+        close();
+        if (Consensus.exists(ActiveMembership.raftOf(host))) {
+            Path aside = Files.createDirectories(
+                    directory.resolveSibling("swarm-before-" + Instant.now().getEpochSecond()));
+            for (String name : List.of("certificates", "raft")) {
+                Consensus.moveAway(directory.resolve(name), aside.resolve(name));
+            }
+            Optional<MembershipFile.Details> details = saved();
+            if (details.isPresent()) {
+                new MembershipFile(aside.resolve("seat")).save(details.get());
+            }
+        }
+        Consensus.erase(ActiveMembership.raftOf(host));
+        certificates.remove();
+        locked = Optional.empty();
+        unusable = Optional.empty();
     }
 
     /// Ends the membership and deletes its files.

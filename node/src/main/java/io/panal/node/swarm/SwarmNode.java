@@ -15,9 +15,11 @@ import io.panal.core.manager.control.Answers;
 import io.panal.core.manager.control.Command;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import io.panal.core.model.Secret;
 import io.panal.core.store.View;
 import io.panal.http.HttpRefusal;
 import io.panal.network.local.SwarmAttachments;
+import io.panal.node.backup.Backup;
 import io.panal.node.host.EventFeed;
 import io.panal.node.manager.ManagerRole;
 import io.panal.node.manager.SwarmKeys;
@@ -28,6 +30,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -290,6 +293,12 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     }
 
     @Override
+    public String restore(Init order, View saved) throws IOException {
+        awaitRestored();
+        return exclusively(() -> new SwarmRestoration(membership).restore(order, saved));
+    }
+
+    @Override
     public void join(Join order) throws IOException {
         awaitRestored();
         try {
@@ -297,6 +306,12 @@ public final class SwarmNode implements Swarm, AutoCloseable {
         } catch (InterruptedException _) {
             throw interrupted();
         }
+    }
+
+    @Override
+    public List<Backup> snapshotsOn(Id<Node> node, Secret repository, String volume)
+            throws IOException, InterruptedException {
+        return NodeSnapshots.ask(this, node, repository, volume);
     }
 
     /// Opens a stream from this manager to a node of the swarm.

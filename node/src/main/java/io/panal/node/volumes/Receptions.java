@@ -6,6 +6,7 @@ import io.panal.containers.specification.Volumes;
 import io.panal.core.agent.VolumeOrder;
 import io.panal.core.agent.VolumeReports;
 import io.panal.core.model.Volume;
+import io.panal.core.volume.VolumeSettings;
 import io.panal.kernel.time.Deadline;
 import io.panal.node.sharing.SharedImages;
 import io.panal.node.transfer.CopyRefusedException;
@@ -85,7 +86,7 @@ final class Receptions {
                 case VolumeOrder.FromNode source ->
                     fetch(order, new Senders.Request(order.volume(), receive.transfer(), Pass.FIRST), source, progress);
                 case VolumeOrder.FromBackup source -> {
-                    parts.backups().restore(source, order.labels(), incoming, progress);
+                    parts.backups().restore(source, VolumeSettings.orNone(order.labels()), incoming, progress);
                     copies.markWhole(incoming);
                 }
             }

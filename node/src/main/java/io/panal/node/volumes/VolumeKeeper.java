@@ -10,6 +10,7 @@ import io.panal.core.agent.VolumeReports;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Volume;
+import io.panal.core.volume.VolumeSettings;
 import io.panal.kernel.time.Deadline;
 import io.panal.node.backup.VolumeBackups;
 import io.panal.node.host.ContainerServices;
@@ -258,7 +259,7 @@ public final class VolumeKeeper implements ContainerVolumes.Pins, AutoCloseable 
                         return Optional.of(new VolumeReports.Kept(
                                 held.epoch(),
                                 upkeep.sizeBytes(order.name()),
-                                parts.backups().notice(order, copies.data(order.name()))));
+                                parts.backups().notice(copies.data(order.name()), order.labels(), this::changed)));
                     }
                     case MISSING -> {
                         return Optional.of(new VolumeReports.Missing());
@@ -295,7 +296,13 @@ public final class VolumeKeeper implements ContainerVolumes.Pins, AutoCloseable 
             works.put(
                     work,
                     _ -> new VolumeReports.Saved(
-                            backup.run(), parts.backups().backUp(order, backup, copies.data(order.name()))));
+                            backup.run(),
+                            parts.backups()
+                                    .backUp(
+                                            copies.data(order.name()),
+                                            VolumeBackups.repository(backup.repository()),
+                                            VolumeSettings.orNone(order.labels()))
+                                    .result()));
             return Optional.of(work);
         }
         return Optional.empty();

@@ -18,6 +18,7 @@ import io.panal.http.ClientLimits;
 import io.panal.http.HttpServer;
 import io.panal.images.client.RegistryClient;
 import io.panal.network.local.LocalNetworks;
+import io.panal.node.backup.Restic;
 import io.panal.node.engine.system.BuildFacts;
 import io.panal.node.engine.system.EngineFacts;
 import io.panal.node.host.ContainerNetworks;
@@ -89,7 +90,12 @@ final class EngineHost implements AutoCloseable {
         services = ContainerServices.of(containers, watch, networks, volumes, directory.resolve("data"));
         engine = new Engine(
                 new Engine.Parts(facts, swarm, logs, EngineHost::unreached, engines, events, registries),
-                new Engine.Host(services, new LocalImages(containers.images(), registries), volumes, registry));
+                new Engine.Host(
+                        services,
+                        new LocalImages(containers.images(), registries),
+                        volumes,
+                        registry,
+                        Restic.Setup.standard(directory.resolve("run"))));
         server = new HttpServer(engine, ClientLimits.ofRoot(), Engine.headers("0.1.0"));
         server.listenUnix(socket());
         docker = new StockDocker("unix://" + socket());

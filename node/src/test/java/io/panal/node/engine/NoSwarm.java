@@ -62,6 +62,11 @@ class NoSwarm implements Swarm {
     }
 
     @Override
+    public String restore(Init order, View saved) throws IOException {
+        return init(order);
+    }
+
+    @Override
     public void join(Join order) throws IOException {
         throw new HttpRefusal(400, "token was " + order.token());
     }

@@ -2,6 +2,8 @@ package io.panal.program.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -23,7 +25,7 @@ class SurvivorIT {
     }
 
     @Test
-    void oneSurvivorBeginsTheSwarmAnewAndTheFormerMajorityDoesNoHarm() {
+    void oneSurvivorBeginsTheSwarmAnewAndTheFormerMajorityDoesNoHarm() throws IOException {
         swarm.service("one", 4);
         place.docker("one", "secret", "create", "kept", "/etc/hostname").must();
         String tokens =
@@ -82,5 +84,43 @@ class SurvivorIT {
                         .must()
                         .lines())
                 .contains("Leader", "Reachable"));
+
+        restoreWithoutAnyManager();
+    }
+
+    /// Begins with the managers `one` and `two` and the worker `three`.
+    private void restoreWithoutAnyManager() throws IOException {
+        String file = Files.writeString(
+                        place.storage().resolve("repository"),
+                        "RESTIC_REPOSITORY=/var/lib/backups\nRESTIC_PASSWORD=secret\n")
+                .toString();
+        place.docker("two", "secret", "create", "backups", file).must();
+        place.docker("two", "swarm", "update", "--autolock").must();
+        String key = place.docker("two", "swarm", "unlock-key", "-q").must();
+        String tasks = place.docker("three", "ps", "-q").must();
+        place.panal("two", "swarm", "backup", "--to", "backups").must();
+        place.docker("two", "secret", "create", "later", file).must();
+        assertThat(place.panal("two", "swarm", "restore", file).err()).contains("--force");
+        place.machine("kill", "one").must();
+        place.docker("two", "swarm", "leave", "--force").must();
+
+        assertThat(place.panal("two", "swarm", "restore", "--advertise-addr", place.address("two"), file)
+                        .must())
+                .contains(key);
+
+        assertThat(place.docker("two", "secret", "ls", "--format", "{{.Name}}")
+                        .must()
+                        .lines())
+                .containsExactlyInAnyOrder("kept", "backups");
+        // A new manager gets the restored state from the log.
+        place.docker("two", "node", "promote", "three").must();
+        Eventually.is("the worker that is back", "ReadyReachable", () -> swarm.status("three", "three"));
+        assertThat(place.docker("three", "ps", "-q").must().lines())
+                .containsAll(tasks.lines().toList());
+        place.machine("start", "one").must();
+        Eventually.asserted(() -> place.inside("one", "echo %s | docker swarm unlock".formatted(key))
+                .must());
+        Eventually.asserted(() ->
+                assertThat(place.docker("one", "node", "ls").err()).contains("This node is not a swarm manager."));
     }
 }

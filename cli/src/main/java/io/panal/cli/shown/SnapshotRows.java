@@ -1,0 +1,33 @@
+package io.panal.cli.shown;
+
+import io.panal.cli.json.JsonObject;
+import io.panal.cli.table.Columns;
+import io.panal.core.text.Sizes;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+
+/// The snapshots of a repository as a table.
+public final class SnapshotRows {
+    private SnapshotRows() {}
+
+    /// @param answer has them as `Snapshots`
+    public static String table(JsonObject answer) {
+        var text = new StringBuilder("ID\tTIME\tNODE\tMETHOD\tSIZE\n");
+        for (JsonObject snapshot : answer.trees("Snapshots")) {
+            text.append("%s\t%s\t%s\t%s\t%s\n"
+                    .formatted(
+                            snapshot.text("ID"),
+                            time(snapshot),
+                            snapshot.text("Hostname"),
+                            snapshot.text("Method"),
+                            snapshot.has("SizeBytes") ? Sizes.decimal(snapshot.number("SizeBytes")) : ""));
+        }
+        return Columns.align(text.toString());
+    }
+
+    public static String time(JsonObject snapshot) {
+        return Instant.parse(snapshot.text("Time"))
+                .truncatedTo(ChronoUnit.SECONDS)
+                .toString();
+    }
+}

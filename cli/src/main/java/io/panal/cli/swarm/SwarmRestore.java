@@ -1,0 +1,57 @@
+package io.panal.cli.swarm;
+
+import io.panal.cli.command.Arguments;
+import io.panal.cli.command.CommandFailure;
+import io.panal.cli.command.CommandUsage;
+import io.panal.cli.command.OptionFiles;
+import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
+import io.panal.cli.json.JsonObject;
+import io.panal.cli.shown.SnapshotRows;
+import java.io.IOException;
+
+/// `swarm restore`. The repository's settings come from a file, because the secret was lost with the swarm.
+final class SwarmRestore implements Subcommand.Action {
+    private static final CommandUsage USAGE = CommandUsage.of(
+            "panal swarm restore",
+            "[OPTIONS] FILE [SNAPSHOT]",
+            "Restore a lost swarm from the repository that FILE describes",
+            """
+            --advertise-addr string   Advertised address (format: "<ip|interface>[:port]")
+            --data-path-addr string   Address or interface to use for data path traffic (format: "<ip|interface>")
+            --force   Replace the state although this node is in the swarm
+            --list   Only list the snapshots
+            --listen-addr node-addr   Listen address (format: "<ip|interface>[:port]") (default 0.0.0.0:2377)
+            """,
+            new CommandUsage.Arity(1, 2, false));
+
+    private SwarmRestore() {}
+
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new SwarmRestore());
+    }
+
+    @Override
+    public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
+        JsonObject request = JsonObject.empty()
+                .put("Repository", OptionFiles.read(arguments.operand(0)))
+                .put("Snapshot", arguments.operands().size() > 1 ? arguments.operand(1) : "")
+                .put("ListenAddr", Settings.listenAddress(arguments))
+                .put("AdvertiseAddr", arguments.text("advertise-addr"))
+                .put("DataPathAddr", arguments.text("data-path-addr"))
+                .put("Force", arguments.isOn("force"));
+        if (arguments.isOn("list")) {
+            session.out().print(SnapshotRows.table(session.engine().post("/panal/swarm/snapshots", request.map())));
+            return 0;
+        }
+        JsonObject restored = session.engine().post("/panal/swarm/restore", request.map());
+        session.out().print("""
+                        Swarm restored from snapshot %s of %s: current node (%s) is its only manager.
+
+                        Nodes return by themselves if this one has the address of a former manager. Remove those that
+                        are lost with 'panal node rm --force', and promote others.
+                        """.formatted(restored.text("ID"), SnapshotRows.time(restored), restored.text("NodeID")));
+        UnlockKey.print(session, session.engine().get("/swarm/unlockkey").text("UnlockKey"));
+        return 0;
+    }
+}

@@ -1,0 +1,180 @@
+package io.panal.node.engine.cluster;
+
+import static java.lang.System.Logger.Level.INFO;
+import static java.lang.System.Logger.Level.WARNING;
+
+import io.panal.core.api.Standing;
+import io.panal.core.codec.Codec;
+import io.panal.core.manager.control.Answer;
+import io.panal.core.manager.control.Command;
+import io.panal.core.manager.volumes.BackupRuns;
+import io.panal.core.model.Cluster;
+import io.panal.core.model.Secret;
+import io.panal.core.store.View;
+import io.panal.core.volume.VolumeSettings;
+import io.panal.http.HttpRefusal;
+import io.panal.node.backup.Repository;
+import io.panal.node.backup.Restic;
+import io.panal.node.backup.Saved;
+import io.panal.node.backup.SwarmBackups;
+import io.panal.node.swarm.Swarm;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// Backs up the swarm's state when a user asks, and on the leader by a schedule.
+///
+/// The swarm has the same labels for this as a volume. Two more say when the last backup was made and why it failed,
+/// so that a new leader continues the schedule, and `panal doctor` sees a failure.
+final class StateBackups implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(StateBackups.class.getName());
+    private static final List<String> SETTINGS = List.of("to", "schedule", "timezone", "keep");
+    private static final String LAST = VolumeSettings.BACKUP + "last";
+    private static final String ERROR = VolumeSettings.BACKUP + "error";
+    private static final Duration LOOK = Duration.ofSeconds(20);
+    private static final int ATTEMPTS = 3;
+
+    private final Swarm swarm;
+    private final Restic.Setup setup;
+    private final Thread schedule = Thread.ofVirtual().name("swarm-backups").unstarted(this::follow);
+
+    StateBackups(Swarm swarm, Restic.Setup setup) {
+        this.swarm = swarm;
+        this.setup = setup;
+        schedule.start();
+    }
+
+    /// @param asked settings that replace the swarm's. They are stored if they contain a schedule, which may be
+    ///   empty
+    Saved backUp(Map<String, String> asked) throws IOException, InterruptedException {
+        View view = swarm.view();
+        Map<String, String> labels = settingsOf(view);
+        if (asked.containsKey("to") && !asked.get("to").equals(labels.get(VolumeSettings.BACKUP + "to"))) {
+            // The rules of one repository must delete nothing in another.
+            labels.clear();
+        }
+        SETTINGS.stream()
+                .filter(asked::containsKey)
+                .forEach(key -> labels.put(VolumeSettings.BACKUP + key, asked.getOrDefault(key, "")));
+        Saved saved = save(view, labels);
+        if (asked.containsKey("schedule") || labels.equals(settingsOf(view))) {
+            SETTINGS.forEach(key -> labels.putIfAbsent(VolumeSettings.BACKUP + key, ""));
+            note(labels, saved.notice());
+        }
+        return saved;
+    }
+
+    private static Map<String, String> labelsOf(View view) {
+        return view.cluster().map(cluster -> cluster.spec().labels()).orElse(Map.of());
+    }
+
+    private static Map<String, String> settingsOf(View view) {
+        Map<String, String> labels = new TreeMap<>(labelsOf(view));
+        labels.keySet()
+                .retainAll(SETTINGS.stream().map(VolumeSettings.BACKUP::concat).toList());
+        return labels;
+    }
+
+    private static VolumeSettings read(Map<String, String> labels) throws HttpRefusal {
+        try {
+            return VolumeSettings.of(labels);
+        } catch (VolumeSettings.Malformed wrong) {
+            throw new HttpRefusal(400, String.valueOf(wrong.getMessage()));
+        }
+    }
+
+    private Saved save(View view, Map<String, String> labels) throws IOException, InterruptedException {
+        VolumeSettings settings = read(labels);
+        if (settings.repository().isEmpty()) {
+            throw new HttpRefusal(400, "the swarm has no repository for backups: name its secret with --to");
+        }
+        Secret secret = view.secretNamed(settings.repository())
+                .orElseThrow(() -> new HttpRefusal(404, BackupRuns.lacking(settings.repository())));
+        try (var restic = new Restic(Repository.of(secret), setup)) {
+            Saved saved = SwarmBackups.save(restic, view, settings.keep());
+            LOG.log(INFO, () -> "swarm backed up snapshot=" + saved.snapshot());
+            return saved;
+        }
+    }
+
+    /// Stores the end of a backup together with other labels; an empty value removes one.
+    private void note(Map<String, String> changes, String error) throws IOException {
+        var nothing = new Command.FreshKeys(new Cluster.JoinTokens("", ""), Optional.empty(), Optional.empty());
+        for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
+            Cluster cluster = swarm.view().cluster().orElseThrow();
+            Map<String, String> changed = new TreeMap<>(changes);
+            changed.put(LAST, Codec.text(Instant.now()));
+            changed.put(ERROR, error);
+            Map<String, String> labels = new TreeMap<>(cluster.spec().labels());
+            labels.putAll(changed);
+            changed.keySet().forEach(key -> labels.remove(key, ""));
+            var update = new Command.UpdateCluster(
+                    cluster.meta().version().index(), cluster.spec().withLabels(labels), nothing);
+            if (swarm.submit(update) instanceof Answer.Done) {
+                return;
+            }
+        }
+        throw new IOException("could not store the backup's schedule and time in the swarm: try again");
+    }
+
+    private void follow() {
+        try {
+            while (true) {
+                Thread.sleep(LOOK);
+                try {
+                    backUpIfDue();
+                } catch (IOException failed) {
+                    LOG.log(WARNING, () -> "could not follow the schedule of backups reason=" + failed.getMessage());
+                }
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void backUpIfDue() throws IOException, InterruptedException {
+        if (!isDue(swarm.copy().orElse(View.EMPTY))
+                || !(swarm.standing() instanceof Standing.Manager manager)
+                || !manager.leader().equals(Optional.of(manager.self()))) {
+            return;
+        }
+        View view = swarm.view();
+        String error;
+        try {
+            error = save(view, settingsOf(view)).notice();
+        } catch (IOException failed) {
+            error = String.valueOf(failed.getMessage());
+            LOG.log(WARNING, () -> "could not back up the swarm reason=" + failed.getMessage());
+        }
+        note(Map.of(), error);
+    }
+
+    private static boolean isDue(View view) throws HttpRefusal {
+        Instant last = last(view);
+        return read(settingsOf(view))
+                .schedule()
+                .flatMap(cron -> cron.next(last))
+                .filter(Instant.now()::isAfter)
+                .isPresent();
+    }
+
+    /// A time far ahead is from a wrong clock, and must not hold the schedule.
+    private static Instant last(View view) {
+        try {
+            Instant last = Instant.parse(labelsOf(view).getOrDefault(LAST, ""));
+            return last.isAfter(Instant.now().plus(Duration.ofHours(3))) ? Instant.EPOCH : last;
+        } catch (DateTimeParseException _) {
+            return Instant.EPOCH;
+        }
+    }
+
+    @Override
+    public void close() {
+        schedule.interrupt();
+    }
+}

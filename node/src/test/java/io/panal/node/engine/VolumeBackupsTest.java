@@ -1,0 +1,244 @@
+package io.panal.node.engine;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.panal.containers.plan.ContainerState;
+import io.panal.core.agent.VolumeOrder;
+import io.panal.core.volume.VolumeSettings;
+import io.panal.node.backup.Backup;
+import io.panal.node.backup.Repository;
+import io.panal.node.backup.Restic;
+import io.panal.node.backup.VolumeBackups;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Backs up the volumes of real containers with the host's restic, or with the one that `PANAL_TEST_RESTIC` names.
+@Timeout(300)
+class VolumeBackupsTest extends OnOneEngine {
+    private static final String RESTIC = System.getenv().getOrDefault("PANAL_TEST_RESTIC", "restic");
+    private static final String DESCRIBE = """
+            find . -printf '%p %y %m %U:%G %n %l %T@\\n' | sort; cksum file holes
+            python3 -c 'import os; print(os.getxattr("file", "user.a"))'""";
+
+    private static Repository repository;
+    private static VolumeBackups backups;
+
+    @BeforeAll
+    static void prepare() throws IOException {
+        repository = repository(host.directory.resolve("repository").toString(), "the right one");
+        backups = backups(setup(RESTIC, 45));
+    }
+
+    private static Repository repository(String place, String password) throws IOException {
+        return Repository.of("secret s", """
+                RESTIC_REPOSITORY=%s
+                RESTIC_PASSWORD=%s
+                AWS_ACCESS_KEY_ID=a
+                AWS_SECRET_ACCESS_KEY=b
+                """.formatted(place, password));
+    }
+
+    private static Restic.Setup setup(String program, int silentSeconds) {
+        return new Restic.Setup(
+                program, host.directory.resolve("keys"), Duration.ofSeconds(silentSeconds), Duration.ZERO);
+    }
+
+    private static VolumeBackups backups(Restic.Setup setup) {
+        return new VolumeBackups(host.containers, host.directory.resolve("work"), setup);
+    }
+
+    private static VolumeSettings settings(String... pairs) {
+        Map<String, String> labels = new TreeMap<>();
+        for (int at = 0; at < pairs.length; at += 2) {
+            labels.put(VolumeSettings.BACKUP + pairs[at], pairs[at + 1]);
+        }
+        return VolumeSettings.of(labels);
+    }
+
+    /// Starts a container with a volume of its name at `/v`.
+    private static Path running(String name, String script) throws Exception {
+        assertThat(host.docker
+                        .run("run", "-d", "--name", name, "-v", name + ":/v", "busybox", "sh", "-c", script)
+                        .code())
+                .isZero();
+        return host.directory.resolve("volumes").resolve(name).resolve("_data");
+    }
+
+    private static String shell(Path directory, String script) throws Exception {
+        Process shell = new ProcessBuilder("sh", "-ec", script)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .start();
+        String said = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        assertThat(shell.waitFor()).as(said).isZero();
+        return said;
+    }
+
+    private static Path restored(String volume, VolumeSettings settings) throws Exception {
+        Path staging = Files.createTempDirectory(host.directory, "staging");
+        String secret = "RESTIC_REPOSITORY=%s/repository\nRESTIC_PASSWORD=the right one".formatted(host.directory);
+        var source = new VolumeOrder.FromBackup(
+                Base64.getEncoder().encodeToString(secret.getBytes(StandardCharsets.UTF_8)), volume, "latest");
+        backups.restore(source, settings, staging, (_, _) -> {});
+        return staging.resolve("_data");
+    }
+
+    private static List<Backup> snapshots(String volume) throws Exception {
+        try (var restic = new Restic(repository, setup(RESTIC, 45))) {
+            return VolumeBackups.list(restic, volume);
+        }
+    }
+
+    private static boolean isPaused(String name) {
+        return host.containers.named(name).orElseThrow().state() instanceof ContainerState.Running state
+                && state.paused();
+    }
+
+    @Test
+    void aPauseSavesOneMomentWithLinksHolesAttributesAndOwners() throws Exception {
+        Path data = running(
+                "busy", "cd /v; mkdir n; i=0; while :; do i=$((i+1)); echo $i >>n/a; echo $i >>n/z; usleep 2000; done");
+        shell(data, """
+                mkdir m; cd m; echo text >file; ln file twin; ln -s /etc/passwd link; mkfifo pipe; truncate -s 32M holes
+                python3 -c 'import os; os.setxattr("file", "user.a", b"b")'
+                chown 70:71 file ..; chmod 4750 file; chmod 750 ..""");
+        host.await("z", "exec", "busy", "ls", "/v/n");
+
+        assertThat(backups.backUp(data, repository, settings("by", "pause")).notice())
+                .isEmpty();
+
+        assertThat(isPaused("busy")).isFalse();
+        host.docker.run("rm", "-f", "busy");
+        Path copy = restored("busy", settings());
+        assertThat(shell(copy.resolve("m"), DESCRIBE)).isEqualTo(shell(data.resolve("m"), DESCRIBE));
+        assertThat(shell(copy, "stat -c '%a %u:%g' .; du -m m/holes")).matches("750 70:71\n[01]\t.*\n");
+        assertThat(Files.readAllLines(copy.resolve("n/a")).size()
+                        - Files.readAllLines(copy.resolve("n/z")).size())
+                .isBetween(0, 1);
+        assertThat(host.directory.resolve("work")).isEmptyDirectory();
+    }
+
+    @Test
+    void onlyAWholeDumpIsKeptAndItWaitsUntilItIsLoaded() throws Exception {
+        Path data = running("base", "exec sleep 1000");
+        host.await("(healthy)", "ps", "--filter", "name=base");
+        assertThatThrownBy(
+                        () -> backups.backUp(data, repository, settings("dump", "seq 99999; echo broke >&2; exit 4")))
+                .hasMessageContainingAll("status 4", "broke");
+        String id =
+                backups.backUp(data, repository, settings("dump", "seq 300000")).snapshot();
+        assertThat(snapshots("base")).extracting(Backup::id).containsExactly(id);
+
+        assertThatThrownBy(() -> restored("base", settings())).hasMessageContaining("io.panal.backup.load");
+        Path copy = restored("base", settings("load", "true"));
+        assertThat(copy).isEmptyDirectory();
+        Files.move(copy.resolveSibling("dump"), data.resolveSibling("dump"));
+
+        assertThatThrownBy(() -> backups.load(data, settings("load", "exit 1"))).hasMessageContaining("status 1");
+        assertThatThrownBy(() -> backups.backUp(data, repository, settings())).hasMessageContaining("not loaded yet");
+        backups.load(data, settings("load", "cat >/v/rows"));
+        assertThat(Files.readAllLines(data.resolve("rows"))).hasSize(300_000);
+        assertThat(backups.notice(data, Map.of(), () -> {})).isEmpty();
+    }
+
+    @Test
+    void retentionCountsTheSnapshotsOfOneVolumeAndPassesTheLockOfAKilledRestic() throws Exception {
+        Path empty = Files.createDirectories(host.directory.resolve("volumes/empty/_data"));
+        Path other = Files.createDirectories(host.directory.resolve("volumes/other/_data"));
+        backups.backUp(other, repository, settings("by", "live"));
+        backups.backUp(empty, repository, settings("by", "live"));
+        shell(host.directory, """
+                mkfifo never; exec 3<>never
+                RESTIC_PASSWORD='the right one' %s -r repository --no-cache backup --stdin <&3 &
+                until ls repository/locks | grep -qv tmp; do sleep 0.05; done
+                kill -9 $!; wait $! || rm never""".formatted(RESTIC));
+
+        var saved = backups.backUp(empty, repository, settings("by", "live", "keep", "last=1"));
+
+        assertThat(saved.notice()).isEmpty();
+        assertThat(snapshots("empty")).extracting(Backup::id).containsExactly(saved.snapshot());
+        assertThat(restored("other", settings())).isEmptyDirectory();
+        assertThatThrownBy(() ->
+                        backups.backUp(empty, repository(host.directory + "/repository", "a wrong one"), settings()))
+                .hasMessageContaining("correct RESTIC_PASSWORD")
+                .hasMessageNotContaining("a wrong one");
+    }
+
+    @Test
+    void noLinkInAVolumeLeadsResticToTheHost() throws Exception {
+        Path data = Files.createDirectories(host.directory.resolve("volumes/linked/_data"));
+        Path outside = Files.createDirectories(host.directory.resolve("outside"));
+        Files.writeString(outside.resolve("marker"), "host");
+        Files.writeString(data.resolve("marker"), "volume");
+        Files.createSymbolicLink(data.resolve("swapped"), outside);
+        // In restic's place: it has seen a directory, which is a link by the time that it reads a file in it.
+        Path reader = Files.writeString(host.directory.resolve("reader"), """
+                #!/bin/sh
+                case $* in *--tag*) cat _data/marker _data/swapped/marker >%s/read; exit 1; esac
+                """.formatted(host.directory));
+        shell(host.directory, "chmod +x reader");
+
+        assertThatThrownBy(() -> backups(setup(reader.toString(), 45)).backUp(data, repository, settings("by", "live")))
+                .isInstanceOf(IOException.class);
+
+        assertThat(host.directory.resolve("read")).hasContent("volume");
+    }
+
+    @Test
+    void theNextDaemonThawsWhatAKilledOneHasFrozen() throws Exception {
+        running("frozen", "exec sleep 1000");
+        String id = host.containers.named("frozen").orElseThrow().id();
+        Files.writeString(
+                Files.createDirectories(host.directory.resolve("work")).resolve("paused"), "gone\n" + id);
+        host.containers.pause(id);
+
+        backups.recover();
+
+        assertThat(isPaused("frozen")).isFalse();
+    }
+
+    @Test
+    void aRepositoryThatDoesNotAnswerEndsTheBackupAndItsRestic() throws Exception {
+        try (var silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+            Repository away = repository("s3:http://127.0.0.1:%d/bucket".formatted(silent.getLocalPort()), "p");
+
+            assertThatThrownBy(() ->
+                            backups(setup(RESTIC, 1)).backUp(host.directory.resolve("none/_data"), away, settings()))
+                    .hasMessageContaining("does not answer");
+        }
+        assertThat(ProcessHandle.current().children())
+                .noneMatch(child -> child.info().command().orElse("").endsWith("restic"));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            hidden-words                                                  | line 1
+            RESTIC_REPOSITORY=/a;RESTIC_PASSWORD_COMMAND=hidden-words     | line 2
+            RESTIC_REPOSITORY=/a                                          | lacks RESTIC_PASSWORD
+            RESTIC_REPOSITORY=/a;RESTIC_PASSWORD="hidden-words"           | in quotes
+            RESTIC_REPOSITORY=rclone:hidden-words;RESTIC_PASSWORD=p       | not supported
+            RESTIC_REPOSITORY=sftp:-o@h:/a;RESTIC_PASSWORD=p              | not supported
+            RESTIC_REPOSITORY=sftp:u@h:/a;RESTIC_PASSWORD=p               | lacks SFTP_PRIVATE_KEY
+            RESTIC_REPOSITORY=s3:https://h/b;RESTIC_PASSWORD=hidden-words | lacks AWS_ACCESS_KEY_ID
+            """)
+    void aWrongSecretIsExplainedButNotShown(String lines, String explanation) {
+        assertThatThrownBy(() -> Repository.of("secret s", lines.replace(';', '\n')))
+                .hasMessageContaining(explanation)
+                .hasMessageNotContaining("hidden-words");
+    }
+}
