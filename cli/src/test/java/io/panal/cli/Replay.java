@@ -98,7 +98,10 @@ final class Replay implements AutoCloseable {
             found = same ? i : found;
         }
         if (found < 0) {
-            surprises.add(method + " " + target);
+            // The recorded daemon has none of Panal's own paths, and a command must work without them.
+            if (!(method.equals("GET") && target.contains("/panal/"))) {
+                surprises.add(method + " " + target);
+            }
             return response(404, "{\"message\":\"not recorded: " + target + "\"}", "");
         }
         used[found] = true;

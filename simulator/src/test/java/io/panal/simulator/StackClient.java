@@ -223,7 +223,7 @@ final class StackClient {
         }
 
         TargetStack target() {
-            return new TargetStack(STACK, parts, services, outside, List.of());
+            return new TargetStack(STACK, parts, services, outside, List.of(), Map.of());
         }
 
         private static JsonObject labelled(JsonObject body) {

@@ -143,7 +143,9 @@ record Changes(
             holders.of(kind).values().forEach(holder -> holding.add(holder.name()));
             present.of(kind).forEach((name, object) -> {
                 var removal = new DeploymentStep.RemovePart(kind, object);
-                boolean isUsed = holding.contains(name) || used.contains(kind.idOf(object));
+                boolean isUsed = holding.contains(name)
+                        || used.contains(kind.idOf(object))
+                        || (kind == ObjectKind.SECRET && used.contains(name));
                 boolean isCopy = object.strings("Spec.Labels").containsKey(StackPlan.COPY_LABEL);
                 if (!isUsed && (isCopy || files.contains(FileVersions.fileOf(object)))) {
                     unused.add(removal);
@@ -166,7 +168,9 @@ record Changes(
         return names;
     }
 
+    /// Adds the ids of secrets and configs, and the names of repositories.
     private static void addReferences(JsonObject spec, Set<String> ids) {
+        ids.addAll(Repositories.names(spec));
         for (ObjectKind kind : ObjectKind.FILES) {
             for (JsonObject reference : spec.trees("TaskTemplate.ContainerSpec." + kind.references())) {
                 ids.add(reference.text(kind.idMember()));

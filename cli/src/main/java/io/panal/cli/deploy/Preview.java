@@ -7,6 +7,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 
 /// Describes what a deployment would change.
 final class Preview {
@@ -18,10 +19,12 @@ final class Preview {
 
     /// Lists each object to create (`+`), change (`~`) or remove (`-`), followed by its differences.
     ///
+    /// @param volumes a sentence for each volume of a changed service
     /// @return empty if nothing would change
-    static String of(Changes changes) {
+    static String of(Changes changes, Set<String> volumes) {
         var preview = new Preview();
         changes.steps().forEach(preview::step);
+        volumes.forEach(fact -> preview.line("  " + fact));
         return preview.out.toString();
     }
 

@@ -239,12 +239,17 @@ public final class Rollout {
                 .map(place -> place.getFirst().text("Status.Err"))
                 .filter(text -> !text.isEmpty())
                 .findFirst()
-                .map(text -> ": " + Text.cut(text.replace('\n', ' '), LONGEST_ERROR))
+                .map(text -> ": " + shortened(text.replace('\n', ' ')))
                 .orElse("");
         String text = standing.running() + " of " + standing.wanted() + " tasks run" + error;
         // Without a terminal every change is a new line, so print only results and errors.
         boolean matters = session.isTerminal() || standing.isDone() || !error.isEmpty();
         line(name, text, matters && (shown.containsKey(name) || shown.size() < MOST_LINES));
+    }
+
+    /// A line of a terminal is redrawn, so it must not wrap. Elsewhere the end of an error may say what to do.
+    private String shortened(String error) {
+        return session.isTerminal() ? Text.cut(error, LONGEST_ERROR) : error;
     }
 
     private void line(String name, String text, boolean matters) {

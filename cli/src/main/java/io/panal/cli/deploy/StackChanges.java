@@ -6,12 +6,15 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// The current stack and the changes that a deployment would make.
 ///
 /// @param refusals reasons why the swarm would refuse them
 /// @param warnings messages for the user
-record StackChanges(CurrentStack present, Changes changes, List<String> refusals, List<String> warnings) {
+/// @param volumes where the volumes of changed services are
+record StackChanges(
+        CurrentStack present, Changes changes, List<String> refusals, List<String> warnings, Set<String> volumes) {
     private static final Changes NONE = new Changes(List.of(), List.of(), List.of(), List.of(), List.of(), List.of());
 
     /// @param prune whether to remove objects that are no longer in the file
@@ -20,7 +23,7 @@ record StackChanges(CurrentStack present, Changes changes, List<String> refusals
         CurrentStack present = CurrentStack.read(requests, target);
         List<String> refusals = EarlyRefusals.of(present, target);
         if (!refusals.isEmpty()) {
-            return new StackChanges(present, NONE, refusals, List.of());
+            return new StackChanges(present, NONE, refusals, List.of(), Set.of());
         }
         FileVersions holders = FileVersions.read(requests, target, present);
         ImagePinning.Pinned pinned = pinning.pin(requests, target.services(), present.services());
@@ -28,13 +31,17 @@ record StackChanges(CurrentStack present, Changes changes, List<String> refusals
         List<String> warnings = new ArrayList<>(EarlyRefusals.remarks(present, target));
         warnings.addAll(pinned.warnings());
         Changes changes = Changes.between(present, target, holders, pinned.specs(), prune);
-        return new StackChanges(present, changes, EarlyRefusals.rights(requests, changes.services()), warnings);
+        VolumeNotes volumes = VolumeNotes.of(requests, target, changes);
+        warnings.addAll(volumes.warnings());
+        return new StackChanges(
+                present, changes, EarlyRefusals.rights(requests, changes.services()), warnings, volumes.facts());
     }
 
     /// Fills in the secrets and configs, and keeps the counter of `service update --force`.
     private static void settle(JsonObject spec, CurrentStack present, FileVersions holders) {
         JsonObject there = present.services().getOrDefault(spec.text("Name"), JsonObject.empty());
         spec.make("TaskTemplate").put("ForceUpdate", there.number("Spec.TaskTemplate.ForceUpdate"));
+        Repositories.settle(spec, holders.of(ObjectKind.SECRET));
         for (ObjectKind kind : ObjectKind.FILES) {
             Map<String, JsonObject> outside = present.outside(kind);
             for (JsonObject reference : spec.trees("TaskTemplate.ContainerSpec." + kind.references())) {

@@ -46,12 +46,13 @@ public final class StackDeployment {
     public String preview() throws CommandFailure, IOException {
         StackChanges prospect = look();
         warn(prospect.warnings());
-        return Preview.of(prospect.changes());
+        return Preview.of(prospect.changes(), prospect.volumes());
     }
 
     /// @return names of the services that were created or updated
     public Set<String> run() throws CommandFailure, IOException {
         StackChanges first = look();
+        first.volumes().forEach(session.out()::println);
         warn(first.warnings());
         StackChanges now = first;
         for (int pass = 0; pass < MOST_PASSES; pass++) {

@@ -4,28 +4,34 @@ import io.panal.cli.json.Json;
 import io.panal.cli.json.JsonObject;
 import io.panal.compose.stack.StackPlan;
 import io.panal.core.codec.Codec;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.VolumeUse;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Collectors;
 
 /// A stack as it should be, as request bodies of the Engine API.
 ///
 /// @param parts networks, secrets and configs with their full names, such as `shop_back`
 /// @param services that refer to networks, secrets and configs by name
 /// @param outside external objects that must exist
+/// @param volumes named local ones, by the service that mounts them
 public record TargetStack(
         String stack,
         Map<ObjectKind, List<JsonObject>> parts,
         List<JsonObject> services,
         List<Outside> outside,
-        List<StackPlan.Pin> pins) {
+        List<StackPlan.Pin> pins,
+        Map<String, List<VolumeUse>> volumes) {
     public TargetStack {
         parts = Map.copyOf(parts);
         services = List.copyOf(services);
         outside = List.copyOf(outside);
         pins = List.copyOf(pins);
+        volumes = Map.copyOf(volumes);
     }
 
     /// @param place the position in the compose file
@@ -45,7 +51,13 @@ public record TargetStack(
             };
             outside.add(new Outside(kind, other.name(), other.place().toString()));
         }
-        return new TargetStack(plan.name(), parts, bodies(plan.services()), outside, plan.pins());
+        return new TargetStack(
+                plan.name(),
+                parts,
+                bodies(plan.services()),
+                outside,
+                plan.pins(),
+                plan.services().stream().collect(Collectors.toMap(ServiceSpec::name, StackPlan::volumes)));
     }
 
     private static List<JsonObject> bodies(List<? extends Record> specs) throws IOException {

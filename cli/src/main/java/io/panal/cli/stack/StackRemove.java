@@ -1,5 +1,6 @@
 package io.panal.cli.stack;
 
+import io.panal.cli.client.EngineClient;
 import io.panal.cli.client.RefusedException;
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
@@ -7,13 +8,18 @@ import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
+import io.panal.cli.deploy.SwarmVolumes;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.shown.Text;
+import io.panal.compose.stack.StackPlan;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /// `stack rm`: services first, since they hold the rest.
 final class StackRemove implements Subcommand.Action {
@@ -51,12 +57,14 @@ final class StackRemove implements Subcommand.Action {
                 session.err().println("Nothing found in stack: " + stack);
                 continue;
             }
+            List<String> kept = kept(session.engine(), stack, found.getOrDefault("service", List.of()));
             boolean complete = true;
             for (String kind : REMOVED) {
                 for (JsonObject object : found.getOrDefault(kind, List.of())) {
                     complete &= remove(session, kind, object);
                 }
             }
+            kept.forEach(session.out()::println);
             if (!complete) {
                 errors.add("Failed to remove some resources from stack: " + stack);
             }
@@ -65,6 +73,39 @@ final class StackRemove implements Subcommand.Action {
             throw CommandFailure.because(String.join("\n", errors));
         }
         return 0;
+    }
+
+    /// Says which volumes stay, and how to remove them.
+    private static List<String> kept(EngineClient engine, String stack, List<JsonObject> services) throws IOException {
+        Optional<List<JsonObject>> volumes = SwarmVolumes.list(engine);
+        if (volumes.isEmpty()) {
+            return List.of();
+        }
+        List<String> names = services.stream().map(StackRemove::name).toList();
+        Set<String> unpinned = new TreeSet<>();
+        services.forEach(service -> unpinned.addAll(SwarmVolumes.named(service.tree("Spec"))));
+        unpinned.removeIf(name -> name.contains("{{"));
+        List<String> lines = new ArrayList<>();
+        List<String> unused = new ArrayList<>();
+        for (JsonObject volume : volumes.get()) {
+            List<String> others = new ArrayList<>(volume.texts("Services"));
+            boolean isMounted = others.removeAll(names);
+            if (isMounted || stack.equals(volume.strings("Labels").get(StackPlan.LABEL))) {
+                unpinned.remove(name(volume));
+                lines.add("Keeping data: " + SwarmVolumes.place(volume)
+                        + (others.isEmpty() ? "" : ", in use by " + String.join(", ", others)));
+                if (others.isEmpty()) {
+                    unused.add(name(volume));
+                }
+            }
+        }
+        if (!unused.isEmpty()) {
+            lines.add("To delete the data, type: panal volume rm " + String.join(" ", unused));
+        }
+        unpinned.forEach(name -> lines.add(
+                "Keeping data: volume %1$s is on each node that ran a task; `docker volume rm %1$s` there removes it"
+                        .formatted(name)));
+        return lines;
     }
 
     private static String name(JsonObject object) {

@@ -3,10 +3,8 @@ package io.panal.cli.stack;
 import io.panal.cli.client.EngineClient;
 import io.panal.cli.client.RefusedException;
 import io.panal.cli.client.RequestPath;
-import io.panal.cli.json.Json;
-import io.panal.cli.json.JsonObject;
+import io.panal.cli.deploy.SwarmNodes;
 import io.panal.compose.stack.ClientHost;
-import io.panal.core.codec.Codec;
 import io.panal.core.codec.PackedFiles;
 import io.panal.core.codec.PackedFiles.Entry;
 import io.panal.core.codec.PackedFiles.Kind;
@@ -142,10 +140,7 @@ record ThisHost(Optional<EngineClient> engine) implements ClientHost {
 
     private static Sharing nodes(EngineClient engine) throws IOException {
         String own = engine.get("/info").text("Swarm.NodeID");
-        List<Node> nodes = new ArrayList<>();
-        for (JsonObject node : engine.list("/nodes")) {
-            nodes.add(Codec.JSON.read(Json.plain(node.map()).getBytes(StandardCharsets.UTF_8), Node.class));
-        }
+        List<Node> nodes = new ArrayList<>(SwarmNodes.list(engine));
         Node node = nodes.stream()
                 .filter(each -> each.id().value().equals(own))
                 .findFirst()

@@ -3,10 +3,12 @@ package io.panal.compose.stack;
 import io.panal.core.api.ServiceRules;
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.ContainerSpec.ConfigReference;
+import io.panal.core.model.ContainerSpec.Mount.VolumeOptions;
 import io.panal.core.model.ContainerSpec.SecretReference;
 import io.panal.core.model.ServiceExtensions;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.TaskSpec;
+import io.panal.core.volume.VolumeSettings;
 import java.util.Optional;
 
 /// Applies the managers' rules to a plan, so that errors have a line and appear before anything is created.
@@ -20,7 +22,19 @@ final class ManagerRules {
         String kind = project.root().part("services").has(name) ? "services" : "jobs";
         ServiceRules.refusal(complete(spec))
                 .or(() -> labelRefusal(project.root().part(kind).part(name)))
+                .or(() -> backupRefusal(spec))
                 .ifPresent(why -> project.root().part(kind).refuse(name, why));
+    }
+
+    private static Optional<String> backupRefusal(ServiceSpec spec) {
+        return spec.taskTemplate().containerSpec().stream()
+                .flatMap(container -> container.mounts().stream())
+                .filter(mount -> mount.volumeOptions()
+                        .map(VolumeOptions::labels)
+                        .filter(labels -> !VolumeSettings.of(labels).isKeptBy(StackPlan.volumes(spec), labels))
+                        .isPresent())
+                .findFirst()
+                .map(mount -> "the volume at %s: %s".formatted(mount.target(), VolumeSettings.NOT_PINNED));
     }
 
     /// Checks Panal's own labels if the user wrote some by hand.

@@ -1,6 +1,7 @@
 package io.panal.compose.stack;
 
 import io.panal.compose.stack.StackPlan.Outside;
+import io.panal.compose.tree.Place;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -14,6 +15,7 @@ final class ProjectObjects {
     private final String kind;
     private final SequencedMap<String, ProjectPart> parts;
     private final TreeSet<String> used = new TreeSet<>();
+    private final Map<String, Place> expected = new TreeMap<>();
 
     /// @param kind the top-level key, such as `networks`
     ProjectObjects(String stack, ProjectPart project, String kind) {
@@ -32,6 +34,11 @@ final class ProjectObjects {
         }
         found.ifPresent(_ -> used.add(name));
         return found;
+    }
+
+    /// Notes an object that the file uses without a definition, so it must exist already.
+    void expect(String fullName, Place place) {
+        expected.putIfAbsent(fullName, place);
     }
 
     /// The name in the swarm: from the file, or with the stack's name, such as `shop_data`.
@@ -58,10 +65,12 @@ final class ProjectObjects {
 
     /// The used definitions that must exist already.
     List<Outside> outside(Outside.Kind as) {
-        return used.stream()
+        Map<String, Place> all = new TreeMap<>(expected);
+        used.stream()
                 .filter(name -> isOutside(part(name)))
-                .map(name ->
-                        new Outside(as, fullName(name), part(name).mapping().place()))
+                .forEach(name -> all.put(fullName(name), part(name).mapping().place()));
+        return all.entrySet().stream()
+                .map(each -> new Outside(as, each.getKey(), each.getValue()))
                 .toList();
     }
 

@@ -2,9 +2,13 @@ package io.panal.compose.stack;
 
 import io.panal.compose.tree.Place;
 import io.panal.core.model.Config.ConfigSpec;
+import io.panal.core.model.Id;
 import io.panal.core.model.Network.NetworkSpec;
 import io.panal.core.model.Secret.SecretSpec;
+import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.VolumeUse;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -33,6 +37,9 @@ public record StackPlan(
     /// The label of a config or secret that contains the files of a mount. Its value is the mount's source.
     public static final String COPY_LABEL = "io.panal.copy-of";
 
+    /// Stands for a service's id in the names of its [#volumes].
+    public static final String UNKNOWN_ID = "SERVICE-ID";
+
     public StackPlan {
         pins = List.copyOf(pins);
         networks = List.copyOf(networks);
@@ -40,6 +47,13 @@ public record StackPlan(
         secrets = List.copyOf(secrets);
         services = List.copyOf(services);
         outside = List.copyOf(outside);
+    }
+
+    /// The named local volumes of all slots of a service. A name that contains the service's id is not known yet.
+    public static List<VolumeUse> volumes(ServiceSpec spec) {
+        return VolumeUse.all(Service.created(new Id<>(UNKNOWN_ID), spec, new Id<>(UNKNOWN_ID), Instant.EPOCH))
+                .distinct()
+                .toList();
     }
 
     /// A constraint that the plan has added to a service, because only one node has the source of a mount.

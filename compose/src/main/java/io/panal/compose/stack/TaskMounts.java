@@ -7,7 +7,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /// The mounts of a service.
 final class TaskMounts {
@@ -33,7 +32,7 @@ final class TaskMounts {
         }
         return switch (type) {
             case "bind" -> binds.plan(part);
-            case "volume" -> volume(part, project.volumes());
+            case "volume" -> volume(part, project);
             case "tmpfs" -> Optional.of(MemoryMounts.ofVolume(part));
             case String other -> {
                 part.refuse("type", "services have no mounts of type %s: use bind, volume or tmpfs".formatted(other));
@@ -42,19 +41,21 @@ final class TaskMounts {
         };
     }
 
-    private static Optional<Mount> volume(ProjectPart part, ProjectObjects volumes) {
+    private static Optional<Mount> volume(ProjectPart part, Project project) {
+        ProjectObjects volumes = project.volumes();
         ProjectPart own = part.part("volume");
         String source = part.text("source").orElse("");
         if (source.isEmpty()) {
             var options = new VolumeOptions(
-                    own.says("nocopy"), own.pairs("labels"), own.text("subpath").orElse(""), Optional.empty());
+                    own.says("nocopy"),
+                    VolumeLabels.plan(own, Optional.empty(), project),
+                    own.text("subpath").orElse(""),
+                    Optional.empty());
             return Optional.of(volume(part, "", options));
         }
         return volumes.referred(source, part, "source").map(definition -> {
-            Map<String, String> labels = new TreeMap<>(own.pairs("labels"));
-            if (!ProjectObjects.isOutside(definition)) {
-                labels.putAll(volumes.labels(definition));
-            }
+            Map<String, String> labels = VolumeLabels.plan(
+                    own, Optional.of(definition).filter(found -> !ProjectObjects.isOutside(found)), project);
             var options = new VolumeOptions(
                     own.says("nocopy"), labels, own.text("subpath").orElse(""), driver(definition));
             return volume(part, volumes.fullName(source), options);

@@ -33,6 +33,12 @@ public record VolumeSettings(
     public static final String MOVE = "io.panal.volume.move";
     public static final String BACKUP = "io.panal.backup.";
 
+    public static final String REPOSITORY = BACKUP + "to";
+
+    /// Why a service is refused for which [#isKeptBy] is false.
+    public static final String NOT_PINNED = "only a pinned volume is backed up, and this service does not pin it:"
+            + " use a named local volume, and one replica or {{.Task.Slot}} in the name";
+
     private static final List<String> BACKUP_KEYS = List.of("to", "schedule", "timezone", "by", "dump", "load", "keep");
     private static final Pattern KEEP = Pattern.compile("(last|hourly|daily|weekly|monthly|yearly)=([1-9][0-9]{0,5})");
     private static final VolumeSettings NONE =
@@ -51,8 +57,15 @@ public record VolumeSettings(
     public static final class Malformed extends RuntimeException {
         private static final long serialVersionUID = 1;
 
+        private final String label;
+
         Malformed(String label, String why) {
             super("label %s: %s".formatted(label, why));
+            this.label = label;
+        }
+
+        public String label() {
+            return label;
         }
     }
 
@@ -96,6 +109,14 @@ public record VolumeSettings(
         return Optional.ofNullable(labels.get("com.docker.stack.namespace"))
                 .flatMap(stack -> view.secretNamed(stack + "_" + name))
                 .or(() -> view.secretNamed(name));
+    }
+
+    /// Whether a service with these uses keeps the promise of a schedule.
+    ///
+    /// @param labels from which these settings were read
+    public boolean isKeptBy(List<VolumeUse> uses, Map<String, String> labels) {
+        return schedule.isEmpty()
+                || uses.stream().anyMatch(use -> use.isPinned() && use.labels().equals(labels));
     }
 
     private static String backup(Map<String, String> labels, String key) {

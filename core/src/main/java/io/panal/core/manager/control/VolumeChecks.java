@@ -45,10 +45,8 @@ final class VolumeChecks {
         } catch (VolumeSettings.Malformed wrong) {
             return Optional.of(String.valueOf(wrong.getMessage()));
         }
-        if (settings.schedule().isPresent()
-                && uses.stream().noneMatch(use -> use.isPinned() && use.labels().equals(labels))) {
-            return Optional.of(
-                    "only a pinned volume is backed up, and this service does not pin it: use a named local volume, and one replica or {{.Task.Slot}} in the name");
+        if (!settings.isKeptBy(uses, labels)) {
+            return Optional.of(VolumeSettings.NOT_PINNED);
         }
         return settings.repository().isEmpty()
                         || VolumeSettings.secret(settings.repository(), labels, view)

@@ -1,0 +1,136 @@
+package io.panal.simulator;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.model.Volume;
+import io.panal.core.volume.VolumeSettings;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// What the commands of stacks say about pinned volumes.
+class StackVolumesTest {
+    private static final String DB = "services: {db: {image: db, volumes: ['data:/data']%s}}\nvolumes: {data: {%s}}\n";
+
+    private final SimulatedSwarm swarm = SimulatedSwarm.of(new World(1), 1, 2);
+    private final StackClient client = new StackClient(swarm, swarm.machines().getFirst());
+
+    @TempDir
+    private Path directory;
+
+    private String stack(String command, String text, int status) throws IOException {
+        String file = Files.writeString(directory.resolve("compose.yaml"), text).toString();
+        int ended = command.equals("deploy")
+                ? client.panal("stack", command, "--timeout=40s", "-f", file, "shop")
+                : client.panal("stack", command, "-f", file, "shop");
+        String printed = client.printed();
+        assertThat(ended).as(printed).isEqualTo(status);
+        return printed;
+    }
+
+    private Volume volume() {
+        return swarm.view().volumeNamed("shop_data").orElseThrow();
+    }
+
+    private String place() {
+        return "volume shop_data is on " + volume().home().hostname();
+    }
+
+    @Test
+    void aVolumeIsNewOnceAndOutlivesItsStack() throws IOException {
+        String file = DB.formatted("", "");
+        assertThat(stack("deploy", file, 0)).contains("volume shop_data is new: it starts empty");
+        assertThat(stack("diff", file, 0)).isEmpty();
+
+        assertThat(client.panal("stack", "rm", "shop")).isZero();
+        assertThat(client.printed()).contains("Keeping data: " + place(), "panal volume rm shop_data");
+        assertThat(stack("diff", file, 1)).contains(place()).doesNotContain("is new", "Warning");
+    }
+
+    @ParameterizedTest(name = "{0}{1}")
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            ``                                            | name: other | leaves its data behind: PLACE
+            , deploy: {replicas: 2}                       | ``          | is not pinned to its data: PLACE
+            `` | labels: {io.panal.volume.pin: false}                   | is not pinned to its data: PLACE
+            , deploy: {update_config: {order: start-first}} | ``        | is updated stop-first
+            """)
+    void aChangeThatPartsAServiceFromItsDataIsAnnounced(String service, String volume, String warning)
+            throws IOException {
+        stack("deploy", DB.formatted("", ""), 0);
+
+        assertThat(stack("diff", DB.formatted(service, volume), 1))
+                .contains("Warning: service shop_db " + warning.replace("PLACE", place()));
+    }
+
+    @Test
+    void aDeploymentWhoseTaskWaitsForItsVolumeFailsWithTheReason() throws IOException {
+        stack("deploy", DB.formatted("", ""), 0);
+        String constraint = "node.hostname!=" + volume().home().hostname();
+
+        String printed = stack(
+                "deploy", DB.formatted(", deploy: {placement: {constraints: [%s]}}".formatted(constraint), ""), 1);
+
+        assertThat(printed).contains("shop_db will wait: " + place() + ", which does not meet " + constraint);
+        assertThat(printed.substring(printed.indexOf("does not run completely")))
+                .contains(place(), "panal volume move shop_data");
+    }
+
+    @Test
+    void anUnchangedDeploymentFailsWhileTheOwnerIsDown() throws IOException {
+        String file = DB.formatted(", deploy: {placement: {constraints: [node.role==worker]}}", "");
+        stack("deploy", file, 0);
+        swarm.machines().stream()
+                .filter(machine -> volume().isOwnedBy(machine.id()))
+                .forEach(swarm::crash);
+        swarm.world().advance(Duration.ofMinutes(1));
+
+        assertThat(stack("deploy", file, 1)).contains(place() + ", which is down", "panal volume forget shop_data");
+    }
+
+    @ParameterizedTest(name = "{1}")
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            `` | io.panal.volume.move: always  | compose.yaml:2:27: volumes.data.labels.io.panal.volume.move: write never or drain
+            `` | io.panal.backup.too: b        | compose.yaml:2:27: volumes.data.labels.io.panal.backup.too: it is unknown
+            `` | io.panal.backup.to: b         | compose.yaml:2:27: external secret b does not exist
+            , deploy: {replicas: 2} | io.panal.backup.to: b, io.panal.backup.schedule: '@daily' | compose.yaml:1:12: services.db: the volume at /data: only a pinned
+            """)
+    void anInvalidLabelIsRefusedWithItsLine(String service, String label, String error) throws IOException {
+        assertThat(stack("deploy", DB.formatted(service, "labels: {%s}".formatted(label)), 1))
+                .contains(error);
+        assertThat(client.changes()).isEmpty();
+    }
+
+    @Test
+    void theRepositoryIsThePresentVersionOfTheFilesSecret() throws IOException {
+        String file =
+                DB.formatted("", "labels: {io.panal.backup.to: backups}") + "secrets: {backups: {file: ./backups}}";
+        for (String content : List.of("first", "second", "third", "fourth")) {
+            Files.writeString(directory.resolve("backups"), content);
+            stack("deploy", file, 0);
+            assertThat(repository()).isEqualTo(content);
+            assertThat(stack("diff", file, 0)).isEmpty();
+        }
+        assertThat(swarm.view().secrets().all()).hasSize(2);
+
+        assertThat(client.panal("service", "rollback", "shop_db")).isZero();
+        assertThat(repository()).isEqualTo("third");
+        assertThat(client.panal("stack", "rm", "shop")).isZero();
+        assertThat(swarm.view().secrets().all()).isEmpty();
+    }
+
+    private String repository() {
+        String data = VolumeSettings.secret(VolumeSettings.of(volume()).repository(), volume().labels(), swarm.view())
+                .orElseThrow()
+                .spec()
+                .data();
+        return new String(Base64.getDecoder().decode(data), StandardCharsets.UTF_8);
+    }
+}
