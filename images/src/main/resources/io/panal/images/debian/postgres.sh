@@ -25,7 +25,7 @@ if [ "$(id -u)" = 0 ]; then
     chmod 700 "$PGDATA"
     [ -z "${POSTGRES_INITDB_WALDIR:-}" ] || { mkdir -p "$POSTGRES_INITDB_WALDIR"; chown -R postgres:postgres "$POSTGRES_INITDB_WALDIR"; }
     # The log goes to the container's output, which belongs to root.
-    chown postgres /proc/self/fd/1 /proc/self/fd/2 2>/dev/null || :
+    chown postgres /proc/$$/fd/1 /proc/$$/fd/2 2>/dev/null || :
     exec setpriv --reuid=postgres --regid=postgres --init-groups "$0" "$@"
 fi
 
