@@ -9,7 +9,9 @@ import io.panal.cli.progress.Watch;
 import io.panal.core.text.Sizes;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// Shows the progress of a move or a restore, until the services run with the new copy.
@@ -26,6 +28,7 @@ final class TransferWatch {
     private final String id;
     private final String kind;
     private final Display display;
+    private final Map<String, String> told = new HashMap<>();
     private Duration answeredAt;
     private Duration underWayAt;
 
@@ -64,7 +67,7 @@ final class TransferWatch {
                         "the manager does not answer (%s); the %s may still succeed: look at `panal volume ls` on another manager"
                                 .formatted(silent.getMessage(), kind));
             }
-            display.line("manager", "waiting for the manager");
+            tell("manager", "waiting for the manager");
             return false;
         }
     }
@@ -96,6 +99,12 @@ final class TransferWatch {
         return hasArrived(own);
     }
 
+    private void tell(String subject, String text) {
+        if (!text.equals(told.put(subject, text))) {
+            display.line(subject, text);
+        }
+    }
+
     private void show(JsonObject volume) {
         String own = volume.text("Name");
         long total = volume.number("Transfer.TotalBytes");
@@ -106,7 +115,7 @@ final class TransferWatch {
             case "stopping" -> "stopping its services";
             default -> "copying the last changes, and verifying";
         };
-        display.line(
+        tell(
                 own,
                 total > 0
                         ? "%s: %s of %s".formatted(step, Sizes.decimal(Math.min(done, total)), Sizes.decimal(total))
@@ -121,7 +130,7 @@ final class TransferWatch {
                 throw CommandFailure.because("the %s was completed, but %s".formatted(kind, volume.text("Problem")));
             }
             Optional<String> awaited = awaited(volume);
-            display.line(volume.text("Name"), awaited.orElse("ready on " + volume.text("Hostname")));
+            tell(volume.text("Name"), awaited.orElse("ready on " + volume.text("Hostname")));
             open = open.or(() -> awaited.map(why -> "%s, but not in use yet (%s)".formatted(where, why)));
         }
         boolean isLoading =

@@ -4,6 +4,7 @@ import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.MountPlan;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.ContainerSpec;
+import io.panal.core.model.VolumeUse;
 import io.panal.kernel.disk.DamagedData;
 import io.panal.kernel.disk.DurableFile;
 import io.panal.kernel.system.FileTrees;
@@ -28,7 +29,6 @@ import java.util.stream.Stream;
 /// The local volumes of this host. Each has a directory with its files and a description.
 public final class Volumes {
     private static final System.Logger LOG = System.getLogger(Volumes.class.getName());
-    private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]+");
     private static final Pattern ANONYMOUS = Pattern.compile("[0-9a-f]{64}");
     private static final List<String> OPTIONS = List.of("device", "o", "type");
     private static final String DATA = "_data";
@@ -156,7 +156,7 @@ public final class Volumes {
 
     /// Whether the text is a valid name for a volume.
     public static boolean isName(String name) {
-        return NAME.matcher(name).matches();
+        return VolumeUse.isName(name);
     }
 
     /// Finds or creates a volume. As in Docker, an existing volume keeps its labels and options.

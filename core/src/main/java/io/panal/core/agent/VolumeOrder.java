@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Volume;
+import io.panal.core.model.VolumeUse;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -13,6 +14,13 @@ import java.util.Optional;
 ///
 /// @param epoch the volume's present one
 public record VolumeOrder(Id<Volume> volume, String name, Map<String, String> labels, long epoch, Role role) {
+    public VolumeOrder {
+        // Nodes make paths of it.
+        if (!VolumeUse.isName(name)) {
+            throw new IllegalArgumentException("no name for a volume: " + name);
+        }
+    }
+
     /// Unique among a node's orders, which are sorted by it.
     public String key() {
         return volume + (role instanceof Receive ? "+" : "");

@@ -4,6 +4,7 @@ import io.panal.core.text.Booleans;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -20,6 +21,8 @@ public record VolumeUse(
         String name, Map<String, String> labels, boolean isWritable, boolean isOfSlot, boolean isPinned) {
     /// The label of a volume that switches pinning off, with the value `false`.
     public static final String PIN = "io.panal.volume.pin";
+
+    private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]+");
 
     /// @param spec the service's present template, or that of one of its tasks
     public static List<VolumeUse> of(Service service, TaskSpec spec, int slot) {
@@ -51,6 +54,11 @@ public record VolumeUse(
         return bySlot(service).stream().flatMap(List::stream);
     }
 
+    /// Whether the text is a valid name for a volume.
+    public static boolean isName(String name) {
+        return NAME.matcher(name).matches();
+    }
+
     /// Whether the labels of a volume allow it to be pinned.
     public static boolean allowsPinning(Map<String, String> labels) {
         return Booleans.parse(labels.getOrDefault(PIN, "true")).orElse(true);
@@ -77,7 +85,7 @@ public record VolumeUse(
         boolean isPinned = allowsPinning(labels)
                 && (common.isEmpty() || hasOneTask(service.spec().mode()));
         return common.or(() -> TaskTemplate.ofSlot(service, hasSlots ? slot : 0).expand(mount.source()))
-                .filter(name -> !name.isEmpty())
+                .filter(VolumeUse::isName)
                 .map(name -> new VolumeUse(name, labels, !mount.readOnly(), common.isEmpty(), isPinned));
     }
 

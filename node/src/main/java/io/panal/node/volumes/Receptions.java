@@ -2,7 +2,6 @@ package io.panal.node.volumes;
 
 import static java.lang.System.Logger.Level.INFO;
 
-import io.panal.containers.specification.Volumes;
 import io.panal.core.agent.VolumeOrder;
 import io.panal.core.agent.VolumeReports;
 import io.panal.core.model.Volume;
@@ -49,9 +48,6 @@ final class Receptions {
         Progress progress = (done, total) -> news.accept(
                 new VolumeReports.Copied(receive.transfer(), receive.phase(), new Volume.Progress(done, total, false)));
         if (!copies.isWhole(incoming)) {
-            if (!Volumes.isName(order.name())) {
-                throw new IOException("\"%s\" is no name for a volume".formatted(order.name()));
-            }
             if (copies.content(order.name()) == VolumeReports.Content.SHARED) {
                 throw new IOException(
                         "the target has a volume %s that is not to be pinned: remove it there, or choose another node"

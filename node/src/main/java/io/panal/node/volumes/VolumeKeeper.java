@@ -239,13 +239,6 @@ public final class VolumeKeeper implements ContainerVolumes.Pins, AutoCloseable 
     /// @return empty if there is nothing to report
     private Optional<VolumeReports.News> follow(VolumeOrder order) {
         try {
-            if (!Volumes.isName(order.name())) {
-                // The task that names it is rejected with the reason.
-                return Optional.of(
-                        order.role() instanceof VolumeOrder.Own
-                                ? new VolumeReports.Kept(order.epoch(), 0, "")
-                                : new VolumeReports.Released());
-            }
             for (int steps = 0; steps < STEPS_MAX; steps++) {
                 Custody.Held held = copies.held(order);
                 switch (Custody.next(order, held)) {

@@ -15,6 +15,9 @@ import java.util.Optional;
 
 /// Checks the labels of a service's volumes, and finds what a user should know about them.
 final class VolumeChecks {
+    /// A directory's name has at most 255, and a copy that is set aside gets a longer one.
+    static final int NAME_CHARACTERS_MAX = 200;
+
     private VolumeChecks() {}
 
     /// Refuses a promise of backups or moves that the swarm could not keep.
@@ -25,6 +28,9 @@ final class VolumeChecks {
                 .map(ContainerSpec::mounts)
                 .orElse(List.of());
         List<VolumeUse> uses = VolumeUse.of(service, service.spec().taskTemplate(), 1);
+        if (uses.stream().anyMatch(use -> use.isPinned() && use.name().length() > NAME_CHARACTERS_MAX)) {
+            return Optional.of("the name of a pinned volume has at most %d characters".formatted(NAME_CHARACTERS_MAX));
+        }
         for (ContainerSpec.Mount mount : mounts) {
             Map<String, String> labels = mount.volumeOptions()
                     .map(ContainerSpec.Mount.VolumeOptions::labels)

@@ -8,19 +8,17 @@ import io.panal.core.manager.volumes.Transfers;
 import io.panal.core.model.Node;
 import io.panal.core.model.Secret;
 import io.panal.core.model.Volume;
+import io.panal.core.model.VolumeUse;
 import io.panal.core.store.View;
 import io.panal.core.volume.VolumeClaims;
 import io.panal.core.volume.VolumeSettings;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// Commands for pinned volumes.
 final class VolumeControl {
-    private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]{1,199}");
-
     private VolumeControl() {}
 
     static Answer apply(Command.ChangeVolume command, Turn turn) {
@@ -85,7 +83,7 @@ final class VolumeControl {
         if (knows(volume, restore.id())) {
             return begun(restore.id());
         }
-        if (!NAME.matcher(volume.name()).matches()) {
+        if (!VolumeUse.isName(volume.name()) || volume.name().length() > VolumeChecks.NAME_CHARACTERS_MAX) {
             return new Answer.Refused(
                     "\"%s\" is no name for a volume: use 2 to 200 of [a-zA-Z0-9_.-]".formatted(volume.name()));
         }
