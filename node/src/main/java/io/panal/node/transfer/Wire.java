@@ -98,14 +98,12 @@ final class Wire {
         boolean isClean = false;
         try {
             worker.join();
-            boolean wasBroken = broken.isDone();
             boolean hasPeerEnded = reader.join(FAREWELL);
             isClean = hasPeerEnded && !failure.isDone() && !broken.isDone();
             switch (failure.getNow(null)) {
                 case null -> {}
                 case RuntimeException bug -> throw bug;
                 case Error bug -> throw bug;
-                case Throwable _ when wasBroken && isEcho(failure.resultNow()) -> throw broken.resultNow();
                 case IOException own -> throw own;
                 case Throwable other -> throw new IOException("the copy was interrupted", other);
             }
@@ -119,17 +117,15 @@ final class Wire {
         }
     }
 
-    /// Whether the work's failure may only follow from the broken connection.
-    private static boolean isEcho(Throwable failure) {
-        return !(failure instanceof CopyRefusedException);
-    }
-
     private void attempt(Work work, CompletableFuture<Throwable> failure) {
         try {
             work.run();
             out.flush();
-        } catch (IOException | InterruptedException | RuntimeException | Error thrown) {
+        } catch (CopyRefusedException | RuntimeException | Error thrown) {
             failure.complete(thrown);
+        } catch (IOException | InterruptedException thrown) {
+            // After the connection has broken, the work's own failure is only a consequence.
+            failure.complete(broken.isDone() ? broken.resultNow() : thrown);
         } finally {
             workEnded.countDown();
             received.clear();
