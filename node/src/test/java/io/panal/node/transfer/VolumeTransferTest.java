@@ -132,7 +132,7 @@ class VolumeTransferTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"ext4, ext4", "btrfs, btrfs2"})
+    @CsvSource({"ext4, ext4", "btrfs, btrfs"})
     void aNewSenderFinishesWhatACancelledOneHasLeft(String from, String to) throws Exception {
         Path data = volume(from, Copies.EVERYTHING + "put('big', noise(20 * M))");
         Path staging = place(to);
