@@ -24,6 +24,7 @@ public final class KernelException extends IOException {
     public static final int EADDRINUSE = 98;
     public static final int EADDRNOTAVAIL = 99;
     public static final int ENOBUFS = 105;
+    public static final int EDQUOT = 122;
 
     private final int error;
 
@@ -59,6 +60,7 @@ public final class KernelException extends IOException {
             case ENODEV -> "no such device";
             case EINVAL -> "invalid argument";
             case ENOSPC -> "no space left on device";
+            case EDQUOT -> "disk quota exceeded";
             case EOPNOTSUPP -> "not supported by this kernel";
             case EAFNOSUPPORT -> "this kernel does not support the address family";
             case EADDRINUSE -> "address or port already in use";

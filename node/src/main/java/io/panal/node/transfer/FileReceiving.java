@@ -13,9 +13,11 @@ import java.lang.foreign.MemorySegment;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /// The target's side of a pass that goes file by file; [FileSending] is the other.
 final class FileReceiving {
@@ -28,6 +30,7 @@ final class FileReceiving {
 
     private final byte[] piece = new byte[Blocks.CHUNK_BYTES];
     private final List<Entry> privileged = new ArrayList<>();
+    private final List<String> large = new ArrayList<>();
     private final Wire wire;
     private final Tree tree;
     private final Blocks blocks;
@@ -47,6 +50,7 @@ final class FileReceiving {
         Subvolumes.create(tree.top());
         var comparison = new Comparison(wire.in.readBoolean(), tree.fileSystem() == OpenFile.FileSystem.BTRFS);
         privileged.clear();
+        large.clear();
         if (comparison.isRepair) {
             sums.clear();
         }
@@ -73,6 +77,9 @@ final class FileReceiving {
         /// For each own file with several names, the source's inode of the first.
         private final Map<Long, Long> linked = new HashMap<>();
 
+        /// The source's large files that have a name here. rsync makes their other names.
+        private final Set<Long> largeInodes = new HashSet<>();
+
         private long presentBytes;
         private boolean isMissing;
 
@@ -85,6 +92,9 @@ final class FileReceiving {
             if (!entry.metadata().privileged().isEmpty()) {
                 privileged.add(entry);
             }
+            if (isLarge(entry)) {
+                large.add(entry.path());
+            }
             Optional<FileHandle> found = tree.find(entry.path());
             if (found.isPresent()) {
                 try (FileHandle own = found.get()) {
@@ -96,17 +106,29 @@ final class FileReceiving {
                 tree.delete(entry.path());
             }
             isMissing = true;
-            // rsync does not know the C attribute, and only an empty file can get it.
-            if (isBtrfs && (entry.isDirectory() || (entry.isRegular() && entry.isInPlace()))) {
-                tree.create(entry.path(), entry.isDirectory());
+            // rsync would read a large file's holes, and begin again after a break. It does not know the C attribute.
+            boolean isPatched = entry.isRegular()
+                    && ((isLarge(entry) && largeInodes.add(entry.inode())) || (isBtrfs && entry.isInPlace()));
+            if (isPatched || entry.isDirectory()) {
+                create(entry);
+            }
+        }
+
+        private void create(Entry entry) throws IOException {
+            tree.create(entry.path(), entry.isDirectory());
+            if (isBtrfs) {
                 try (FileHandle own = tree.take(entry.path());
                         OpenFile open = OpenFile.reading(own)) {
                     Btrfs.setInPlace(open, entry.isInPlace());
                 }
-                if (entry.isRegular()) {
-                    wanted.add(entry.path());
-                }
             }
+            if (entry.isRegular()) {
+                wanted.add(entry.path());
+            }
+        }
+
+        private static boolean isLarge(Entry entry) {
+            return entry.isRegular() && entry.sizeBytes() > Blocks.CHUNK_BYTES;
         }
 
         private boolean isUsable(Entry entry, FileHandle own) throws IOException {
@@ -141,6 +163,9 @@ final class FileReceiving {
             boolean isShared = !entry.isDirectory() && own.inode().links() > 1;
             if (isShared && linked.put(own.inode().number(), entry.inode()) != null) {
                 return;
+            }
+            if (isLarge(entry)) {
+                largeInodes.add(entry.inode());
             }
             presentBytes += own.inode().allocatedBytes();
             if (entry.isRegular()
@@ -240,12 +265,44 @@ final class FileReceiving {
 
     /// @param root for the [Sandbox]
     void rsync(Pass pass, Path root) throws IOException, InterruptedException {
+        List<Summed> summed = summed();
         String failure = Rsync.receiving(pass, root, tree.top()).attempt(wire, arrival::add);
         wire.out.writeUTF(failure);
         for (Entry entry : pass == Pass.LAST && failure.isEmpty() ? privileged : List.<Entry>of()) {
             try (FileHandle own = tree.take(entry.path())) {
                 for (var each : entry.metadata().privileged().entrySet()) {
                     ExtendedAttributes.set(own, each.getKey(), each.getValue());
+                }
+            }
+        }
+        keepSums(summed);
+    }
+
+    private record Summed(String path, long inode, Sum sum) {}
+
+    private List<Summed> summed() throws IOException {
+        List<Summed> summed = new ArrayList<>();
+        for (String path : large) {
+            Optional<FileHandle> found = tree.find(path);
+            if (found.isPresent()) {
+                try (FileHandle own = found.get()) {
+                    sums.find(own).ifPresent(sum -> summed.add(new Summed(path, own.inode().number(), sum)));
+                }
+            }
+        }
+        return summed;
+    }
+
+    /// rsync changes a file's ctime with its owner, but gives new content a new inode. So a large file that is still
+    /// at its path need not be read again.
+    private void keepSums(List<Summed> summed) throws IOException {
+        for (Summed each : summed) {
+            Optional<FileHandle> found = tree.find(each.path());
+            if (found.isPresent()) {
+                try (FileHandle own = found.get()) {
+                    if (own.inode().number() == each.inode()) {
+                        sums.remember(own, each.sum());
+                    }
                 }
             }
         }

@@ -10,10 +10,8 @@ import java.util.Set;
 /// The two ends of rsync. It creates and deletes names, and sets links and attributes.
 ///
 /// It never writes into an existing file (`--inplace`), which would change the file's other names too. Those files
-/// are patched before, so in the first pass it skips them, and in the last it finds their sizes and times equal.
+/// are patched before, so in the first pass it skips them, and in the last it only sets their attributes.
 final class Rsync {
-    private static final List<String> OPTIONS =
-            List.of("--numeric-ids", "--delete-before", "--force", "--no-inc-recursive", "--modify-window=-1");
     /// In the place of ssh: joins the client to the descriptors 3 and 4, which are our pipes.
     private static final String CLIENT = """
             exec rsync -e 'sh -c "exec 5<&0; cat <&5 >&4 & exec cat <&3"' "$@" 3<&0 4>&1 1>&2 </dev/null
@@ -42,17 +40,22 @@ final class Rsync {
 
     /// The target takes no options from the source. These are what the client of rsync 3.2 would pass through ssh.
     static Program receiving(Pass pass, Path root, Path data) throws IOException {
-        List<String> command = new ArrayList<>(List.of("rsync", "--server", "-lWHogDtpAXXrSe.LsfxCIvu"));
+        String letters = "-lWHogDtpAXXrSe.%sLsfxCIvu".formatted(pass == Pass.FIRST ? "i" : "");
+        List<String> command = new ArrayList<>(List.of("rsync", "--server", letters));
         command.addAll(options(pass));
         command.addAll(List.of(".", "/data/"));
         return new Program("rsync on the target", Sandbox.writing(root, data).around(command), harmless(pass));
     }
 
+    /// With the whole list ahead, rsync finds the file that a new name links to. But 3.2.7 then ends with a protocol
+    /// error if hard links vanish meanwhile.
     private static List<String> options(Pass pass) {
-        List<String> options = new ArrayList<>(OPTIONS);
-        if (pass == Pass.FIRST) {
-            options.add("--ignore-existing");
-        }
+        List<String> options = new ArrayList<>(List.of("--numeric-ids", "--force", "--modify-window=-1"));
+        options.addAll(
+                switch (pass) {
+                    case FIRST -> List.of("--delete-during", "--ignore-existing");
+                    case LAST -> List.of("--delete-before", "--no-inc-recursive", "--size-only");
+                });
         return options;
     }
 

@@ -107,6 +107,14 @@ final class StoredSums {
         known.remember(file, total);
     }
 
+    Optional<Sum> find(FileHandle file) {
+        return known.find(file);
+    }
+
+    void remember(FileHandle file, Sum sum) {
+        known.remember(file, sum);
+    }
+
     void forget(FileHandle file) {
         known.forget(file);
     }

@@ -66,7 +66,10 @@ public final class VolumeSender implements Closeable {
     void send(Pass pass, Wire wire) throws IOException, InterruptedException {
         running.lockInterruptibly();
         try {
+            Stopwatch watch = Stopwatch.started();
             wire.run(() -> lead(pass, wire));
+            LOG.log(Level.INFO, () -> "volume copied path=%s pass=%s bytes=%d took=%s"
+                    .formatted(tree.top(), pass, wire.sentBytes(), watch.elapsed()));
         } finally {
             running.unlock();
         }

@@ -24,6 +24,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 
 /// The connection between the two sides of one pass: a stream of bytes each way, with heartbeats and failures beside.
@@ -51,6 +52,7 @@ final class Wire {
     private final Duration patience;
     private final BlockingQueue<byte[]> received = new ArrayBlockingQueue<>(16);
     private final ReentrantLock writing = new ReentrantLock();
+    private final AtomicLong sentBytes = new AtomicLong();
     private final CountDownLatch workEnded = new CountDownLatch(1);
     private final CompletableFuture<IOException> broken = new CompletableFuture<>();
 
@@ -210,9 +212,14 @@ final class Wire {
         try {
             sink.write(frame.array());
             sink.flush();
+            sentBytes.addAndGet(length);
         } finally {
             writing.unlock();
         }
+    }
+
+    long sentBytes() {
+        return sentBytes.get();
     }
 
     /// Reads what [#write] wrote.

@@ -78,7 +78,7 @@ final class Copies {
             put('holes', bytes(6), 20 * M); put('holes', b'late', 35 * M); os.truncate('holes', 35 * M + 2)
             put('nothing', noise(M)); os.link('closed', 'a/closed')
             os.rmdir('a/b/empty'); put('a/b/empty', b'file'); os.remove('absolute'); os.mkdir('absolute')
-            os.remove('-rf'); os.removexattr('.', 'user.top'); os.chmod('.', 0o700)
+            os.utime('one', ns=(0, 5)); os.chown('a/large', 3, 3); os.utime('-rf'); os.remove(b'new\\nline'); os.removexattr('.', 'user.top'); os.chmod('.', 0o700)
             capability = os.getxattr('program', 'security.capability')
             put('program', b'!', 0); os.setxattr('program', 'security.capability', capability)
             """;

@@ -35,7 +35,7 @@ class HostilePeerTest {
     private String attempts(Sandbox sandbox) throws Exception {
         python(place, """
                 put('marker', b'untouched'); os.mkdir('data'); put('data/own', b'own')
-                os.symlink(os.path.abspath('marker'), 'data/out'); os.symlink('/usr/bin/sh', 'data/program')
+                os.symlink(os.path.abspath('marker'), 'data/out'); os.symlink('own', 'data/inner')
                 os.mknod('data/zero', 0o20666, os.makedev(1, 5))
                 """);
         try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
@@ -43,7 +43,7 @@ class HostilePeerTest {
                     try() { (eval "$2") 2>&- && echo "$1"; }
                     try read 'read -N1 < /data/own'
                     try write ': > /data/new'
-                    try follow 'read -N1 < /data/program'
+                    try follow 'read -N1 < /data/inner'
                     try marker ': < "$0"'
                     try link ': > /data/out'
                     try parent ': > /data/../marker'

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.logging.Handler;
+import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterAll;
@@ -46,7 +47,9 @@ class VolumeTransferTest {
     private final Handler noting = new Handler() {
         @Override
         public void publish(LogRecord line) {
-            repairs.add(line.getMessage());
+            if (line.getLevel().equals(Level.WARNING)) {
+                repairs.add(line.getMessage());
+            }
         }
 
         @Override
@@ -58,6 +61,7 @@ class VolumeTransferTest {
 
     @BeforeAll
     static void mountDisks() throws Exception {
+        HostMounts.mount("tmpfs", "tmpfs", Files.createDirectory(disks.resolve("tmpfs")), List.of());
         for (String disk : DISKS) {
             String script = "truncate -s 2G $0.img; mkfs.$1 -q $2 $0.img; mkdir $0; mount -o loop $0.img $0";
             boolean isExt4 = disk.equals("ext4");
@@ -67,6 +71,7 @@ class VolumeTransferTest {
 
     @AfterAll
     static void unmountDisks() throws IOException {
+        HostMounts.unmount(disks.resolve("tmpfs"));
         for (String disk : DISKS) {
             HostMounts.unmount(disks.resolve(disk));
         }
@@ -209,8 +214,8 @@ class VolumeTransferTest {
 
     @Test
     void filesMayComeAndGoDuringTheFirstPassButNotDuringTheLast() throws Exception {
-        Path data = volume("ext4", "put('large', noise(40 * M))");
-        Path staging = place("ext4");
+        Path data = volume("tmpfs", "put('large', noise(M)); put('linked', b'x')");
+        Path staging = place("tmpfs");
         Process service = Copies.startPython(data, """
                 import time
                 print()
@@ -219,9 +224,9 @@ class VolumeTransferTest {
                     if os.path.isdir(name) and not os.path.islink(name): shutil.rmtree(name)
                     elif os.path.lexists(name): os.remove(name)
                     else: random.choice([lambda: put(name, noise(random.randrange(M // 2))), lambda: os.symlink('/usr', name),
-                                         lambda: os.makedirs(name + '/bin'), lambda: os.link('large', name)])()
+                                         lambda: os.makedirs(name + '/bin'), lambda: os.link('linked', name)])()
                     os.truncate('large', random.randrange(33 * M, 40 * M)); put('large', noise(9), random.randrange(33 * M))
-                    time.sleep(0.001)
+                    time.sleep(0.003)
                 """);
         service.getInputStream().read();
 
@@ -274,9 +279,9 @@ class VolumeTransferTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"20m, the target's disk has", "60m, became full during the copy"})
-    void aFullTargetRefusesOnBothSides(String size, String words) throws Exception {
-        Path data = volume("ext4", "put('large', noise(20 * M))");
+    @CsvSource({"20m, 1, the target's disk has", "60m, 1, became full during", "60m, 100, became full during"})
+    void aFullTargetRefusesOnBothSides(String size, int files, String words) throws Exception {
+        Path data = volume("ext4", "for i in range(%d): put(str(i), noise(10 * M // %<d))".formatted(files));
         Path staging = place("ext4");
         HostMounts.mount("tmpfs", "small", staging, List.of("size=" + size));
         var reports = new AtomicLong();
