@@ -92,7 +92,9 @@ def swarm(kind):
             run(*inside(machine, f"panal pull -q postgres && mkdir {PLAIN}"))
         yield address
     finally:
-        run(options.panal, "machine", "rm", "-y", "-f", *MACHINES, check=False)
+        removal = subprocess.run([options.panal, "machine", "rm", "-y", *MACHINES], capture_output=True, text=True)
+        if removal.returncode:
+            told(removal.stderr.strip())
         run("umount", "--lazy", storage, check=False)
         shutil.rmtree(place)
 

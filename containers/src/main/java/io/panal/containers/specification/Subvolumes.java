@@ -5,7 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.panal.kernel.system.Btrfs;
 import io.panal.kernel.system.FileHandle;
 import io.panal.kernel.system.FileTrees;
-import io.panal.kernel.system.KernelException;
 import io.panal.kernel.system.OpenFile;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -17,10 +16,6 @@ import java.util.Optional;
 
 /// Directories that are subvolumes where the file system is btrfs. None of this needs the program `btrfs`.
 public final class Subvolumes {
-    private static final int ENOTEMPTY = 39;
-    /// The daemon's own subvolumes are no deeper in any tree that it deletes.
-    private static final int OWN_LEVELS = 4;
-
     private Subvolumes() {}
 
     /// False also if nothing has this path.
@@ -74,47 +69,9 @@ public final class Subvolumes {
         return found.stream().findFirst();
     }
 
-    /// Deletes a tree, if it exists, with the subvolumes and read-only snapshots in its first four levels. Deeper
-    /// subvolumes are deleted file by file, which fails for read-only ones.
+    /// Deletes a tree, if it exists, with its subvolumes and read-only snapshots.
     public static void delete(Path tree) throws IOException {
-        if (Files.isDirectory(tree, LinkOption.NOFOLLOW_LINKS)) {
-            try (FileHandle parent = FileHandle.inside(tree.toAbsolutePath().resolveSibling(""), ".");
-                    OpenFile open = OpenFile.reading(parent)) {
-                if (open.fileSystem() == OpenFile.FileSystem.BTRFS) {
-                    deleteSubvolumes(parent, name(tree), 0);
-                }
-            }
-        }
-        FileTrees.delete(tree);
-    }
-
-    private static void deleteSubvolumes(FileHandle parent, byte[] name, int level) throws IOException {
-        try (FileHandle file = parent.belowInSameMount(name)) {
-            boolean isSubvolume = Btrfs.isSubvolume(file);
-            if (!file.facts().isDirectory() || level > OWN_LEVELS || (isSubvolume && tryDelete(parent, name))) {
-                return;
-            }
-            file.list(inner -> deleteSubvolumes(file, inner, level + 1));
-            if (isSubvolume) {
-                tryDelete(parent, name);
-            }
-        } catch (KernelException refused) {
-            // The deletion of the files that follows reports a mount.
-            if (refused.error() != KernelException.ENOENT && refused.error() != KernelException.EXDEV) {
-                throw refused;
-            }
-        }
-    }
-
-    /// @return false if the subvolume contains another
-    private static boolean tryDelete(FileHandle parent, byte[] name) throws IOException {
-        try (OpenFile open = OpenFile.reading(parent)) {
-            Btrfs.deleteSubvolume(open, name);
-            return true;
-        } catch (KernelException refused) {
-            refused.unless(ENOTEMPTY);
-            return false;
-        }
+        FileTrees.deleteWithSubvolumes(tree);
     }
 
     private static byte[] name(Path path) {

@@ -15,6 +15,7 @@ public final class Btrfs {
     private static final int NO_COPY_ON_WRITE = 0x00800000;
     private static final int ARGUMENT_BYTES = 4096;
     private static final long TOP_INODE = 256;
+    private static final int ENOTEMPTY = 39;
 
     private Btrfs() {}
 
@@ -31,9 +32,22 @@ public final class Btrfs {
         directory.control("create a subvolume", SUBVOLUME_CREATE, argument().put(8, name));
     }
 
-    /// Deletes a subvolume with its files. It fails if the subvolume contains another.
-    public static void deleteSubvolume(OpenFile directory, byte[] name) throws KernelException {
-        directory.control("delete a subvolume", SUBVOLUME_DESTROY, argument().put(8, name));
+    /// Deletes a file if it is a subvolume, at once and even if it is read-only.
+    ///
+    /// @return false also if the subvolume contains another, or the caller is not root
+    static boolean deleteIfSubvolume(FileHandle directory, byte[] name, FileHandle file) throws IOException {
+        if (!isSubvolume(file)) {
+            return false;
+        }
+        try (OpenFile open = OpenFile.reading(directory)) {
+            open.control("delete a subvolume", SUBVOLUME_DESTROY, argument().put(8, name));
+            return true;
+        } catch (KernelException refused) {
+            if (refused.error() != KernelException.EPERM) {
+                refused.unless(ENOTEMPTY);
+            }
+            return false;
+        }
     }
 
     public static void snapshot(OpenFile subvolume, OpenFile directory, byte[] name, boolean isReadOnly)

@@ -86,7 +86,7 @@ public final class FileHandle implements Closeable {
             long device, long number, int links, long allocatedBytes, long modifiedNanos, long changedNanos) {}
 
     /// Receives the names in a directory.
-    public interface Names {
+    interface Names {
         void accept(byte[] name) throws IOException;
     }
 
@@ -143,7 +143,7 @@ public final class FileHandle implements Closeable {
     }
 
     /// As [#below], but fails for a mount point.
-    public FileHandle belowInSameMount(byte[] name) throws KernelException {
+    FileHandle belowInSameMount(byte[] name) throws KernelException {
         return new FileHandle(open(descriptor, name, O_PATH_CLOEXEC | O_NOFOLLOW, RESOLVE_NO_XDEV));
     }
 
@@ -198,7 +198,7 @@ public final class FileHandle implements Closeable {
     }
 
     /// Lists a directory, one page at a time. A directory that is deleted meanwhile has no more names.
-    public void list(Names names) throws IOException {
+    void list(Names names) throws IOException {
         try (Arena arena = Arena.ofConfined();
                 var open = new OpenDescriptor(open(descriptor, bytes("."), O_RDONLY_CLOEXEC, 0))) {
             MemorySegment page = arena.allocate(PAGE_BYTES, 8);

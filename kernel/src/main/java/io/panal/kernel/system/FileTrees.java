@@ -141,7 +141,23 @@ public final class FileTrees {
 
     /// As [#delete(Path)], for an absolute path that need not be UTF-8.
     public static long delete(byte[] tree) throws IOException {
-        var deletion = new Deletion();
+        return delete(tree, new Deletion(false));
+    }
+
+    /// As [#delete(Path)], but a subvolume of btrfs goes as a whole, even a read-only one. Not for a [PrivateRoot].
+    public static void deleteWithSubvolumes(Path tree) throws IOException {
+        Path path = tree.toAbsolutePath();
+        byte[] name = FileHandle.bytes(String.valueOf(path.getFileName()));
+        try (FileHandle parent = FileHandle.inside(path.resolveSibling(""), ".");
+                FileHandle top = parent.below(name)) {
+            Btrfs.deleteIfSubvolume(parent, name, top);
+        } catch (KernelException refused) {
+            refused.unless(KernelException.ENOENT);
+        }
+        delete(FileHandle.bytes(path), new Deletion(true));
+    }
+
+    private static long delete(byte[] tree, Deletion deletion) throws IOException {
         try (FileHandle top = FileHandle.of(tree)) {
             deletion.bytes = plus(0, top);
             for (boolean again = top.facts().isDirectory(); again; again = deletion.hasLifted) {
@@ -160,12 +176,20 @@ public final class FileTrees {
 
     /// Moves directories that are too deep to the top, where the next round finds them.
     private static final class Deletion {
+        private final boolean knowsSubvolumes;
         private long bytes;
         private boolean hasLifted;
+
+        Deletion(boolean knowsSubvolumes) {
+            this.knowsSubvolumes = knowsSubvolumes;
+        }
 
         void empty(FileHandle top, FileHandle directory, int depth) throws IOException {
             directory.list(name -> {
                 try (FileHandle file = directory.belowInSameMount(name)) {
+                    if (knowsSubvolumes && Btrfs.deleteIfSubvolume(directory, name, file)) {
+                        return;
+                    }
                     boolean isDirectory = file.facts().isDirectory();
                     if (isDirectory && depth == DEEPEST) {
                         long fresh = ThreadLocalRandom.current().nextLong();

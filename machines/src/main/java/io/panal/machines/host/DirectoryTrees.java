@@ -1,5 +1,6 @@
 package io.panal.machines.host;
 
+import io.panal.kernel.system.FileTrees;
 import io.panal.machines.model.MachineFailure;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,7 +19,13 @@ final class DirectoryTrees {
             return;
         }
         var result = HostCommand.run(List.of("rm", "-rf", "--one-file-system", directory.toString()), "");
-        if (result.status() != 0) {
+        if (result.status() == 0) {
+            return;
+        }
+        try {
+            // On btrfs a volume is a subvolume, which `rm` takes for another file system.
+            FileTrees.deleteWithSubvolumes(directory);
+        } catch (IOException again) {
             throw new MachineFailure(
                     "cannot remove %s: %s".formatted(directory, result.errors().strip()));
         }

@@ -286,14 +286,17 @@ final class FileReceiving {
             Optional<FileHandle> found = tree.find(path);
             if (found.isPresent()) {
                 try (FileHandle own = found.get()) {
-                    sums.find(own).ifPresent(sum -> summed.add(new Summed(path, own.inode().number(), sum)));
+                    sums.find(own)
+                            .ifPresent(sum ->
+                                    summed.add(new Summed(path, own.inode().number(), sum)));
                 }
             }
         }
         return summed;
     }
 
-    /// rsync changes a file's ctime with its owner, but gives new content a new inode. So a large file that is still
+    /// rsync changes a file's ctime with its owner, but gives new content a new inode. So a large file that is
+    /// still
     /// at its path need not be read again.
     private void keepSums(List<Summed> summed) throws IOException {
         for (Summed each : summed) {

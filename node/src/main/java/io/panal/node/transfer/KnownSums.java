@@ -37,6 +37,10 @@ final class KnownSums {
         byInode.remove(file.inode().number());
     }
 
+    boolean isEmpty() {
+        return byInode.isEmpty();
+    }
+
     void clear() {
         byInode.clear();
     }

@@ -47,7 +47,8 @@ final class Rsync {
         return new Program("rsync on the target", Sandbox.writing(root, data).around(command), harmless(pass));
     }
 
-    /// With the whole list ahead, rsync finds the file that a new name links to. But 3.2.7 then ends with a protocol
+    /// With the whole list ahead, rsync finds the file that a new name links to. But 3.2.7 then ends with a
+    /// protocol
     /// error if hard links vanish meanwhile.
     private static List<String> options(Pass pass) {
         List<String> options = new ArrayList<>(List.of("--numeric-ids", "--force", "--modify-window=-1"));

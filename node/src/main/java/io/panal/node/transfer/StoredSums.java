@@ -44,6 +44,10 @@ final class StoredSums {
 
     /// The files and the sums of their blocks must be on the disk.
     void save() throws IOException {
+        if (known.isEmpty()) {
+            // Removing an index takes a flush, while the service is stopped.
+            return;
+        }
         var bytes = new ByteArrayOutputStream();
         known.write(new DataOutputStream(bytes));
         index.write(bytes.toByteArray());

@@ -68,8 +68,10 @@ public final class VolumeSender implements Closeable {
         try {
             Stopwatch watch = Stopwatch.started();
             wire.run(() -> lead(pass, wire));
-            LOG.log(Level.INFO, () -> "volume copied path=%s pass=%s bytes=%d took=%s"
-                    .formatted(tree.top(), pass, wire.sentBytes(), watch.elapsed()));
+            LOG.log(
+                    Level.INFO,
+                    () -> "volume copied path=%s pass=%s bytes=%d took=%s"
+                            .formatted(tree.top(), pass, wire.sentBytes(), watch.elapsed()));
         } finally {
             running.unlock();
         }

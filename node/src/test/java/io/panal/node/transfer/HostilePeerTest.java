@@ -56,7 +56,8 @@ class HostilePeerTest {
                     try users 'unshare --user true'
                     true
                     """.formatted(server.getLocalPort());
-            List<String> command = List.of("bash", "-c", script, place.resolve("marker").toString());
+            List<String> command =
+                    List.of("bash", "-c", script, place.resolve("marker").toString());
             String said = Copies.run(place, sandbox.around(command).toArray(String[]::new));
             assertThat(place.resolve("marker")).hasContent("untouched");
             return said;
@@ -67,6 +68,13 @@ class HostilePeerTest {
     void theReceiverReachesOnlyItsDirectory() throws Exception {
         assertThat(attempts(Sandbox.writing(place.resolve("root"), place.resolve("data"))))
                 .isEqualTo("read\nwrite\nfollow\n");
+    }
+
+    @Test
+    void theReceiverOfSnapshotsReachesNoOtherPath() throws Exception {
+        Sandbox sandbox = Sandbox.writing(place.resolve("root"), place.resolve("data"));
+
+        assertThat(attempts(sandbox.forBtrfs())).isEqualTo("read\nwrite\nfollow\nmount\n");
     }
 
     @Test
@@ -187,9 +195,11 @@ class HostilePeerTest {
 
         static void main(String[] arguments) throws Exception {
             Path place = Path.of(arguments[0]);
-            Wire wire = Wire.over(new Socket(InetAddress.getLoopbackAddress(), Integer.parseInt(arguments[1])), Wire.PATIENCE);
+            Wire wire = Wire.over(
+                    new Socket(InetAddress.getLoopbackAddress(), Integer.parseInt(arguments[1])), Wire.PATIENCE);
             List<String> command = List.of("sh", "-c", "setsid sleep 100 & : > /data/started; sleep 100");
-            List<String> line = Sandbox.writing(place.resolve("root"), place.resolve("data")).around(command);
+            List<String> line = Sandbox.writing(place.resolve("root"), place.resolve("data"))
+                    .around(command);
             wire.run(() -> new Program("test", line, Set.of(0)).run(wire, _ -> {}));
         }
     }

@@ -13,8 +13,11 @@ import io.panal.kernel.system.HostMounts;
 import io.panal.node.transfer.Copies.Connection;
 import io.panal.node.transfer.Copies.Side;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -213,7 +216,7 @@ class VolumeTransferTest {
     }
 
     @Test
-    void filesMayComeAndGoDuringTheFirstPassButNotDuringTheLast() throws Exception {
+    void filesMayComeAndGoDuringTheFirstPass() throws Exception {
         Path data = volume("tmpfs", "put('large', noise(M)); put('linked', b'x')");
         Path staging = place("tmpfs");
         Process service = Copies.startPython(data, """
@@ -233,10 +236,7 @@ class VolumeTransferTest {
         try (var sender = sender(data)) {
             try {
                 pass(Pass.FIRST, sender, staging);
-                assertThatThrownBy(() -> sender.copyTo(Pass.LAST, staging)).isInstanceOf(IOException.class);
                 assertThat(service.isAlive()).isTrue();
-                repairs.clear();
-                pass(Pass.FIRST, sender, staging);
             } finally {
                 service.destroyForcibly().waitFor();
             }
@@ -244,6 +244,32 @@ class VolumeTransferTest {
         }
 
         assertCopied(data, staging);
+    }
+
+    @Test
+    void aWriterDuringTheLastPassFailsItOnBothSides() throws Exception {
+        Path data = volume("tmpfs", "put('counter', b'0' * 9)");
+        Path staging = place("tmpfs");
+        var reports = new AtomicLong();
+        Progress writing = (_, _) -> {
+            try {
+                // The size stays, so that rsync is content.
+                String text = "%09d".formatted(reports.incrementAndGet());
+                Files.writeString(data.resolve("counter"), text, StandardOpenOption.WRITE);
+                Files.setLastModifiedTime(data.resolve("counter"), FileTime.fromMillis(reports.get()));
+            } catch (IOException failure) {
+                throw new UncheckedIOException(failure);
+            }
+        };
+
+        try (var connection = Connection.open()) {
+            Side sending = Side.start(() -> sender(data).send(Pass.LAST, connection.source()));
+            Side receiving = Side.start(() -> VolumeReceiver.receive(Pass.LAST, connection.target(), staging, writing));
+
+            assertThat(sending.failure()).hasMessageContaining("the copy differs from the volume");
+            assertThat(receiving.failure()).hasMessageContaining("the copy differs from the volume");
+        }
+        repairs.clear();
     }
 
     @Test
