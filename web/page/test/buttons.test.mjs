@@ -372,18 +372,20 @@ step('a lesson whose checks have not passed does not say that it is done', async
     await click('Step 9: On your own');
     await title.getByText('On your own').waitFor();
     await page.getByText('Hint', { exact: true }).click();
-    await page.locator('.lesson-hint').getByRole('button', { name: 'Copy' }).click();
+    await page.locator('.lesson-hint').getByRole('button', { name: 'Copy' }).last().click();
     await page.locator('.toast', { hasText: 'Copied' }).last().waitFor();
     await page.locator('.lesson-hint').getByRole('button', { name: /^Run/ }).click();
     // The database is missing here, but the shell has passed the command on.
-    await sees(page, /No such container: psql/);
+    await sees(page, /no such service: challenge_database/);
     await click('Check');
     await page.locator('.lesson-answer', { hasText: 'Not yet' }).waitFor();
 
     await click('Skip');
+    await title.getByText('The database moves').waitFor();
+    await click('Skip');
 
     await title.getByText('Not finished yet').waitFor();
-    assert.equal(await page.locator('.lesson-page li').count(), 8);
+    assert.equal(await page.locator('.lesson-page li').count(), 9);
     await page.locator('.lesson-page').getByRole('button', { name: 'Step 2: A registry' }).click();
     await title.getByText('A registry').waitFor();
     await click('Back');

@@ -30,9 +30,9 @@ services:
       - data:/var/lib/postgresql/data
     networks: [inside]
     deploy:
-      # A volume stays on its machine, so the database has to come back to the same one.
+      # The exercise cuts the power of a worker, and a database has to wait for the machine that has its volume.
       placement:
-        constraints: [node.hostname == manager1]
+        constraints: [node.role == manager]
 
 networks:
   outside:
@@ -40,6 +40,9 @@ networks:
 
 volumes:
   data:
+    labels:
+      # When its machine is drained, the volume moves to another one, and the database with it.
+      io.panal.volume.move: drain
 
 configs:
   greetings:
