@@ -78,6 +78,45 @@ class DataIT {
                 .isEqualTo(name);
     }
 
+    @Test
+    void aServiceGoesToTheNodeThatHasItsVolumeAndNeverStartsWithoutItsFiles() {
+        String mount = name + ":/kept";
+        place.docker("worker-2", "run", "--rm", "-v", mount, cluster.image("busybox"), "touch", "/kept/mark")
+                .must();
+        cluster.docker(
+                        "service",
+                        "create",
+                        "-d",
+                        "--name",
+                        name,
+                        "--stop-grace-period",
+                        "0s",
+                        "--mount",
+                        "source=%s,target=/kept".formatted(name),
+                        cluster.image("busybox"),
+                        "sleep",
+                        "1000")
+                .must();
+        cluster.awaitRunning(name, 1);
+        assertThat(cluster.docker("exec", name + ".1", "ls", "/kept").must()).isEqualTo("mark");
+
+        String folder = place.docker("worker-2", "volume", "inspect", "-f", "{{.Mountpoint}}", name)
+                .must()
+                .replace("/_data", "");
+        place.inside("worker-2", "mv %1$s %1$s-lost".formatted(folder)).must();
+        cluster.docker("service", "update", "-d", "--force", name).must();
+        Eventually.asserted(() -> assertThat(reason()).contains("volume %s is missing on worker-2".formatted(name)));
+        place.inside("worker-2", "mv -T %1$s-lost %1$s".formatted(folder)).must();
+        cluster.awaitRunning(name, 1);
+        assertThat(cluster.docker("exec", name + ".1", "ls", "/kept").must()).isEqualTo("mark");
+
+        cluster.remove(name);
+        Eventually.asserted(() -> place.docker("worker-2", "volume", "rm", name).must());
+        Eventually.asserted(
+                () -> assertThat(place.panal("manager-1", "volume", "ls", "-q").must())
+                        .doesNotContain(name));
+    }
+
     /// Otherwise the data would be stored where its user does not expect it.
     @Test
     void aVolumeThatCannotBeAsAskedIsNotMade() {

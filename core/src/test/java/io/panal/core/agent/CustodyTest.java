@@ -1,0 +1,67 @@
+package io.panal.core.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.model.Id;
+import io.panal.core.model.Volume;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class CustodyTest {
+    private static VolumeOrder.Role role(String text) {
+        List<String> words = List.of(text.split(" "));
+        return switch (words.getFirst()) {
+            case "hold" -> new VolumeOrder.Hold();
+            case "release" -> new VolumeOrder.Release(true);
+            case String state ->
+                new VolumeOrder.Own(
+                        Volume.State.valueOf(state.toUpperCase(Locale.ROOT)),
+                        words.contains("moved") ? "transfer" : "",
+                        List.of(),
+                        Optional.of(new VolumeOrder.Send("next", new Id<>("target"), true))
+                                .filter(_ -> words.contains("leaving")),
+                        Optional.empty());
+        };
+    }
+
+    @ParameterizedTest(name = "order {0} at epoch 2, {1} of epoch {2} {3}: {4}")
+    @CsvSource(delimiter = '|', textBlock = """
+            expected        | NOTHING | 0 | -       | CLAIM
+            expected        | FILLED  | 0 | -       | CLAIM
+            expected        | FILLED  | 1 | -       | SET_ASIDE
+            expected        | SHARED  | 0 | -       | GONE
+            expected moved  | NOTHING | 0 | arrived | INSTALL
+            expected moved  | FILLED  | 0 | arrived | SET_ASIDE
+            expected moved  | FILLED  | 1 | arrived | SET_ASIDE
+            expected moved  | NOTHING | 0 | -       | MISSING
+            expected moved  | FILLED  | 1 | -       | MISSING
+            present         | NOTHING | 0 | -       | MISSING
+            present         | EMPTY   | 0 | -       | MISSING
+            present         | FILLED  | 1 | -       | MISSING
+            present         | NOTHING | 0 | removed | GONE
+            present         | FILLED  | 2 | -       | KEPT
+            present         | FILLED  | 3 | -       | KEPT
+            present         | FILLED  | 2 | frozen  | THAW
+            present leaving | FILLED  | 2 | -       | FREEZE
+            missing         | FILLED  | 2 | -       | KEPT
+            removing        | FILLED  | 2 | -       | DELETE
+            removing        | FILLED  | 0 | -       | GONE
+            hold            | FILLED  | 1 | frozen  | NOTHING
+            hold            | FILLED  | 1 | -       | FREEZE
+            release         | FILLED  | 1 | frozen  | SET_ASIDE
+            release         | FILLED  | 0 | -       | RELEASED
+            release         | FILLED  | 3 | -       | RELEASED
+            """)
+    void onlyACopyOfThePresentEpochIsUsedAndNoOtherIsDeleted(
+            String order, VolumeReports.Content content, long epoch, String mark, Custody.Step step) {
+        var held =
+                new Custody.Held(content, epoch, mark.equals("frozen"), mark.equals("arrived"), mark.equals("removed"));
+
+        assertThat(Custody.next(new VolumeOrder(new Id<>("id"), "rows", Map.of(), 2, role(order)), held))
+                .isEqualTo(step);
+    }
+}
