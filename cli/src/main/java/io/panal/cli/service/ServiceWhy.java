@@ -45,18 +45,21 @@ final class ServiceWhy implements Subcommand.Action {
         session.out()
                 .println("%d of %d tasks of %s run."
                         .formatted(standing.running(), standing.wanted(), service.text("Spec.Name")));
-        new Reasons(engine, session.now()).of(service, standing).forEach(session.out()::println);
-        volumes(engine, service.text("Spec.Name")).forEach(session.out()::println);
+        List<String> reasons = new Reasons(engine, session.now()).of(service, standing);
+        reasons.forEach(session.out()::println);
+        volumes(engine, service.text("Spec.Name"), String.join("\n", reasons)).forEach(session.out()::println);
         new CrashLoops(engine, session.now()).of(service, tasks).forEach(session.out()::println);
         return 0;
     }
 
     /// A line for each pinned volume of the service; Docker daemons have none.
-    private static List<String> volumes(EngineClient engine, String service) throws IOException {
+    ///
+    /// @param said the tasks' reasons, which are not repeated
+    private static List<String> volumes(EngineClient engine, String service, String said) throws IOException {
         try {
             return engine.list("/panal/volumes").stream()
                     .filter(volume -> volume.texts("PinnedServices").contains(service))
-                    .map(ServiceWhy::line)
+                    .map(volume -> line(volume, said))
                     .toList();
         } catch (RefusedException refused) {
             if (refused.isNotFound()) {
@@ -66,9 +69,9 @@ final class ServiceWhy implements Subcommand.Action {
         }
     }
 
-    private static String line(JsonObject volume) {
+    private static String line(JsonObject volume, String said) {
         var line = new StringBuilder(
-                volume.text("Problem").isEmpty()
+                said.contains(volume.text("Problem"))
                         ? "Volume %s is pinned to %s".formatted(volume.text("Name"), volume.text("Hostname"))
                         : Text.capital(volume.text("Problem")));
         if (!volume.text("Notice").isEmpty()) {
