@@ -74,7 +74,8 @@ def panal(*words):
 def swarm(kind):
     """Yields the first machine's address."""
     place = tempfile.mkdtemp(prefix="panal-bench-volumes-", dir=options.directory)
-    storage = os.environ["MACHINE_STORAGE_PATH"] = f"{place}/disk"
+    storage = f"{place}/disk"
+    os.environ["MACHINE_STORAGE_PATH"] = f"{storage}/machines"
     try:
         run("truncate", "-s", f"{options.megabytes * 12 + 4000}M", f"{place}/image")
         run(f"mkfs.{kind}", "-q", f"{place}/image")

@@ -239,6 +239,12 @@ final class FileReceiving {
     }
 
     private void sendSums(OpenFile row, long position, long bytes) throws IOException {
+        boolean hasData = row.nextData(Blocks.sumBytes(position)) < Blocks.sumBytes(position + bytes);
+        wire.out.writeBoolean(hasData);
+        if (!hasData) {
+            wire.out.flush();
+            return;
+        }
         MemorySegment found = blocks.chunk.asSlice(0, Blocks.sumBytes(bytes)).fill((byte) 0);
         row.read(found, Blocks.sumBytes(position));
         for (int index = 0; index < Blocks.count(bytes); index++) {

@@ -165,6 +165,9 @@ final class FileSending implements AutoCloseable {
                 }
                 int bytes = (int) Math.min(Blocks.CHUNK_BYTES, size - position);
                 data = data < position ? Blocks.nextChunk(content, position) : data;
+                if (data > position && theirs.length == 0) {
+                    continue;
+                }
                 if (data > position) {
                     blocks.sums.fill((byte) 0);
                 } else {
@@ -180,18 +183,21 @@ final class FileSending implements AutoCloseable {
         return isSent;
     }
 
-    /// The target's sums for the window at `position`. It sends the first unasked, and empties a small file.
+    /// The target's sums for the window at `position`; none if it has only zeros there. It sends the first unasked,
+    /// and empties a small file.
     private Sum[] sums(long position, long size, boolean isLarge) throws IOException {
-        Sum[] sums = new Sum[(int) Blocks.count(Math.min(Blocks.WINDOW_BYTES, size - position))];
+        if (!isLarge) {
+            return new Sum[0];
+        }
         if (position + Blocks.WINDOW_BYTES < size) {
             // The next window's sums travel while this one is read.
             wire.out.writeByte(FileReceiving.MORE_SUMS);
         }
-        if (isLarge) {
-            wire.out.flush();
-        }
-        for (int index = 0; index < sums.length; index++) {
-            sums[index] = isLarge ? Sum.read(wire.in) : Sum.ZERO;
+        wire.out.flush();
+        long count = wire.in.readBoolean() ? Blocks.count(Math.min(Blocks.WINDOW_BYTES, size - position)) : 0;
+        Sum[] sums = new Sum[(int) count];
+        for (int index = 0; index < count; index++) {
+            sums[index] = Sum.read(wire.in);
         }
         return sums;
     }
@@ -201,9 +207,9 @@ final class FileSending implements AutoCloseable {
         int count = (int) Blocks.count(bytes);
         boolean isSent = false;
         for (int start = 0; start < count; ) {
-            int change = change(start, theirs[first + start]);
+            int change = change(start, theirs, first);
             int end = start + 1;
-            while (end < count && change(end, theirs[first + end]) == change) {
+            while (end < count && change(end, theirs, first) == change) {
                 end++;
             }
             if (change != FileReceiving.END) {
@@ -224,7 +230,8 @@ final class FileSending implements AutoCloseable {
     }
 
     /// What a block of the chunk needs: `DATA`, `HOLE`, or `END` for nothing.
-    private int change(int index, Sum theirs) {
+    private int change(int index, Sum[] window, int first) {
+        Sum theirs = window.length == 0 ? Sum.ZERO : window[first + index];
         Sum own = Sum.at(blocks.sums, index);
         return own.equals(theirs) ? FileReceiving.END : own.equals(Sum.ZERO) ? FileReceiving.HOLE : FileReceiving.DATA;
     }
