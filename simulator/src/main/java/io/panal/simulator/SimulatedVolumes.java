@@ -131,7 +131,7 @@ final class SimulatedVolumes {
     private Custody.Held held(VolumeOrder order) {
         Optional<Copy> own = copy(order.name());
         return new Custody.Held(
-                own.isPresent() ? VolumeReports.Content.FILLED : VolumeReports.Content.NOTHING,
+                own.isPresent() ? Volume.Content.FILLED : Volume.Content.NOTHING,
                 own.filter(copy -> copy.volume().equals(order.volume()))
                         .map(Copy::epoch)
                         .orElse(0L),

@@ -13,8 +13,7 @@ public final class Custody {
     /// @param isFrozen whether no container may start with it
     /// @param hasArrival whether the whole copy of the order's transfer waits on this node
     /// @param wasRemoved whether a user removed the copy of the order's epoch with `docker volume rm`
-    public record Held(
-            VolumeReports.Content content, long epoch, boolean isFrozen, boolean hasArrival, boolean wasRemoved) {}
+    public record Held(Volume.Content content, long epoch, boolean isFrozen, boolean hasArrival, boolean wasRemoved) {}
 
     /// A change to make, or the result if none is needed.
     public enum Step {
@@ -56,12 +55,12 @@ public final class Custody {
             return Step.GONE;
         }
         if (held.hasArrival()) {
-            return held.content() == VolumeReports.Content.NOTHING ? Step.INSTALL : Step.SET_ASIDE;
+            return held.content() == Volume.Content.NOTHING ? Step.INSTALL : Step.SET_ASIDE;
         }
         if (own.state() != Volume.State.EXPECTED || !own.arrival().isEmpty()) {
             return Step.MISSING;
         }
-        if (held.content() == VolumeReports.Content.SHARED) {
+        if (held.content() == Volume.Content.SHARED) {
             return Step.GONE;
         }
         return held.epoch() > 0 ? Step.SET_ASIDE : Step.CLAIM;

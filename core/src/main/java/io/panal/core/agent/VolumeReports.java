@@ -14,7 +14,7 @@ import java.util.TreeMap;
 /// The node may be faulty or malicious: the leader takes a report only from the node that has the order for it.
 ///
 /// @param unclaimed the node's other named volumes
-public record VolumeReports(List<Report> reports, Map<String, Content> unclaimed) {
+public record VolumeReports(List<Report> reports, Map<String, Volume.Content> unclaimed) {
     /// The most unclaimed volumes that a node reports.
     public static final int UNCLAIMED_MAX = 2000;
 
@@ -25,20 +25,13 @@ public record VolumeReports(List<Report> reports, Map<String, Content> unclaimed
     private static final int TEXT_CHARACTERS_MAX = 1024;
 
     public VolumeReports {
-        if (reports.size() > REPORTS_MAX || unclaimed.size() > UNCLAIMED_MAX || unclaimed.keySet().stream().anyMatch(name -> name.length() > NAME_CHARACTERS_MAX)) {
+        if (reports.size() > REPORTS_MAX
+                || unclaimed.size() > UNCLAIMED_MAX
+                || unclaimed.keySet().stream().anyMatch(name -> name.length() > NAME_CHARACTERS_MAX)) {
             throw new IllegalArgumentException("a node reports more volumes than the leader can remember");
         }
         reports = List.copyOf(reports);
         unclaimed = Collections.unmodifiableMap(new TreeMap<>(unclaimed));
-    }
-
-    /// What a node has under a name.
-    public enum Content {
-        NOTHING,
-        EMPTY,
-        FILLED,
-        /// A volume with a file system of its own, or with the label that switches pinning off.
-        SHARED
     }
 
     /// @param epoch of the order that it answers

@@ -67,6 +67,15 @@ public record Volume(
         REMOVING
     }
 
+    /// What a node has under a name.
+    public enum Content {
+        NOTHING,
+        EMPTY,
+        FILLED,
+        /// A volume with a file system of its own, or with the label that switches pinning off.
+        SHARED
+    }
+
     /// @param last how the last move or restore ended
     public record Transfers(Optional<Transfer> current, Optional<Outcome> last) {}
 

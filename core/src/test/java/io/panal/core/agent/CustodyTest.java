@@ -57,7 +57,7 @@ class CustodyTest {
             release         | FILLED  | 3 | -       | RELEASED
             """)
     void onlyACopyOfThePresentEpochIsUsedAndNoOtherIsDeleted(
-            String order, VolumeReports.Content content, long epoch, String mark, Custody.Step step) {
+            String order, Volume.Content content, long epoch, String mark, Custody.Step step) {
         var held =
                 new Custody.Held(content, epoch, mark.equals("frozen"), mark.equals("arrived"), mark.equals("removed"));
 

@@ -48,7 +48,7 @@ final class Receptions {
         Progress progress = (done, total) -> news.accept(
                 new VolumeReports.Copied(receive.transfer(), receive.phase(), new Volume.Progress(done, total, false)));
         if (!copies.isWhole(incoming)) {
-            if (copies.content(order.name()) == VolumeReports.Content.SHARED) {
+            if (copies.content(order.name()) == Volume.Content.SHARED) {
                 throw new IOException(
                         "the target has a volume %s that is not to be pinned: remove it there, or choose another node"
                                 .formatted(order.name()));

@@ -8,7 +8,6 @@ import io.panal.containers.specification.Subvolumes;
 import io.panal.containers.specification.Volumes;
 import io.panal.core.agent.Custody;
 import io.panal.core.agent.VolumeOrder;
-import io.panal.core.agent.VolumeReports;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
@@ -122,16 +121,16 @@ public final class VolumeCopies {
                 Files.exists(removal(order.volume(), order.epoch()).path()));
     }
 
-    VolumeReports.Content content(String name) throws IOException {
+    Volume.Content content(String name) throws IOException {
         Optional<Volumes.Volume> volume = volumes.find(name);
         if (volume.isEmpty()) {
-            return VolumeReports.Content.NOTHING;
+            return Volume.Content.NOTHING;
         }
         if (volume.get().isElsewhere() || !VolumeUse.allowsPinning(volume.get().labels())) {
-            return VolumeReports.Content.SHARED;
+            return Volume.Content.SHARED;
         }
         try (Stream<Path> files = Files.list(data(name))) {
-            return files.findAny().isEmpty() ? VolumeReports.Content.EMPTY : VolumeReports.Content.FILLED;
+            return files.findAny().isEmpty() ? Volume.Content.EMPTY : Volume.Content.FILLED;
         }
     }
 
@@ -212,7 +211,7 @@ public final class VolumeCopies {
     void setAside(String name, boolean isMoved) throws IOException {
         freeze(name);
         refuseRunning(name, _ -> true);
-        if (content(name) == VolumeReports.Content.EMPTY) {
+        if (content(name) == Volume.Content.EMPTY) {
             host.volumes().remove(name);
             return;
         }

@@ -321,9 +321,9 @@ public final class VolumeKeeper implements ContainerVolumes.Pins, AutoCloseable 
         });
     }
 
-    private Map<String, VolumeReports.Content> unclaimed(List<VolumeOrder> present) {
+    private Map<String, Volume.Content> unclaimed(List<VolumeOrder> present) {
         Set<Id<Volume>> ordered = present.stream().map(VolumeOrder::volume).collect(Collectors.toSet());
-        Map<String, VolumeReports.Content> found = new TreeMap<>();
+        Map<String, Volume.Content> found = new TreeMap<>();
         try {
             for (String name : copies.named()) {
                 if (found.size() == VolumeReports.UNCLAIMED_MAX) {
@@ -337,16 +337,16 @@ public final class VolumeKeeper implements ContainerVolumes.Pins, AutoCloseable 
         return found;
     }
 
-    private Optional<VolumeReports.Content> unclaimed(String name, Set<Id<Volume>> ordered) {
+    private Optional<Volume.Content> unclaimed(String name, Set<Id<Volume>> ordered) {
         try {
             return copies.claim(name)
                             .filter(claim -> ordered.contains(claim.volume()))
                             .isPresent()
                     ? Optional.empty()
-                    : Optional.of(copies.content(name)).filter(content -> content != VolumeReports.Content.NOTHING);
+                    : Optional.of(copies.content(name)).filter(content -> content != Volume.Content.NOTHING);
         } catch (IOException damaged) {
             // A task that needs it then comes here and shows the damage, instead of starting elsewhere without data.
-            return Optional.of(VolumeReports.Content.FILLED);
+            return Optional.of(Volume.Content.FILLED);
         }
     }
 

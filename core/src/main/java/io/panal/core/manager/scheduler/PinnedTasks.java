@@ -1,6 +1,5 @@
 package io.panal.core.manager.scheduler;
 
-import io.panal.core.agent.VolumeReports;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
@@ -91,7 +90,7 @@ final class PinnedTasks {
 
     /// A host that has left the swarm and joined it again is a new node, with the volumes of the old one.
     private String elsewhere(Volume volume, View view) {
-        return unclaimed.holders(List.of(volume.name()), VolumeReports.Content.FILLED, view).stream()
+        return unclaimed.holders(List.of(volume.name()), Volume.Content.FILLED, view).stream()
                 .findFirst()
                 .map(node -> "; the task then uses the volume of this name that %s has".formatted(node.hostname()))
                 .orElse("");
@@ -103,15 +102,14 @@ final class PinnedTasks {
     private Optional<Node> first(List<String> names, Supplier<Optional<Id<Node>>> anywhere) {
         View view = turn.view();
         VolumeClaims.Group group = VolumeClaims.group(names.getFirst(), view);
-        List<Node> filled = unclaimed.holders(names, VolumeReports.Content.FILLED, view);
+        List<Node> filled = unclaimed.holders(names, Volume.Content.FILLED, view);
         if (!filled.isEmpty()) {
             return Destinations.among(filled, group, "", view).or(() -> Optional.of(filled.getFirst()));
         }
         return group.volumes(view).stream()
                 .flatMap(volume -> volume.owner().flatMap(view.nodes()::find).stream())
                 .findFirst()
-                .or(() -> Destinations.among(
-                        unclaimed.holders(names, VolumeReports.Content.EMPTY, view), group, "", view))
+                .or(() -> Destinations.among(unclaimed.holders(names, Volume.Content.EMPTY, view), group, "", view))
                 .or(() -> group.services().size() > 1 ? Destinations.forGroup(group, "", view) : Optional.empty())
                 .or(() -> anywhere.get().flatMap(view.nodes()::find));
     }
@@ -123,7 +121,7 @@ final class PinnedTasks {
             Volume volume = view.volumeNamed(name)
                     .orElseGet(() -> Volume.named(turn.newId(), name, VolumeClaims.labels(name, view)));
             if (volume.owner().isEmpty() && volume.transfer().isEmpty()) {
-                List<Node> filled = unclaimed.holders(List.of(name), VolumeReports.Content.FILLED, view);
+                List<Node> filled = unclaimed.holders(List.of(name), Volume.Content.FILLED, view);
                 turn.put(volume.pinnedTo(filled.isEmpty() || filled.contains(node) ? node : filled.getFirst()));
             }
         }
