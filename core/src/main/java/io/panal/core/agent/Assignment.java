@@ -13,6 +13,8 @@ import io.panal.core.model.TaskTemplate;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.UnaryOperator;
 
 /// A task for a node.
 ///
@@ -107,6 +109,29 @@ public record Assignment(
                 onIngress,
                 onHost,
                 files,
+                registryAuth,
+                volumes);
+    }
+
+    /// The same task with other contents of its secrets and configs.
+    Assignment withFiles(UnaryOperator<String> change) {
+        if (files.isEmpty()) {
+            return this;
+        }
+        Map<String, String> changed = new TreeMap<>(files);
+        changed.replaceAll((_, content) -> change.apply(content));
+        return new Assignment(
+                task,
+                slot,
+                desired,
+                service,
+                spec,
+                extensions,
+                hostPorts,
+                attachments,
+                onIngress,
+                onHost,
+                changed,
                 registryAuth,
                 volumes);
     }

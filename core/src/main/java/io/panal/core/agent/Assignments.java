@@ -3,6 +3,7 @@ package io.panal.core.agent;
 import io.panal.core.model.Node;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 /// All orders for a node. The leader always computes the complete set, but sends only the changes: [LastOrders].
 ///
@@ -28,6 +29,18 @@ public record Assignments(
         tasks = List.copyOf(tasks);
         volumes = List.copyOf(volumes);
         managers = List.copyOf(managers);
+    }
+
+    Assignments withFiles(UnaryOperator<String> change) {
+        return new Assignments(
+                generation,
+                tasks.stream().map(task -> task.withFiles(change)).toList(),
+                volumes,
+                network,
+                managers,
+                heartbeat,
+                role,
+                trust);
     }
 
     /// @param roots PEM; empty for no change

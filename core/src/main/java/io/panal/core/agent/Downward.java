@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
 import io.panal.core.sharing.LeaderWord;
+import java.util.List;
 
 /// A message from the leader to a node.
 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
@@ -12,10 +13,14 @@ public sealed interface Downward {
     record Welcome(String session) implements Downward {}
 
     /// The first orders of a session.
-    record Orders(String session, Assignments assignments) implements Downward {}
+    ///
+    /// @param files see [LastOrders]
+    record Orders(String session, Assignments assignments, List<String> files) implements Downward {}
 
     /// Changes to the previous orders of the session.
-    record Changes(String session, OrderChanges changes) implements Downward {}
+    ///
+    /// @param files see [LastOrders]
+    record Changes(String session, OrderChanges changes, List<String> files) implements Downward {}
 
     /// The answer to [Upward.Hosts].
     ///

@@ -1,9 +1,16 @@
 package io.panal.core.agent;
 
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /// Remembers the last orders of a session, at the leader or at the node, so that only the first orders are sent
 /// completely, and afterwards only changes. Not thread-safe.
+///
+/// A message lists the content of each secret and config once, and its tasks have the position in that list. Otherwise
+/// fifty tasks with a config of 1 MB would exceed the size of a message.
 public final class LastOrders {
     private Optional<Assignments> last = Optional.empty();
 
@@ -11,21 +18,30 @@ public final class LastOrders {
     public Downward told(String session, Assignments next) {
         Optional<Assignments> former = last;
         last = Optional.of(next);
-        return former.<Downward>map(known -> new Downward.Changes(session, OrderChanges.between(known, next)))
-                .orElseGet(() -> new Downward.Orders(session, next));
+        Map<String, String> numbers = new LinkedHashMap<>();
+        UnaryOperator<String> numbered =
+                content -> numbers.computeIfAbsent(content, _ -> Integer.toString(numbers.size()));
+        if (former.isPresent()) {
+            OrderChanges changes = OrderChanges.between(former.get(), next).withFiles(numbered);
+            return new Downward.Changes(session, changes, List.copyOf(numbers.keySet()));
+        }
+        Assignments whole = next.withFiles(numbered);
+        return new Downward.Orders(session, whole, List.copyOf(numbers.keySet()));
     }
 
     /// At the node: the orders in a message.
     public Assignments heard(Downward.Orders orders) {
-        last = Optional.of(orders.assignments());
-        return orders.assignments();
+        Assignments whole =
+                orders.assignments().withFiles(number -> orders.files().get(Integer.parseInt(number)));
+        last = Optional.of(whole);
+        return whole;
     }
 
     /// At the node: the orders after a message with changes.
     ///
     /// @throws IllegalStateException if the changes do not follow the orders that this node has
     public Assignments heard(Downward.Changes news) {
-        OrderChanges changes = news.changes();
+        OrderChanges changes = news.changes().withFiles(number -> news.files().get(Integer.parseInt(number)));
         Assignments former = last.filter(known -> known.generation() == changes.since())
                 .orElseThrow(() -> new IllegalStateException(
                         "changes of orders that this node does not have: generation " + changes.since()));

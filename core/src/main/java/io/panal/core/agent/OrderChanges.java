@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 
 /// The difference between two sets of orders for a node, so that a message's size depends on the change and not on
 /// the size of the cluster.
@@ -61,6 +62,12 @@ public record OrderChanges(
                 Difference.between(former.volumes(), next.volumes(), VolumeOrder::key),
                 Difference.between(former.network().known(), next.network().known(), Network::id),
                 overlays);
+    }
+
+    OrderChanges withFiles(UnaryOperator<String> change) {
+        List<Assignment> put =
+                tasks.put().stream().map(task -> task.withFiles(change)).toList();
+        return new OrderChanges(since, rest, new Difference<>(put, tasks.gone()), volumes, known, overlays);
     }
 
     /// Applies the changes to the previous orders.

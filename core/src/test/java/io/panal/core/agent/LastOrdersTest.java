@@ -119,6 +119,11 @@ class LastOrdersTest {
     }
 
     private Assignment task(String id) {
+        return task(
+                id, chance.nextBoolean() ? Map.of() : Map.of("secret", "c2VjcmV0" + chance.nextInt(3), "config", "0"));
+    }
+
+    private Assignment task(String id, Map<String, String> files) {
         return new Assignment(
                 new Id<>(id),
                 1,
@@ -129,8 +134,30 @@ class LastOrdersTest {
                 List.of(),
                 false,
                 false,
-                Map.of(),
+                files,
                 "");
+    }
+
+    @Test
+    void aConfigThatManyTasksHaveIsSentOnce() {
+        Map<String, String> files = Map.of("config", "A".repeat(1_000_000));
+        Assignments any = any(1);
+        var orders = new Assignments(
+                1,
+                IntStream.range(100, 200)
+                        .mapToObj(number -> task("task" + number, files))
+                        .toList(),
+                List.of(),
+                any.network(),
+                List.of(),
+                any.heartbeat(),
+                any.role(),
+                any.trust());
+
+        Downward word = manager.told("session", orders);
+
+        assertThat(Codec.BINARY.write(word).length).isLessThan(1_100_000);
+        assertThat(heard(word).equals(orders)).isTrue();
     }
 
     @Test
