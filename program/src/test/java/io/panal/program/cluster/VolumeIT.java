@@ -154,7 +154,7 @@ class VolumeIT {
     private JsonObject volume(String manager) throws IOException {
         String text =
                 Wire.to(place.socket(manager)).get("/panal/volumes/shop_db").text();
-        return JsonObject.of(Json.read(text.getBytes(StandardCharsets.UTF_8)));
+        return JsonObject.of(Json.read(text.substring(text.indexOf('{')).getBytes(StandardCharsets.UTF_8)));
     }
 
     private String owner() {
