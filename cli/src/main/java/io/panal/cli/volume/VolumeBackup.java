@@ -26,6 +26,7 @@ final class VolumeBackup {
     private final boolean isQuiet;
     private final Display display;
     private Duration answeredAt;
+    private String told = "";
 
     private VolumeBackup(Arguments arguments, Session session) {
         this.session = session;
@@ -79,9 +80,12 @@ final class VolumeBackup {
             return false;
         }
         if (volume.text("Backup.ID").equals(id)) {
-            display.line(
-                    name,
-                    "saving %s on %s".formatted(Sizes.decimal(volume.number("SizeBytes")), volume.text("Hostname")));
+            String step =
+                    "saving %s on %s".formatted(Sizes.decimal(volume.number("SizeBytes")), volume.text("Hostname"));
+            if (!step.equals(told)) {
+                display.line(name, step);
+                told = step;
+            }
             return false;
         }
         JsonObject end = volume.tree(volume.text("LastGoodBackup.ID").equals(id) ? "LastGoodBackup" : "LastBackup");

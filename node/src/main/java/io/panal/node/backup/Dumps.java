@@ -85,15 +85,14 @@ final class Dumps {
             if (status == 0) {
                 return;
             }
+            String said = errors.toString().replaceAll("[\\p{Cntrl}\\s]+", " ").strip();
             failure =
-                    "the %s command ended with status %d in %s: correct the label io.panal.backup.%1$s, or what it says: %s"
+                    "the %s command ended with status %d in %s%s: remove the cause, or correct the label io.panal.backup.%1$s"
                             .formatted(
                                     run.kind(),
                                     status,
                                     container.plan().name(),
-                                    errors.toString()
-                                            .replaceAll("[\\p{Cntrl}\\s]+", " ")
-                                            .strip());
+                                    said.isEmpty() ? "" : " (" + said + ")");
             if (status != NOT_FOUND) {
                 break;
             }

@@ -58,7 +58,7 @@ public final class Repository {
         return of(origin, new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8));
     }
 
-    /// @param origin where the text is from, for messages: `secret backups`
+    /// @param origin where the text is from, for messages: `secret backups`, or `the file`
     /// @throws IOException if the text is wrong; the message repeats nothing of it
     public static Repository of(String origin, String text) throws IOException {
         Map<String, String> values = new TreeMap<>();
@@ -198,6 +198,6 @@ public final class Repository {
 
     @Override
     public String toString() {
-        return "the repository of " + origin;
+        return origin.startsWith("secret ") ? "the repository of " + origin : "the repository";
     }
 }

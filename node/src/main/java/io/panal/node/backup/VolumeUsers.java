@@ -9,6 +9,7 @@ import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.MountPlan;
 import io.panal.kernel.disk.DurableFile;
 import io.panal.kernel.system.SingleUseThread;
+import io.panal.kernel.time.Stopwatch;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -66,6 +67,7 @@ final class VolumeUsers {
                     .map(Container::id)
                     .toList();
             frozen.write(String.join("\n", ids).getBytes(UTF_8));
+            Stopwatch pause = Stopwatch.started();
             try {
                 for (String id : ids) {
                     containers.pause(id);
@@ -78,6 +80,10 @@ final class VolumeUsers {
                 }
             } finally {
                 thaw();
+                LOG.log(
+                        INFO,
+                        () -> "containers were paused for a backup count=%d took=%s"
+                                .formatted(ids.size(), pause.elapsed()));
             }
         } finally {
             pausing.unlock();

@@ -8,6 +8,7 @@ import io.panal.consensus.identity.NodeName;
 import io.panal.consensus.identity.NodeRole;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Node;
+import io.panal.core.model.Volume;
 import io.panal.core.store.Batch;
 import io.panal.core.store.Change;
 import io.panal.core.store.View;
@@ -15,6 +16,7 @@ import io.panal.http.HttpRefusal;
 import io.panal.node.manager.SwarmKeys;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -49,7 +51,7 @@ final class SwarmRestoration {
         membership.putAside();
         try {
             ActiveMembership opened = membership.open(details, identity);
-            opened.beginLog(including(SwarmEntry.self(details, opened.description(), "active"), saved));
+            opened.beginLog(continued(saved, SwarmEntry.self(details, opened.description(), "active")));
         } finally {
             membership.close();
         }
@@ -75,9 +77,20 @@ final class SwarmRestoration {
         return own;
     }
 
-    private static View including(Node self, View saved) {
-        return saved.nodes().find(self.id()).isPresent()
-                ? saved
-                : saved.after(new Batch(Instant.now(), List.of(new Change.Put(self))));
+    /// The saved state with this node, and without the moves and restores that were under way: they may have ended
+    /// since, and a restore would replace the volume's newer data once more.
+    private static View continued(View saved, Node self) {
+        Instant now = Instant.now();
+        List<Change> changes = new ArrayList<>();
+        if (saved.nodes().find(self.id()).isEmpty()) {
+            changes.add(new Change.Put(self));
+        }
+        for (Volume volume : saved.volumes().all()) {
+            if (volume.transfer().isPresent()) {
+                changes.add(
+                        new Change.Put(volume.transferEnded("the swarm was restored from a backup: try again", now)));
+            }
+        }
+        return saved.after(new Batch(now, changes));
     }
 }

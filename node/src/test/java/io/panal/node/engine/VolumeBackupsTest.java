@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.panal.containers.plan.ContainerState;
 import io.panal.core.agent.VolumeOrder;
 import io.panal.core.volume.VolumeSettings;
+import io.panal.kernel.system.HostMounts;
 import io.panal.node.backup.Backup;
 import io.panal.node.backup.Repository;
 import io.panal.node.backup.Restic;
@@ -177,6 +178,28 @@ class VolumeBackupsTest extends OnOneEngine {
                         backups.backUp(empty, repository(host.directory + "/repository", "a wrong one"), settings()))
                 .hasMessageContaining("correct RESTIC_PASSWORD")
                 .hasMessageNotContaining("a wrong one");
+    }
+
+    @Test
+    void onBtrfsASnapshotIsSavedUnlessItWouldLackASubvolume() throws Exception {
+        shell(host.directory, """
+                truncate -s 200M disk.img; mkfs.btrfs -q -K disk.img; mkdir disk; mount -o loop disk.img disk; mkdir disk/tree
+                cd disk/tree; btrfs subvolume create _data; echo row >_data/file; btrfs subvolume create _data/inner""");
+        Path disk = host.directory.resolve("disk");
+        try {
+            var there = new VolumeBackups(host.containers, disk.resolve("work"), setup(RESTIC, 45));
+            Path data = disk.resolve("tree/_data");
+            assertThatThrownBy(() -> there.backUp(data, repository, settings()))
+                    .hasMessageContaining("subvolume inner");
+            Files.delete(data.resolve("inner"));
+
+            there.backUp(data, repository, settings());
+
+            assertThat(disk.resolve("work")).isEmptyDirectory();
+            assertThat(restored("tree", settings()).resolve("file")).hasContent("row");
+        } finally {
+            HostMounts.unmount(disk);
+        }
     }
 
     @Test
