@@ -104,12 +104,25 @@ final class HealthChecks implements AutoCloseable {
                 if (over.getCount() == 0) {
                     return;
                 }
+                if (probe.code() != 0 && isPaused(container)) {
+                    continue;
+                }
                 if (!note(container, health(container).after(probe, plan, isStartPeriod))) {
                     return;
                 }
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
+        }
+    }
+
+    /// A container is frozen before its event says so, so this waits for a pause that is under way.
+    private static boolean isPaused(TrackedContainer container) {
+        container.lock.lock();
+        try {
+            return container.state() instanceof ContainerState.Running running && running.paused();
+        } finally {
+            container.lock.unlock();
         }
     }
 

@@ -223,6 +223,23 @@ class VolumeBackupsTest extends OnOneEngine {
     }
 
     @Test
+    void aPauseFailsNoHealthCheck() throws Exception {
+        host.docker.run("run -d --name checked --health-cmd true --health-interval 1ms --health-retries 1 busybox sleep 1000".split(" "));
+        String id = host.containers.named("checked").orElseThrow().id();
+        host.await("(healthy)", "ps", "--filter", "name=checked");
+
+        for (int round = 0; round < 20; round++) {
+            host.containers.pause(id);
+            host.containers.resume(id);
+        }
+
+        assertThat(host.docker.run("events --since 5m --until 0s --filter container=checked".split(" ")).out())
+                .contains("unpause")
+                .doesNotContain("unhealthy");
+        host.containers.remove(id, true);
+    }
+
+    @Test
     void theNextDaemonThawsWhatAKilledOneHasFrozen() throws Exception {
         running("frozen", "exec sleep 1000");
         String id = host.containers.named("frozen").orElseThrow().id();
