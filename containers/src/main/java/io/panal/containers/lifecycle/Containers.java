@@ -444,13 +444,11 @@ public final class Containers implements AutoCloseable {
             throw TrackedContainers.notRunning(id);
         }
         if (plan.user().isEmpty()) {
-            return executions.start(id, plan, Optional.empty());
+            return container.entering(() -> executions.start(id, plan, Optional.empty()));
         }
         var groups = container.plan().host().security().groups();
-        return executions.start(
-                id,
-                plan,
-                Optional.of(Accounts.inside(running.pid()).resolve(plan.user().get(), groups)));
+        var user = Accounts.inside(running.pid()).resolve(plan.user().get(), groups);
+        return container.entering(() -> executions.start(id, plan, Optional.of(user)));
     }
 
     /// Reads or changes a container's files. The container's root directory is the root of the thread that runs

@@ -95,7 +95,7 @@ final class HealthChecks implements AutoCloseable {
             while (!over.await(
                     plan.pause(health(container), !startPeriod.isOver()).toMillis(), TimeUnit.MILLISECONDS)) {
                 boolean isStartPeriod = !startPeriod.isOver();
-                var probe = probe(container.id(), plan);
+                var probe = probe(container, plan);
                 made.increment();
                 if (probe.code() != 0) {
                     failed.increment();
@@ -147,10 +147,11 @@ final class HealthChecks implements AutoCloseable {
         return true;
     }
 
-    private Health.Probe probe(String id, HealthPlan plan) throws InterruptedException {
+    private Health.Probe probe(TrackedContainer container, HealthPlan plan) throws InterruptedException {
         var start = Instant.now();
         try {
-            var execution = executions.start(id, ExecPlan.of(plan.command().toArray(String[]::new)), Optional.empty());
+            var execution = container.entering(() -> executions.start(
+                    container.id(), ExecPlan.of(plan.command().toArray(String[]::new)), Optional.empty()));
             var printed = new Printed();
             var reader = Thread.ofVirtual().start(() -> printed.read(execution));
             OptionalInt code = execution.await(plan.patience());

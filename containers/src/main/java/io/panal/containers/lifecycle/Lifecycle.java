@@ -120,7 +120,7 @@ final class Lifecycle {
             }
             case LifeEffect.StartTask(LifeRecord record) -> tasks.start(container, record);
             case LifeEffect.Signal(int signal, boolean _) -> tasks.signal(container.id(), signal);
-            case LifeEffect.Freeze _ -> tasks.pause(container.id());
+            case LifeEffect.Freeze _ -> container.freezing(tasks);
             case LifeEffect.Thaw _ -> tasks.resume(container.id());
             case LifeEffect.DeleteTask(boolean kills) -> tasks.delete(container, kills);
             case LifeEffect.DeleteContainer _ -> delete(container);

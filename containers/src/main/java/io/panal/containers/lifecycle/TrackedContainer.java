@@ -8,6 +8,7 @@ import io.panal.containers.plan.Health;
 import io.panal.kernel.disk.DamagedData;
 import io.panal.kernel.system.NetworkNamespace;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +17,9 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.json.JsonMapper;
@@ -26,6 +29,7 @@ import tools.jackson.databind.json.JsonMapper;
 /// Only its [LifeLoop] changes the state. It holds the lock during each step, and so do changes of the plan; reading
 /// needs none.
 final class TrackedContainer {
+    private static final int ENTRY_PATIENCE_SECONDS = 20;
     private static final System.Logger LOG = System.getLogger(TrackedContainer.class.getName());
     private static final String STATE = "state.json";
     private static final String HEALTH = "health.json";
@@ -37,6 +41,7 @@ final class TrackedContainer {
     final ContainerOutput output;
     final LifeLoop life;
 
+    private final ReentrantReadWriteLock entries = new ReentrantReadWriteLock(true);
     private volatile ContainerPlan plan;
     private volatile LifeRecord record;
     private volatile CountDownLatch ended = new CountDownLatch(1);
@@ -124,6 +129,35 @@ final class TrackedContainer {
             return work.run();
         } finally {
             lock.unlock();
+        }
+    }
+
+    /// Starts another process in the container, which [#freezing] waits for.
+    Execution entering(NetworkNamespace.Work<Execution> start) throws IOException {
+        entries.readLock().lock();
+        try {
+            return start.run();
+        } finally {
+            entries.readLock().unlock();
+        }
+    }
+
+    /// Freezes the container while no process enters it. A frozen `runc exec` never returns, and containerd 1.6
+    /// thaws nothing while it waits for that.
+    void freezing(ContainerTasks tasks) throws IOException {
+        try {
+            if (!entries.writeLock().tryLock(ENTRY_PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+                throw new IOException(
+                        "cannot pause container %s while a process starts in it: try again".formatted(id()));
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the pause was cancelled");
+        }
+        try {
+            tasks.pause(id());
+        } finally {
+            entries.writeLock().unlock();
         }
     }
 

@@ -22,6 +22,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -223,17 +224,28 @@ class VolumeBackupsTest extends OnOneEngine {
     }
 
     @Test
-    void aPauseFailsNoHealthCheck() throws Exception {
-        host.docker.run("run -d --name checked --health-cmd true --health-interval 1ms --health-retries 1 busybox sleep 1000".split(" "));
+    @Timeout(100) // A thaw that waits for a frozen check takes two minutes.
+    void aPauseFailsNoHealthCheckAndWaitsForOneThatStarts() throws Exception {
+        host.docker.run(
+                "run -d --name checked --health-cmd true --health-interval 1ms --health-retries 1 busybox sleep 1000"
+                        .split(" "));
         String id = host.containers.named("checked").orElseThrow().id();
         host.await("(healthy)", "ps", "--filter", "name=checked");
 
-        for (int round = 0; round < 20; round++) {
+        for (int round = 0; round < 10; round++) {
+            long before = host.containers.probes();
+            while (host.containers.probes() == before) {
+                Thread.yield();
+            }
+            // Each round meets the next check at another point.
+            LockSupport.parkNanos(round * 5_000_000L);
             host.containers.pause(id);
             host.containers.resume(id);
         }
 
-        assertThat(host.docker.run("events --since 5m --until 0s --filter container=checked".split(" ")).out())
+        assertThat(host.docker
+                        .run("events --since 5m --until 0s --filter container=checked".split(" "))
+                        .out())
                 .contains("unpause")
                 .doesNotContain("unhealthy");
         host.containers.remove(id, true);
