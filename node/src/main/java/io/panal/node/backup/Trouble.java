@@ -27,7 +27,7 @@ enum Trouble {
             "bucket does not exist|unable to open config file: .*(does not exist|no such file)",
             "does not exist: check RESTIC_REPOSITORY. A directory exists only on the node that made the backup"),
     SILENT(
-            "dial tcp|i/o timeout|connection reset|unable to start the sftp session|ssh command exited|connection lost",
+            "dial tcp|timeout|deadline exceeded|connection reset|unable to start the sftp session|ssh command exited|connection lost",
             "does not answer: check its server and the network from this node, and try again"),
     OTHER("", "cannot be used: remove the cause, and try again");
 
