@@ -5,7 +5,7 @@
 # stays, and both key files. restic takes the first key that the password opens; if that is the other one's, it calls the repository damaged.
 # Two hosts that create a repository "on first use" at the same minute of a schedule meet this.
 #
-# Seen: status 0 twice, two files in keys/, and in about half of the attempts
+# Seen: status 0 twice, two files in keys/, and in some of the attempts
 #   Fatal: config or key 11f8930e... is damaged: ciphertext verification failed
 #
 # Needs: restic.
@@ -18,7 +18,7 @@ for attempt in $(seq 12); do
     restic -q init &
     restic -q init || continue
     wait $! || continue
-    if restic --no-cache cat config 2>&1 | grep 'is damaged'; then
+    if { restic --no-cache cat config 2>&1 || :; } | grep 'is damaged'; then
         exit 0
     fi
 done
