@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -82,6 +83,19 @@ public final class CgroupPaths {
             }
         }
         return members;
+    }
+
+    /// Thaws the paused containers in a group: with version 1, a frozen process does not end even on SIGKILL.
+    static void thaw(String group) throws IOException {
+        for (var directory : tree(MOUNT.resolve("freezer").resolve(group.substring(1)))) {
+            try {
+                Files.writeString(directory.resolve("freezer.state"), "THAWED", StandardOpenOption.WRITE);
+            } catch (IOException failed) {
+                if (Files.isDirectory(directory)) {
+                    throw failed;
+                }
+            }
+        }
     }
 
     private static List<Long> processes(Path directory) throws IOException {

@@ -95,6 +95,7 @@ public final class LocalHost {
         if (process.isPresent()) {
             // All processes in a pid namespace end with its first process.
             ProcessHandle.of(process.getAsLong()).ifPresent(ProcessHandle::destroyForcibly);
+            CgroupPaths.thaw(group());
             awaitEnd(process.getAsLong(), UNPLUGGED);
         }
         // These processes belong to a start that was interrupted before the first process's id was stored.

@@ -73,6 +73,12 @@ class MachineIT {
     @Test
     void aKilledMachineComesBackWithItsData() {
         place.inside("solo", "echo kept >/root/file && sync").must();
+        // As `docker pause` does. Version 2 of control groups has no such directory, and kills frozen processes.
+        place.inside("solo", """
+                cd /sys/fs/cgroup/freezer 2>/dev/null || exit 0
+                setsid sleep 1000 </dev/null >/dev/null 2>&1 &
+                mkdir paused && echo $! >paused/cgroup.procs && echo FROZEN >paused/freezer.state
+                """).must();
         place.machine("kill", "solo").must();
         assertThat(place.machine("status", "solo").must()).isEqualTo("Stopped");
         place.machine("start", "solo").must();
