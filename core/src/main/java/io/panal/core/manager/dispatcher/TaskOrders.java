@@ -7,7 +7,10 @@ import io.panal.core.model.Network;
 import io.panal.core.model.Node;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
+import io.panal.core.model.Volume;
+import io.panal.core.model.VolumeUse;
 import io.panal.core.store.View;
+import io.panal.core.volume.VolumeClaims;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -105,7 +108,14 @@ final class TaskOrders {
                 && task.status().state() == TaskState.RUNNING
                 && task.networksAttachments().stream()
                         .anyMatch(own -> !own.addresses().isEmpty())
-                && view.services().find(task.serviceId()).isPresent();
+                && view.services().find(task.serviceId()).isPresent()
+                && !isAloneAndMoving(task, view);
+    }
+
+    /// The only task of a service has no successor before its volume has moved, so waiting would lengthen the stop.
+    private static boolean isAloneAndMoving(Task task, View view) {
+        return VolumeClaims.of(task, view).stream().anyMatch(Volume::isHeld)
+                && VolumeClaims.wanted(task, view).stream().noneMatch(VolumeUse::isOfSlot);
     }
 
     /// @return whether the task keeps running for now
