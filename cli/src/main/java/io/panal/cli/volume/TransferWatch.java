@@ -140,8 +140,16 @@ final class TransferWatch {
             throw CommandFailure.because(open.get() + ": `panal service why SERVICE` says more");
         }
         if (open.isEmpty()) {
-            volumes.forEach(volume -> session.out()
-                    .println("Volume %s is on %s.".formatted(volume.text("Name"), volume.text("Hostname"))));
+            for (JsonObject volume : volumes) {
+                String own = volume.text("Name");
+                String former = kind.equals("move")
+                        ? " Its former node keeps a copy for a day, as %s.moved-*.".formatted(own)
+                        : volume.number("Epoch") > 1
+                                ? " Its former files stay on their node as %s.replaced-*, until you remove that volume there."
+                                        .formatted(own)
+                                : "";
+                session.out().println("Volume %s is on %s.%s".formatted(own, volume.text("Hostname"), former));
+            }
         }
         return open.isEmpty();
     }

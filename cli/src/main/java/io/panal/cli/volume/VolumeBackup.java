@@ -16,10 +16,14 @@ import java.time.Duration;
 /// `volume backup`: begins a backup, and waits for its end.
 final class VolumeBackup {
     private static final CommandUsage USAGE = CommandUsage.of(
-            "panal volume backup", "[OPTIONS] VOLUME", "Back up a volume with restic", """
+            "panal volume backup",
+            "[OPTIONS] VOLUME",
+            "Back up a volume with restic, and delete the snapshots that io.panal.backup.keep does not keep",
+            """
             -q, --quiet   Only display the snapshot's ID
             --to string   Secret with the repository's settings (default: the label io.panal.backup.to)
-            """, CommandUsage.Arity.ONE);
+            """,
+            CommandUsage.Arity.ONE);
 
     private final Session session;
     private final String name;

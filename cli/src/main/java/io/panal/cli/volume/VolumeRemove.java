@@ -97,7 +97,7 @@ final class VolumeRemove {
                         volume.text("State").equals("node removed")
                                         || volume.text("State").equals("missing")
                                 ? "The swarm has given up the data of volume %s.".formatted(name)
-                                : "The swarm has given up the data of volume %1$s. %2$s keeps its files as volume %1$s.replaced-TIME."
+                                : "The swarm has given up the data of volume %1$s. %2$s sets its files aside, as a volume whose name begins with %1$s.replaced."
                                         .formatted(name, volume.text("Hostname")));
         return 0;
     }

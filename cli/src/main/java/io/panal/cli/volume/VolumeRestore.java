@@ -20,7 +20,7 @@ final class VolumeRestore {
         var usage = CommandUsage.of(
                 "panal volume restore",
                 "[OPTIONS] VOLUME [SNAPSHOT]",
-                "Replace a volume by a backup, and keep its present data",
+                "Replace a volume by its newest backup, or by SNAPSHOT; its former files are set aside",
                 "--as string   Restore into this other volume\n" + FROM + """
                 --node string   Node that gets the volume (default: its own, if that is up)
                 -q, --quiet   Suppress progress output

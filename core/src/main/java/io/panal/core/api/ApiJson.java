@@ -14,6 +14,7 @@ import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskSpec;
 import io.panal.core.model.TaskState;
+import io.panal.core.model.VolumeUse;
 import io.panal.core.store.Slots;
 import io.panal.core.store.View;
 import java.util.LinkedHashMap;
@@ -71,16 +72,30 @@ public final class ApiJson {
     }
 
     /// The numbers for `service ls`. Tasks on an unreachable node count with their last reported state, as in
-    /// swarmkit.
+    /// swarmkit, unless they are pinned to it.
     static ObjectNode serviceStatus(View view, Service service) {
         Slots.Count count = view.countOf(service.id());
         ObjectNode node = JSON.objectNode();
-        node.put("RunningTasks", (long) count.running());
+        node.put("RunningTasks", count.running() - stranded(view, service));
         node.put("DesiredTasks", wanted(service.spec().mode(), count.live()));
         node.put(
                 "CompletedTasks",
                 service.jobStatus().map(job -> completed(view, service, job)).orElse(0L));
         return node;
+    }
+
+    /// Nothing replaces a pinned task whose node is down, so `1/1` would hide that the service is gone.
+    private static long stranded(View view, Service service) {
+        if (VolumeUse.of(service, service.spec().taskTemplate(), 1).stream().noneMatch(VolumeUse::isPinned)) {
+            return 0;
+        }
+        return view.tasksOf(service.id()).stream()
+                .filter(task -> task.status().state() == TaskState.RUNNING)
+                .filter(task -> task.nodeId()
+                        .flatMap(view.nodes()::find)
+                        .filter(Node::isDown)
+                        .isPresent())
+                .count();
     }
 
     private static long completed(View view, Service service, Service.JobStatus job) {

@@ -21,7 +21,7 @@ import java.util.regex.Pattern;
 /// @param method how a backup becomes consistent; empty for a snapshot on btrfs, and a pause elsewhere
 /// @param dump the shell command whose output is saved; empty if there is none
 /// @param load the shell command that reads such an output after a restore; empty if there is none
-/// @param keep restic's `--keep-KEY N`; empty to keep all snapshots
+/// @param keep restic's `--keep-KEY N`, with `last=3` unless the label says otherwise; empty to keep all snapshots
 public record VolumeSettings(
         boolean movesAtDrain,
         String repository,
@@ -170,6 +170,11 @@ public record VolumeSettings(
                         "write numbers above 0 for last, hourly, daily, weekly, monthly or yearly, as in last=3,daily=7");
             }
             keep.put(parts.group(1), Integer.valueOf(parts.group(2)));
+        }
+        if (!keep.isEmpty()) {
+            // Of one day, `daily` keeps only the last: a backup of a volume that was just emptied would delete the good
+            // one.
+            keep.putIfAbsent("last", 3);
         }
         return keep;
     }

@@ -285,6 +285,10 @@ class VolumeIT {
                         place.panal(asked, "service", "why", "shop_db").out())
                 .contains("volume shop_db is on %s, which is down".formatted(lost), "panal volume forget shop_db"));
 
+        assertThat(place.docker(asked, "service", "ls", "--format", "{{.Replicas}}")
+                        .must())
+                .isEqualTo("0/1");
+
         place.panal(asked, "volume", "restore", "shop_db").must();
 
         assertAllRows();

@@ -146,7 +146,7 @@ final class NodeControl {
                 .toList();
         if (!command.force() && !volumes.isEmpty()) {
             return Answers.precondition(
-                    "node %s has the data of %s %s: move it with `panal volume move`, or use --force to lose it"
+                    "node %s has the data of %s %s: move it with `panal volume move`, restore it elsewhere with `panal volume restore`, or use --force to lose it"
                             .formatted(
                                     node.hostname(),
                                     volumes.size() == 1 ? "volume" : "volumes",
