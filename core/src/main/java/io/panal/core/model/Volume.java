@@ -72,7 +72,7 @@ public record Volume(
         NOTHING,
         EMPTY,
         FILLED,
-        /// A volume with a file system of its own, or with the label that switches pinning off.
+        /// A volume with a file system of its own.
         SHARED
     }
 

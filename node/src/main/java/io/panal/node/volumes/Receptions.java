@@ -50,7 +50,7 @@ final class Receptions {
         if (!copies.isWhole(incoming)) {
             if (copies.content(order.name()) == Volume.Content.SHARED) {
                 throw new IOException(
-                        "the target has a volume %s that is not to be pinned: remove it there, or choose another node"
+                        "the target has a volume %s with a driver or its options: remove it there, or choose another node"
                                 .formatted(order.name()));
             }
             Files.createDirectories(incoming);

@@ -12,7 +12,6 @@ import io.panal.core.codec.Codec;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Volume;
-import io.panal.core.model.VolumeUse;
 import io.panal.kernel.disk.DurableFile;
 import io.panal.node.host.ContainerServices;
 import io.panal.node.host.ContainerVolumes;
@@ -122,14 +121,19 @@ public final class VolumeCopies {
     }
 
     Volume.Content content(String name) throws IOException {
+        return content(volumes, name);
+    }
+
+    static Volume.Content content(Volumes volumes, String name) throws IOException {
         Optional<Volumes.Volume> volume = volumes.find(name);
         if (volume.isEmpty()) {
             return Volume.Content.NOTHING;
         }
-        if (volume.get().isElsewhere() || !VolumeUse.allowsPinning(volume.get().labels())) {
+        // Not by its labels: a volume keeps those of its first mount, also after the service has dropped them.
+        if (volume.get().isElsewhere()) {
             return Volume.Content.SHARED;
         }
-        try (Stream<Path> files = Files.list(data(name))) {
+        try (Stream<Path> files = Files.list(volume.get().data())) {
             return files.findAny().isEmpty() ? Volume.Content.EMPTY : Volume.Content.FILLED;
         }
     }

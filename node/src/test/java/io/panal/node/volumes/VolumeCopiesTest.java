@@ -1,0 +1,24 @@
+package io.panal.node.volumes;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.containers.specification.Volumes;
+import io.panal.core.model.Volume;
+import io.panal.core.model.VolumeUse;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class VolumeCopiesTest {
+    @Test
+    void aFormerCacheCanBePinned(@TempDir Path directory) throws IOException {
+        var volumes = new Volumes(directory.resolve("volumes"));
+        Volumes.Volume cache = volumes.ensure(Volumes.Wish.of("rows"), Map.of(VolumeUse.PIN, "false"));
+        Files.writeString(cache.data().resolve("row"), "honey");
+
+        assertThat(VolumeCopies.content(volumes, "rows")).isEqualTo(Volume.Content.FILLED);
+    }
+}
