@@ -63,6 +63,8 @@ public final class Custody {
         if (held.content() == Volume.Content.SHARED) {
             return Step.GONE;
         }
-        return held.epoch() > 0 ? Step.SET_ASIDE : Step.CLAIM;
+        // Nobody owned the epoch before a pin. A copy of it has arrived after the backup from which the swarm was
+        // restored, so it is newer than the data that was given up.
+        return held.epoch() > 0 && held.epoch() < epoch - 1 ? Step.SET_ASIDE : Step.CLAIM;
     }
 }

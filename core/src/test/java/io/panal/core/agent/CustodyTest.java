@@ -28,40 +28,41 @@ class CustodyTest {
         };
     }
 
-    @ParameterizedTest(name = "order {0} at epoch 2, {1} of epoch {2} {3}: {4}")
+    @ParameterizedTest(name = "order {0} at epoch 3, {1} of epoch {2} {3}: {4}")
     @CsvSource(delimiter = '|', textBlock = """
             expected        | NOTHING | 0 | -       | CLAIM
             expected        | FILLED  | 0 | -       | CLAIM
             expected        | FILLED  | 1 | -       | SET_ASIDE
+            expected        | FILLED  | 2 | -       | CLAIM
             expected        | SHARED  | 0 | -       | GONE
             expected moved  | NOTHING | 0 | arrived | INSTALL
             expected moved  | FILLED  | 0 | arrived | SET_ASIDE
-            expected moved  | FILLED  | 1 | arrived | SET_ASIDE
+            expected moved  | FILLED  | 2 | arrived | SET_ASIDE
             expected moved  | NOTHING | 0 | -       | MISSING
-            expected moved  | FILLED  | 1 | -       | MISSING
+            expected moved  | FILLED  | 2 | -       | MISSING
             present         | NOTHING | 0 | -       | MISSING
             present         | EMPTY   | 0 | -       | MISSING
-            present         | FILLED  | 1 | -       | MISSING
+            present         | FILLED  | 2 | -       | MISSING
             present         | NOTHING | 0 | removed | GONE
-            present         | FILLED  | 2 | -       | KEPT
             present         | FILLED  | 3 | -       | KEPT
-            present         | FILLED  | 2 | frozen  | THAW
-            present leaving | FILLED  | 2 | -       | FREEZE
-            missing         | FILLED  | 2 | -       | KEPT
-            removing        | FILLED  | 2 | -       | DELETE
+            present         | FILLED  | 4 | -       | KEPT
+            present         | FILLED  | 3 | frozen  | THAW
+            present leaving | FILLED  | 3 | -       | FREEZE
+            missing         | FILLED  | 3 | -       | KEPT
+            removing        | FILLED  | 3 | -       | DELETE
             removing        | FILLED  | 0 | -       | GONE
-            hold            | FILLED  | 1 | frozen  | NOTHING
-            hold            | FILLED  | 1 | -       | FREEZE
-            release         | FILLED  | 1 | frozen  | SET_ASIDE
+            hold            | FILLED  | 2 | frozen  | NOTHING
+            hold            | FILLED  | 2 | -       | FREEZE
+            release         | FILLED  | 2 | frozen  | SET_ASIDE
             release         | FILLED  | 0 | -       | RELEASED
-            release         | FILLED  | 3 | -       | RELEASED
+            release         | FILLED  | 4 | -       | RELEASED
             """)
     void onlyACopyOfThePresentEpochIsUsedAndNoOtherIsDeleted(
             String order, Volume.Content content, long epoch, String mark, Custody.Step step) {
         var held =
                 new Custody.Held(content, epoch, mark.equals("frozen"), mark.equals("arrived"), mark.equals("removed"));
 
-        assertThat(Custody.next(new VolumeOrder(new Id<>("id"), "rows", Map.of(), 2, role(order)), held))
+        assertThat(Custody.next(new VolumeOrder(new Id<>("id"), "rows", Map.of(), 3, role(order)), held))
                 .isEqualTo(step);
     }
 }
