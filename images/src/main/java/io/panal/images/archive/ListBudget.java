@@ -23,11 +23,19 @@ public final class ListBudget {
     /// @param texts all that the list keeps of it; name a text again for each copy
     /// @throws IOException if the list has become too large
     public void spend(String... texts) throws IOException {
-        leftBytes -= ENTRY_BYTES;
+        long bytes = ENTRY_BYTES;
         for (String text : texts) {
             // Java stores a text with one byte for each character if it can, otherwise with two.
-            leftBytes -= (text.chars().allMatch(each -> each < 256) ? 1L : 2L) * text.length();
+            bytes += (text.chars().allMatch(each -> each < 256) ? 1L : 2L) * text.length();
         }
+        spendBytes(bytes);
+    }
+
+    /// Counts what the list keeps besides texts.
+    ///
+    /// @throws IOException if the list has become too large
+    public void spendBytes(long bytes) throws IOException {
+        leftBytes -= bytes;
         if (leftBytes < 0) {
             throw new IOException("too many files, or too long names, for the daemon's memory: "
                     + "use fewer files, or give the daemon more memory with PANAL_DAEMON_HEAP");

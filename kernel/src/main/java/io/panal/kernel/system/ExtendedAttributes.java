@@ -17,6 +17,10 @@ public final class ExtendedAttributes {
     /// The kernel's limit for a value, and for the list of names.
     public static final int LONGEST_BYTES = 65536;
 
+    /// On XFS and tmpfs, one file can have thousands of the longest values.
+    private static final int MOST_BYTES = 1 << 20;
+
+    private static final int E2BIG = 7;
     private static final int ENODATA = 61;
     private static final MethodHandle LIST = bind("listxattr");
     private static final MethodHandle READ = bind("getxattr");
@@ -35,11 +39,13 @@ public final class ExtendedAttributes {
             MemorySegment names = arena.allocate(LONGEST_BYTES);
             MemorySegment value = arena.allocate(LONGEST_BYTES);
             int end = Bindings.checked("list attributes", attempt(LIST, file, names.address(), LONGEST_BYTES, 0));
+            long total = 0;
             for (int at = 0; at < end; ) {
                 String name = names.getString(at, ISO_8859_1);
                 int length = attempt(READ, file, names.address() + at, value.address(), LONGEST_BYTES);
                 if (length != -ENODATA) {
-                    Bindings.checked("read attribute " + name, length);
+                    total += Bindings.checked("read attribute " + name, length);
+                    Bindings.checked("read more than 1 MiB of a file's attributes", total > MOST_BYTES ? -E2BIG : 0);
                     found.put(name, value.asSlice(0, length).toArray(JAVA_BYTE));
                 }
                 at += name.length() + 1;

@@ -4,6 +4,7 @@ import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 
 import io.panal.containers.specification.Subvolumes;
+import io.panal.images.archive.ListBudget;
 import io.panal.kernel.system.Btrfs;
 import io.panal.kernel.system.ExtendedAttributes;
 import io.panal.kernel.system.FileHandle;
@@ -74,6 +75,9 @@ final class FileReceiving {
         private final boolean isRepair;
         private final boolean isBtrfs;
         private final List<String> wanted = new ArrayList<>();
+
+        /// For all lists of this round. A small file that is missing or equal is in none.
+        private final ListBudget budget = new ListBudget();
         /// For each own file with several names, the source's inode of the first.
         private final Map<Long, Long> linked = new HashMap<>();
 
@@ -90,9 +94,15 @@ final class FileReceiving {
 
         void add(Entry entry) throws IOException {
             if (!entry.metadata().privileged().isEmpty()) {
+                budget.spend(entry.path());
+                for (var each : entry.metadata().privileged().entrySet()) {
+                    budget.spend(each.getKey());
+                    budget.spendBytes(each.getValue().length);
+                }
                 privileged.add(entry);
             }
             if (isLarge(entry)) {
+                budget.spend(entry.path());
                 large.add(entry.path());
             }
             Optional<FileHandle> found = tree.find(entry.path());
@@ -123,8 +133,15 @@ final class FileReceiving {
                 }
             }
             if (entry.isRegular()) {
-                wanted.add(entry.path());
+                want(entry);
             }
+        }
+
+        private void want(Entry entry) throws IOException {
+            if (!isLarge(entry)) {
+                budget.spend(entry.path());
+            }
+            wanted.add(entry.path());
         }
 
         private static boolean isLarge(Entry entry) {
@@ -164,6 +181,7 @@ final class FileReceiving {
             if (isShared && linked.put(own.inode().number(), entry.inode()) != null) {
                 return;
             }
+            budget.spendBytes(isShared ? Tree.LINKED_BYTES : 0);
             if (isLarge(entry)) {
                 largeInodes.add(entry.inode());
             }
@@ -172,7 +190,7 @@ final class FileReceiving {
                     && (entry.content().isEmpty()
                             || own.facts().sizeBytes() != entry.sizeBytes()
                             || !entry.content().get().equals(sums.of(own)))) {
-                wanted.add(entry.path());
+                want(entry);
             }
         }
 

@@ -4,6 +4,7 @@ import static java.lang.foreign.ValueLayout.JAVA_BYTE;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.panal.images.archive.ListBudget;
 import io.panal.kernel.system.FileHandle;
 import io.panal.kernel.system.OpenFile;
 import java.io.IOException;
@@ -55,8 +56,10 @@ final class FileSending implements AutoCloseable {
         offer(isRepair);
         boolean isMissing = wire.in.readBoolean();
         List<String> wanted = new ArrayList<>();
+        var budget = new ListBudget();
         for (int left = Wire.length(wire.in, (int) Math.min(entries, Integer.MAX_VALUE)); left > 0; left--) {
             wanted.add(Entry.readPath(wire.in));
+            budget.spend(wanted.getLast());
         }
         for (String path : wanted) {
             Optional<FileHandle> found = tree.find(path);

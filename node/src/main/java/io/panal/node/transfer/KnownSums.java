@@ -10,7 +10,8 @@ import java.util.Optional;
 
 /// The sums of files' contents, each valid as long as its file has the same inode, size and times.
 final class KnownSums {
-    /// About a tenth of the heap. Further small files are read again when their sums are needed.
+    /// About a tenth of the heap. Further small files are read again when their sums are needed, and so are large
+    /// ones beyond twice this number.
     private static final long MOST = Runtime.getRuntime().maxMemory() / 1200;
 
     private final Map<Long, Known> byInode = new HashMap<>();
@@ -28,7 +29,8 @@ final class KnownSums {
     }
 
     void remember(FileHandle file, Sum sum) {
-        if (byInode.size() < MOST || file.facts().sizeBytes() > Blocks.CHUNK_BYTES) {
+        long most = file.facts().sizeBytes() > Blocks.CHUNK_BYTES ? 2 * MOST : MOST;
+        if (byInode.size() < most || byInode.containsKey(file.inode().number())) {
             byInode.put(file.inode().number(), Known.of(file, sum));
         }
     }

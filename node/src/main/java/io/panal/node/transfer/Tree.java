@@ -3,6 +3,7 @@ package io.panal.node.transfer;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.panal.images.archive.ListBudget;
 import io.panal.kernel.system.Btrfs;
 import io.panal.kernel.system.FileHandle;
 import io.panal.kernel.system.FileTrees;
@@ -16,6 +17,9 @@ import java.util.Optional;
 
 /// The files of a volume or of its copy. No path through it follows a link. Each character of a path is a byte.
 record Tree(Path top) {
+    /// The memory that it takes to remember a file with several names.
+    static final int LINKED_BYTES = 112;
+
     private static final int DEEPEST = 128;
 
     interface Visitor {
@@ -62,11 +66,13 @@ record Tree(Path top) {
     Sum sum(Contents contents) throws IOException {
         record Names(int count, Sum sum) {}
         Map<Long, Names> linked = new HashMap<>();
+        var budget = new ListBudget();
         Sum[] total = {Sum.ZERO};
         walk((path, file) -> {
             Sum metadata = Entry.Metadata.of(path, file).sum();
             total[0] = total[0].plus(file.facts().isRegular() ? metadata.with(contents.of(file)) : metadata);
             if (!file.facts().isDirectory() && file.inode().links() > 1) {
+                budget.spendBytes(linked.containsKey(file.inode().number()) ? 0 : LINKED_BYTES);
                 linked.merge(
                         file.inode().number(),
                         new Names(1, metadata),

@@ -4,6 +4,7 @@ import static io.panal.node.transfer.Copies.python;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.panal.kernel.system.HostMounts;
 import io.panal.node.transfer.Copies.Connection;
 import io.panal.node.transfer.Copies.Side;
 import java.io.IOException;
@@ -14,6 +15,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -138,6 +141,43 @@ class HostilePeerTest {
 
             assertThat(sending.failure()).hasMessageFindingMatch("outside the volume|announced -1");
             assertThat(heard).doesNotContain("secret");
+        }
+    }
+
+    @Test
+    void anEndlessOfferEndsTheCopyAndNotTheDaemon() throws Exception {
+        var metadata = new Entry.Metadata(Sum.ZERO, Map.of("trusted.a", new byte[65_536]));
+        var entry = new Entry("file", 0, 1, 0, metadata, Optional.empty(), false);
+        try (var connection = Connection.open()) {
+            Side receiving = Side.start(() ->
+                    VolumeReceiver.receive(Pass.FIRST, connection.target(), place.resolve("staging"), (_, _) -> {}));
+            Wire wire = Wire.over(connection.source(), Wire.PATIENCE);
+            Side.start(() -> wire.run(() -> {
+                wire.out.writeInt(Request.VERSION);
+                wire.out.writeUTF(Pass.FIRST.name());
+                Request.OFFER.write(wire);
+                wire.out.writeBoolean(false);
+                while (true) {
+                    wire.out.writeBoolean(true);
+                    entry.write(wire.out);
+                }
+            }));
+
+            assertThat(receiving.failure()).hasMessageContaining("for the daemon's memory");
+        }
+    }
+
+    @Test
+    void aFileWithTooManyAttributesEndsTheCopy() throws Exception {
+        Path data = Files.createDirectory(place.resolve("data"));
+        HostMounts.mount("tmpfs", "none", data, List.of());
+        try (var sender = new VolumeSender(data, place.resolve("scratch"))) {
+            python(data, "for n in range(17): os.setxattr('.', 'trusted.%d' % n, bytes(65536))");
+
+            assertThatThrownBy(() -> sender.copyTo(Pass.FIRST, place.resolve("staging")))
+                    .hasMessageContaining("more than 1 MiB of a file's attributes");
+        } finally {
+            HostMounts.unmount(data);
         }
     }
 
