@@ -32,6 +32,11 @@ public final class Restic implements AutoCloseable {
     private static final Duration LOOK = Duration.ofMillis(200);
     private static final Duration AGAIN = Duration.ofSeconds(3);
     private static final Duration STUCK = Duration.ofMinutes(15);
+
+    /// Parsed JSON can take twenty times as much memory as its text.
+    private static final long ANSWER_BYTES = Runtime.getRuntime().maxMemory() / 64;
+
+    private static final long FILE_BYTES = Runtime.getRuntime().maxMemory() / 4;
     private static final int INCOMPLETE = 3;
     private static final int NOT_INSTALLED = 127;
     private static final Pattern SAVED = Pattern.compile("\"snapshot_id\":\"([0-9a-f]{8})");
@@ -257,16 +262,16 @@ public final class Restic implements AutoCloseable {
                 "for file; do touch -r \"$file\" time && { fallocate -d \"$file\"; touch -r time \"$file\"; }; done";
         List<String> words = new ArrayList<>(List.of("find", tree.toString(), "-type", "f", "-size", "+1M"));
         words.addAll(List.of("!", "-perm", "/111", "-exec", "sh", "-c", script, "sh", "{}", "+"));
-        try (var find = new ResticProcess(words, Map.of(), own)) {
+        try (var find = new ResticProcess(words, Map.of(), own, ANSWER_BYTES)) {
             boolean _ = find.await(Duration.ofDays(1));
         }
     }
 
     /// Reads a snapshot's file into memory.
     byte[] read(Backup backup, String name) throws IOException, InterruptedException {
-        try (ResticProcess restic = start(List.of("dump", "--no-lock", backup.id(), "/" + name), own)) {
+        try (ResticProcess restic = start(List.of("dump", "--no-lock", backup.id(), "/" + name), own, FILE_BYTES)) {
             watch(restic);
-            String _ = result(restic);
+            requireSuccess(restic);
             return restic.outputBytes();
         }
     }
@@ -342,6 +347,16 @@ public final class Restic implements AutoCloseable {
     }
 
     private String result(ResticProcess restic) throws IOException {
+        requireSuccess(restic);
+        return restic.output();
+    }
+
+    private void requireSuccess(ResticProcess restic) throws IOException {
+        if (restic.isCutOff()) {
+            throw new IOException(
+                    "%s answers with too much for the daemon's memory: delete snapshots with restic forget, or give the daemon more memory with PANAL_DAEMON_HEAP"
+                            .formatted(repository));
+        }
         if (restic.status() == NOT_INSTALLED) {
             throw new IOException("restic is not installed on this node: run apt-get install restic there");
         }
@@ -351,7 +366,6 @@ public final class Restic implements AutoCloseable {
                     .orElse("ended with status " + restic.status());
             throw new Failure(Trouble.of(said), said);
         }
-        return restic.output();
     }
 
     private String sshErrors() throws IOException {
@@ -364,10 +378,14 @@ public final class Restic implements AutoCloseable {
     }
 
     private ResticProcess start(List<String> words, Path directory) throws IOException {
+        return start(words, directory, ANSWER_BYTES);
+    }
+
+    private ResticProcess start(List<String> words, Path directory, long mostBytes) throws IOException {
         List<String> command = new ArrayList<>(List.of(setup.program(), "--no-cache", "--quiet"));
         command.addAll(options);
         command.addAll(words);
-        return new ResticProcess(command, repository.environment(), directory);
+        return new ResticProcess(command, repository.environment(), directory, mostBytes);
     }
 
     @Override

@@ -7,6 +7,7 @@ import io.panal.kernel.system.SingleUseThread;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import java.util.regex.Pattern;
 final class ResticProcess implements AutoCloseable {
     private static final int KEPT_LINES = 20;
     private static final int LONGEST_LINE = 500;
+    private static final int LONGEST_READ_LINE = 65_536;
     private static final Pattern VANISHED = Pattern.compile(
             "no such file|\"Err\":2\\b|at least one source file could not be read|failed to read all source data");
 
@@ -33,9 +35,12 @@ final class ResticProcess implements AutoCloseable {
     private final Deque<String> errors = new ArrayDeque<>();
     private final ByteArrayOutputStream output = new ByteArrayOutputStream();
     private volatile boolean hasOnlyVanished = true;
+    private volatile boolean isCutOff;
 
     /// @param directory restic's working directory
-    ResticProcess(List<String> command, Map<String, String> environment, Path directory) throws IOException {
+    /// @param mostBytes of output; more ends restic. Whoever can write to the repository decides how much it prints
+    ResticProcess(List<String> command, Map<String, String> environment, Path directory, long mostBytes)
+            throws IOException {
         List<String> words = new ArrayList<>(Priority.normalPriorityCommand());
         words.addAll(List.of("setpriv", "--pdeathsig", "KILL"));
         words.addAll(command);
@@ -58,13 +63,22 @@ final class ResticProcess implements AutoCloseable {
         } catch (CompletionException failed) {
             throw new IOException("cannot start restic: " + failed.getMessage(), failed);
         }
-        pipes.add(Thread.ofPlatform().daemon().start(this::readOutput));
+        pipes.add(Thread.ofPlatform().daemon().start(() -> readOutput(mostBytes)));
         pipes.add(Thread.ofPlatform().daemon().start(this::readErrors));
     }
 
-    private void readOutput() {
+    private void readOutput(long mostBytes) {
+        byte[] piece = new byte[8192];
+        InputStream printed = process.getInputStream();
         try {
-            process.getInputStream().transferTo(output);
+            for (int count = printed.read(piece); count >= 0; count = printed.read(piece)) {
+                if (output.size() + (long) count > mostBytes) {
+                    isCutOff = true;
+                    process.toHandle().destroyForcibly();
+                    return;
+                }
+                output.write(piece, 0, count);
+            }
         } catch (IOException failed) {
             note("cannot read the output: " + failed.getMessage());
         }
@@ -72,9 +86,16 @@ final class ResticProcess implements AutoCloseable {
 
     private void readErrors() {
         try (BufferedReader lines = process.errorReader(UTF_8)) {
-            for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-                note(line);
+            var line = new StringBuilder();
+            for (int each = lines.read(); each >= 0; each = lines.read()) {
+                if (each == '\n' || each == '\r') {
+                    note(line.toString());
+                    line.setLength(0);
+                } else if (line.length() < LONGEST_READ_LINE) {
+                    line.append((char) each);
+                }
             }
+            note(line.toString());
         } catch (IOException failed) {
             note("cannot read the errors: " + failed.getMessage());
         }
@@ -123,6 +144,11 @@ final class ResticProcess implements AutoCloseable {
 
     int status() {
         return process.exitValue();
+    }
+
+    /// Whether it has printed more than it may.
+    boolean isCutOff() {
+        return isCutOff;
     }
 
     String output() {

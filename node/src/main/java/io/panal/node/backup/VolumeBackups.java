@@ -36,6 +36,7 @@ public final class VolumeBackups {
     private static final String DATA = "_data";
     private static final String DUMP = "dump";
     private static final String VIEW = "view/" + DATA;
+    private static final String UNPACKED = "unpacked";
     private static final String PROCESS = "process";
 
     private final Path root;
@@ -119,9 +120,9 @@ public final class VolumeBackups {
             try {
                 Path source = switch (method) {
                     case DUMP -> dumped(data, settings.dump(), work);
-                    case PAUSE -> confined(copied(data, work), work);
-                    case SNAPSHOT -> confined(snapshot(data, work), work);
-                    case LIVE -> confined(data, work);
+                    case PAUSE -> confined(copied(data, work), work, "ro");
+                    case SNAPSHOT -> confined(snapshot(data, work), work, "ro");
+                    case LIVE -> confined(data, work, "ro");
                 };
                 List<String> tags = List.of(
                         tag,
@@ -181,9 +182,11 @@ public final class VolumeBackups {
 
     /// Shows a tree in a mount where the kernel follows no link and opens no device. restic goes by paths, so a
     /// container could otherwise swap in a link to the host's files, and find them in its volume after a restore.
-    private static Path confined(Path tree, Path work) throws IOException {
+    ///
+    /// @param access `ro` or `rw`
+    private static Path confined(Path tree, Path work, String access) throws IOException {
         Path view = Files.createDirectories(work.resolve(VIEW)).toRealPath();
-        HostMounts.mount("none", tree.toString(), view, List.of("bind", "ro", "nodev", "nosymfollow"));
+        HostMounts.mount("none", tree.toString(), view, List.of("bind", access, "nodev", "nosymfollow"));
         return view;
     }
 
@@ -206,14 +209,7 @@ public final class VolumeBackups {
                         "snapshot %s is a dump: first deploy a service whose volume has the label io.panal.backup.load, with the command that reads it"
                                 .formatted(backup.id()));
             }
-            // restic would leave the files of an earlier attempt in place.
-            Subvolumes.delete(staging.resolve(DATA));
-            FileTrees.delete(staging.resolve(DUMP));
-            Subvolumes.create(staging.resolve(DATA));
-            restic.restore(
-                    backup,
-                    staging,
-                    done -> progress.at(done, backup.sizeBytes().orElse(0L)));
+            unpack(restic, backup, isDump, staging, progress);
             long size = FileTrees.sizeBytes(staging.resolve(isDump ? DUMP : DATA));
             if (!backup.method().equals("live") && !backup.sizeBytes().equals(Optional.of(size))) {
                 throw new IOException(
@@ -224,6 +220,37 @@ public final class VolumeBackups {
         try (OpenFile directory = OpenFile.directory(staging)) {
             directory.syncFileSystem();
         }
+    }
+
+    /// Every node that has made a backup can write any snapshot. So restic follows no link of it, and only the
+    /// expected file or directory gets into `staging`, whose other names are the daemon's.
+    private void unpack(Restic restic, Backup backup, boolean isDump, Path staging, Progress progress)
+            throws IOException, InterruptedException {
+        Path unpacked = staging.resolve(UNPACKED);
+        // restic would leave the files of an earlier attempt in place.
+        Subvolumes.delete(unpacked);
+        Subvolumes.delete(staging.resolve(DATA));
+        FileTrees.delete(staging.resolve(DUMP));
+        Subvolumes.create((isDump ? staging : unpacked).resolve(DATA));
+        Path work = begin();
+        try {
+            restic.restore(
+                    backup,
+                    confined(Files.createDirectories(unpacked), work, "rw"),
+                    done -> progress.at(done, backup.sizeBytes().orElse(0L)));
+        } finally {
+            clear(work);
+        }
+        String name = isDump ? DUMP : DATA;
+        Path found = unpacked.resolve(name);
+        if (isDump
+                ? !Files.isRegularFile(found, LinkOption.NOFOLLOW_LINKS)
+                : !Files.isDirectory(found, LinkOption.NOFOLLOW_LINKS)) {
+            throw new IOException("snapshot %s has no %s %s, so Panal has not made it: name another snapshot"
+                    .formatted(backup.id(), isDump ? "file" : "directory", name));
+        }
+        DurableFile.rename(found, staging.resolve(name));
+        Subvolumes.delete(unpacked);
     }
 
     /// Whether a restored dump waits beside a volume's directory `_data`.

@@ -92,11 +92,15 @@ class VolumeBackupsTest extends OnOneEngine {
     }
 
     private static Path restored(String volume, VolumeSettings settings) throws Exception {
+        return restored(backups, volume, settings);
+    }
+
+    private static Path restored(VolumeBackups by, String volume, VolumeSettings settings) throws Exception {
         Path staging = Files.createTempDirectory(host.directory, "staging");
         String secret = "RESTIC_REPOSITORY=%s/repository\nRESTIC_PASSWORD=the right one".formatted(host.directory);
         var source = new VolumeOrder.FromBackup(
                 Base64.getEncoder().encodeToString(secret.getBytes(StandardCharsets.UTF_8)), volume, "latest");
-        backups.restore(source, settings, staging, (_, _) -> {});
+        by.restore(source, settings, staging, (_, _) -> {});
         return staging.resolve("_data");
     }
 
@@ -221,6 +225,34 @@ class VolumeBackupsTest extends OnOneEngine {
                 .isInstanceOf(IOException.class);
 
         assertThat(host.directory.resolve("read")).hasContent("volume");
+    }
+
+    /// Restores with a script in restic's place, which runs in the target as a forged snapshot would.
+    private static Path forged(String method, String script) throws Exception {
+        Path program = Files.writeString(host.directory.resolve("forger"), """
+                #!/bin/sh
+                case $* in
+                *--tag*) echo '[{"short_id":"1","time":"2026-01-01T00:00:00Z","tags":["method=%s","bytes=0"]}]';;
+                *--target*) for target; do :; done; cd "$target"; %s; true;;
+                esac
+                """.formatted(method, script));
+        shell(host.directory, "chmod +x forger");
+        return restored(backups(setup(program.toString(), 45)), "forged", settings("load", "cat"));
+    }
+
+    @Test
+    void aForgedSnapshotReachesNeitherTheHostNorTheDaemonsFilesNorItsMemory() throws Exception {
+        Path marker = Files.writeString(host.directory.resolve("forged-marker"), "host");
+
+        Path data = forged("live", "ln -s %s _data/link; echo changed >_data/link; touch whole dump".formatted(marker));
+
+        assertThat(marker).hasContent("host");
+        assertThat(shell(data, "ls . ..")).isEqualTo(".:\nlink\n\n..:\n_data\n");
+        assertThatThrownBy(() -> forged("dump", "ln -s %s dump".formatted(marker)))
+                .hasMessageContaining("has no file dump");
+        assertThatThrownBy(() -> forged("live", "rmdir _data; ln -s %s _data".formatted(host.directory)))
+                .hasMessageContaining("has no directory _data");
+        assertThatThrownBy(() -> forged("live", "exec yes")).hasMessageContaining("too much for the daemon's memory");
     }
 
     @Test
