@@ -78,6 +78,10 @@ public final class VolumeCopies {
 
     /// The directory of a volume's files.
     Path data(String name) {
+        return data(volumes, name);
+    }
+
+    private static Path data(Volumes volumes, String name) {
         return volumes.root().resolve(name).resolve("_data");
     }
 
@@ -133,7 +137,7 @@ public final class VolumeCopies {
         if (volume.get().isElsewhere()) {
             return Volume.Content.SHARED;
         }
-        try (Stream<Path> files = Files.list(volume.get().data())) {
+        try (Stream<Path> files = Files.list(data(volumes, name))) {
             return files.findAny().isEmpty() ? Volume.Content.EMPTY : Volume.Content.FILLED;
         }
     }
