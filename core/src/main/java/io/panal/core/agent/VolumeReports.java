@@ -64,6 +64,9 @@ public record VolumeReports(List<Report> reports, Map<String, Volume.Content> un
         }
     }
 
+    /// The node has a copy for which it has no order. The report has the epoch of that copy.
+    public record Unordered() implements News {}
+
     /// The owner does not have the data.
     public record Missing() implements News {}
 

@@ -33,7 +33,15 @@ public record Volume(
     /// @param epoch from 1; grows whenever other data becomes the volume. No task starts on a copy of a lower epoch
     /// @param arrival the id of the transfer whose copy is the data of this epoch; empty if the owner creates it
     /// @param former nodes that may still have a copy of a lower epoch under the volume's name
-    public record Home(Optional<Id<Node>> node, String hostname, long epoch, String arrival, List<Former> former) {
+    /// @param isRestored whether this comes from a backup of the swarm's state, so that a node may have a later
+    ///   epoch
+    public record Home(
+            Optional<Id<Node>> node,
+            String hostname,
+            long epoch,
+            String arrival,
+            List<Former> former,
+            boolean isRestored) {
         public Home {
             former = List.copyOf(former);
         }
@@ -46,7 +54,7 @@ public record Volume(
                             node.stream().map(own -> new Former(own, isMoved)))
                     .filter(own -> !at.equals(Optional.of(own.node())))
                     .toList();
-            return new Home(at, owner.map(Node::hostname).orElse(""), epoch + 1, transfer, all);
+            return new Home(at, owner.map(Node::hostname).orElse(""), epoch + 1, transfer, all, false);
         }
     }
 
@@ -168,7 +176,7 @@ public record Volume(
                 Meta.UNSTAMPED,
                 name,
                 labels,
-                new Home(Optional.empty(), "", 0, "", List.of()),
+                new Home(Optional.empty(), "", 0, "", List.of(), false),
                 new Condition(State.EXPECTED, 0, ""),
                 new Transfers(Optional.empty(), Optional.empty()),
                 Backups.NONE);
@@ -231,15 +239,32 @@ public record Volume(
 
     /// The owner's copy has a higher epoch, because the swarm's state was restored from an older backup.
     public Volume caughtUp(long epoch) {
-        return withHome(
-                new Home(home.node(), home.hostname(), Math.max(epoch, home.epoch()), home.arrival(), home.former()));
+        return withHome(new Home(
+                home.node(),
+                home.hostname(),
+                Math.max(epoch, home.epoch()),
+                home.arrival(),
+                home.former(),
+                home.isRestored()));
+    }
+
+    /// The swarm's state was restored from a backup, and the volume may have changed its node since.
+    public Volume restored() {
+        return withHome(new Home(home.node(), home.hostname(), home.epoch(), home.arrival(), home.former(), true));
+    }
+
+    /// After [#restored], a node has the copy of a later epoch. The present owner keeps its own under another name.
+    public Volume foundOn(Node node, long epoch) {
+        return at(home.next(Optional.of(node), "", false), condition.sizeBytes())
+                .caughtUp(epoch)
+                .restored();
     }
 
     /// A former owner has set its copy aside, or is no longer in the swarm.
     public Volume releasedBy(Id<Node> node) {
         List<Former> rest =
                 home.former().stream().filter(own -> !own.node().equals(node)).toList();
-        return withHome(new Home(home.node(), home.hostname(), home.epoch(), home.arrival(), rest));
+        return withHome(new Home(home.node(), home.hostname(), home.epoch(), home.arrival(), rest, home.isRestored()));
     }
 
     private Volume withHome(Home next) {

@@ -98,7 +98,7 @@ public final class VolumeBackups {
         if (content.isEmpty()) {
             throw new IOException("the repository's secret was removed: create it again");
         }
-        return Repository.decoded("the secret", content);
+        return Repository.decoded("the backups' secret", content);
     }
 
     /// Makes a backup, and then deletes those that the settings do not keep.
@@ -143,11 +143,16 @@ public final class VolumeBackups {
             throw new IOException(
                     "the volume is no subvolume of btrfs: set its label io.panal.backup.by to pause or dump");
         }
-        if (method == Method.LIVE && System.getProperty("os.version").matches("5\\.\\d\\..*")) {
+        if (method == Method.LIVE && followsLinksEverywhere()) {
             throw new IOException(
                     "a live backup needs Linux 5.10 to keep restic inside the volume: set the label io.panal.backup.by to pause or dump");
         }
         return method;
+    }
+
+    /// Linux before 5.10 passes over `nosymfollow`.
+    private static boolean followsLinksEverywhere() {
+        return System.getProperty("os.version").matches("5\\.\\d\\..*");
     }
 
     private Path dumped(Path data, String command, Path work) throws IOException, InterruptedException {
@@ -195,6 +200,10 @@ public final class VolumeBackups {
     /// @param settings of the volume that gets the data
     public void restore(VolumeOrder.FromBackup source, VolumeSettings settings, Path staging, Progress progress)
             throws IOException, InterruptedException {
+        if (followsLinksEverywhere()) {
+            throw new IOException(
+                    "a restore needs Linux 5.10 to keep restic inside the volume: choose another node with --node");
+        }
         Repository repository = repository(source.repository());
         String volume = source.volume();
         String snapshot = source.snapshot();

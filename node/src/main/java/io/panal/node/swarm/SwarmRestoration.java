@@ -86,10 +86,10 @@ final class SwarmRestoration {
             changes.add(new Change.Put(self));
         }
         for (Volume volume : saved.volumes().all()) {
-            if (volume.transfer().isPresent()) {
-                changes.add(
-                        new Change.Put(volume.transferEnded("the swarm was restored from a backup: try again", now)));
-            }
+            Volume still = volume.transfer().isEmpty()
+                    ? volume
+                    : volume.transferEnded("the swarm was restored from a backup: try again", now);
+            changes.add(new Change.Put(still.restored()));
         }
         return saved.after(new Batch(now, changes));
     }

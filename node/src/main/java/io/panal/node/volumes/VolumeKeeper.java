@@ -232,8 +232,9 @@ public final class VolumeKeeper implements ContainerVolumes.Pins, AutoCloseable 
         senders.keepOnly(present.stream()
                 .flatMap(order -> send(order).map(send -> copies.outgoing(order.volume(), send.transfer())).stream())
                 .collect(Collectors.toSet()));
+        Map<String, Volume.Content> unclaimed = unclaimed(present, reports::add);
         return new VolumeReports(
-                reports.stream().limit(VolumeReports.REPORTS_MAX).toList(), unclaimed(present));
+                reports.stream().limit(VolumeReports.REPORTS_MAX).toList(), unclaimed);
     }
 
     /// @return empty if there is nothing to report
@@ -321,7 +322,8 @@ public final class VolumeKeeper implements ContainerVolumes.Pins, AutoCloseable 
         });
     }
 
-    private Map<String, Volume.Content> unclaimed(List<VolumeOrder> present) {
+    /// @param unordered gets a report for each of them that is a copy of a pinned volume
+    private Map<String, Volume.Content> unclaimed(List<VolumeOrder> present, Consumer<VolumeReports.Report> unordered) {
         Set<Id<Volume>> ordered = present.stream().map(VolumeOrder::volume).collect(Collectors.toSet());
         Map<String, Volume.Content> found = new TreeMap<>();
         try {
@@ -329,7 +331,7 @@ public final class VolumeKeeper implements ContainerVolumes.Pins, AutoCloseable 
                 if (found.size() == VolumeReports.UNCLAIMED_MAX) {
                     break;
                 }
-                unclaimed(name, ordered).ifPresent(content -> found.put(name, content));
+                unclaimed(name, ordered, unordered).ifPresent(content -> found.put(name, content));
             }
         } catch (IOException failed) {
             LOG.log(WARNING, () -> "could not list the volumes reason=" + failed.getMessage());
@@ -337,13 +339,16 @@ public final class VolumeKeeper implements ContainerVolumes.Pins, AutoCloseable 
         return found;
     }
 
-    private Optional<Volume.Content> unclaimed(String name, Set<Id<Volume>> ordered) {
+    private Optional<Volume.Content> unclaimed(
+            String name, Set<Id<Volume>> ordered, Consumer<VolumeReports.Report> unordered) {
         try {
-            return copies.claim(name)
-                            .filter(claim -> ordered.contains(claim.volume()))
-                            .isPresent()
-                    ? Optional.empty()
-                    : Optional.of(copies.content(name)).filter(content -> content != Volume.Content.NOTHING);
+            Optional<VolumeCopies.Claim> claim = copies.claim(name);
+            if (claim.filter(own -> ordered.contains(own.volume())).isPresent()) {
+                return Optional.empty();
+            }
+            claim.ifPresent(own -> unordered.accept(
+                    new VolumeReports.Report(own.volume(), own.epoch(), new VolumeReports.Unordered())));
+            return Optional.of(copies.content(name)).filter(content -> content != Volume.Content.NOTHING);
         } catch (IOException damaged) {
             // A task that needs it then comes here and shows the damage, instead of starting elsewhere without data.
             return Optional.of(Volume.Content.FILLED);

@@ -23,18 +23,33 @@ public final class VolumeNews {
             if (turn.isFull()) {
                 return false;
             }
-            turn.view()
-                    .volumes()
-                    .find(report.volume())
-                    .filter(volume -> volume.home().epoch() == report.epoch())
-                    .ifPresent(volume -> {
-                        Volume next = told(volume, node, report.news(), turn.now());
-                        if (!next.equals(volume)) {
-                            turn.put(next);
-                        }
-                    });
+            turn.view().volumes().find(report.volume()).ifPresent(volume -> {
+                Volume next = told(volume, node, report, turn);
+                if (!next.equals(volume)) {
+                    turn.put(next);
+                }
+            });
         }
         return true;
+    }
+
+    /// Only after a restore of the swarm's state may a node know better than the log who the owner is.
+    private static Volume told(Volume volume, Id<Node> node, VolumeReports.Report report, Turn turn) {
+        long ahead = report.epoch() - volume.home().epoch();
+        if (report.news() instanceof VolumeReports.Unordered
+                && volume.home().isRestored()
+                && ahead > 0
+                && ahead < EPOCHS_AHEAD_MAX) {
+            Volume still = volume.transfer().isEmpty()
+                    ? volume
+                    : volume.transferEnded("another node has newer data of the volume", turn.now());
+            return turn.view()
+                    .nodes()
+                    .find(node)
+                    .map(owner -> still.foundOn(owner, report.epoch()))
+                    .orElse(volume);
+        }
+        return ahead == 0 ? told(volume, node, report.news(), turn.now()) : volume;
     }
 
     private static Volume told(Volume volume, Id<Node> node, VolumeReports.News news, Instant now) {
@@ -72,7 +87,7 @@ public final class VolumeNews {
             case VolumeReports.Saved(String run, String snapshot) ->
                 ended(volume, new Volume.Outcome(run, now, "", snapshot));
             case VolumeReports.Failed(String run, String why) -> ended(volume, new Volume.Outcome(run, now, why, ""));
-            case VolumeReports.Released _, VolumeReports.Copied _ -> volume;
+            case VolumeReports.Released _, VolumeReports.Copied _, VolumeReports.Unordered _ -> volume;
         };
     }
 

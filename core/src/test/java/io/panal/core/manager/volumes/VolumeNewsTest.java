@@ -18,6 +18,7 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import org.junit.jupiter.api.Test;
 
 class VolumeNewsTest {
@@ -57,5 +58,27 @@ class VolumeNewsTest {
         assertThat(changes("stranger", 1, done("move", Volume.Phase.FINISHING))).isFalse();
         assertThat(changes("stranger", 1, new VolumeReports.Failed("move", "no")))
                 .isFalse();
+    }
+
+    @Test
+    void aLaterCopyTakesOverOnlyAfterTheSwarmWasRestored() {
+        Node other = Node.admitted(new Id<>("other"), Node.Role.WORKER, "10.0.0.2");
+        BiFunction<Volume, Long, Volume> told = (volume, epoch) -> {
+            View view = View.EMPTY.after(new Batch(NOW, List.of(new Change.Put(other), new Change.Put(volume))));
+            var turn = new Turn(view, new Moment(NOW, Jumps.NONE), new Names(1), Limits.DEFAULT);
+            VolumeNews.apply(
+                    other.id(),
+                    List.of(new VolumeReports.Report(volume.id(), epoch, new VolumeReports.Unordered())),
+                    turn);
+            return turn.view().volumes().require(volume.id());
+        };
+
+        assertThat(told.apply(MOVING, 3L).owner()).isEqualTo(MOVING.owner());
+        assertThat(told.apply(MOVING.restored(), 1L).owner()).isEqualTo(MOVING.owner());
+        Volume found = told.apply(MOVING.restored(), 3L);
+        assertThat(found.owner()).contains(other.id());
+        assertThat(found.home().epoch()).isEqualTo(3);
+        assertThat(found.home().former()).containsExactly(new Volume.Former(new Id<>("owner"), false));
+        assertThat(found.transfer()).isEmpty();
     }
 }
