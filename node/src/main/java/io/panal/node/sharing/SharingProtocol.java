@@ -83,7 +83,8 @@ final class SharingProtocol {
     static long readLength(DataInputStream in) throws IOException {
         if (in.readByte() != GIVEN) {
             // The reason goes to the log, and the other node may be compromised.
-            throw new SharedImages.RefusedException("%.500s".formatted(in.readUTF()).replaceAll("\\p{Cc}", "?"));
+            throw new SharedImages.RefusedException(
+                    "%.500s".formatted(in.readUTF()).replaceAll("\\p{Cc}", "?"));
         }
         return in.readLong();
     }
