@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.lang.management.ManagementFactory;
 import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
@@ -162,7 +163,13 @@ class StreamEndsTest extends OnOneEngine {
         for (SocketChannel client : List.of(upgrade("/containers/fed" + ALL, ""), exec("shell", command, "{}"))) {
             try (client) {
                 // More than the daemon reads ahead, so that the rest waits in the socket.
-                Channels.newOutputStream(client).write(new byte[1_150_000]);
+                // A blocking write would sleep until three quarters of the socket's buffer are free.
+                client.configureBlocking(false);
+                for (var input = ByteBuffer.allocate(1_150_000);
+                        input.hasRemaining() && !Thread.currentThread().isInterrupted();
+                        Thread.yield()) {
+                    client.write(input);
+                }
             }
         }
         host.docker.run("start", "fed");
