@@ -63,6 +63,9 @@ final class DaemonCommand implements Subcommand.Action {
             --http-proxy string   Proxy for registries that are asked without TLS
             --https-proxy string   Proxy for registries that are asked with TLS
             --icc   Containers on the default network reach each other (default true)
+            --image-gc-disk-percent int   Panal's own: unused images of tasks are removed while the disk is fuller than this; 100 for never (default 85)
+            --image-gc-max-unused bytes   Panal's own: unused images of tasks are removed while they take more than this (default 2GiB)
+            --image-gc-min-age string   Panal's own: an image that was used within this time is never removed (default "5m")
             --init   Containers run below a small first process that ends orphans
             --init-path string   Ignored: the first process of docker run --init is tini
             --insecure-registry list   Registries that need no valid certificate: HOST[:PORT], or a range of addresses
