@@ -22,6 +22,11 @@ class CommandLineIT {
     private static final String INVITE =
             "  invite      Print a command that installs Panal on a fresh host and joins it\n";
 
+    private static final String REBALANCE =
+            "  rebalance   Spread tasks over the nodes again, within each service's update rules\n";
+    private static final String BACKUP = "  backup      Back up the swarm's state with restic\n";
+    private static final String RESTORE =
+            "  restore     Restore a lost swarm from the repository that FILE describes\n";
     private static final String WHY = "  why         Say why tasks of a service do not run, node by node\n";
 
     private static final String MANAGER = "manager-1";
@@ -211,6 +216,9 @@ class CommandLineIT {
     /// Docker's output with panal's name.
     private static String named(String text) {
         return text.replace("  join        Join a swarm", INVITE + "  join        Join a swarm")
+                .replace("  rm          Remove one or more nodes", REBALANCE + "  rm          Remove one or more nodes")
+                .replace("  ca          Display", BACKUP + "  ca          Display")
+                .replace("  unlock      Unlock", RESTORE + "  unlock      Unlock")
                 .replace("  update      Update a service\n", "  update      Update a service\n" + WHY)
                 .lines()
                 .map(line -> line.contains("Error response from daemon")
