@@ -111,6 +111,18 @@ class CompromisedWorkerTest {
     }
 
     @Test
+    void itCannotFillTheStateWithTheNamesOfContainers() {
+        List<String> names = Collections.nCopies(200, "a");
+        cluster.askAtOnce(IntStream.range(0, 250)
+                .<Command>mapToObj(number ->
+                        new Command.HostGuest(new Id<>("guest" + number), HOSTILE, "c" + number, "open", names, ""))
+                .toList());
+
+        assertThat(cluster.view.guests().size()).isBetween(100, 200);
+        assertThat(cluster.ask(attach("other", HONEST, "open"))).isInstanceOf(Answer.Done.class);
+    }
+
+    @Test
     void itCannotFillTheStateWithPortsThatNobodyAskedFor() {
         PortConfig port = Codec.JSON.read("{\"TargetPort\": 80}".getBytes(StandardCharsets.UTF_8), PortConfig.class);
 

@@ -20,6 +20,7 @@ import io.panal.core.manager.ManagerEffect;
 import io.panal.core.manager.ManagerEvent;
 import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.GuestControl;
 import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
@@ -264,11 +265,12 @@ public final class ManagerRuntime implements AutoCloseable {
             case Upward.Connected(long generation) ->
                 pass(from, new ManagerEvent.Connected(node, session.session(), generation), message.length);
             case Upward.Hosts hosts
-            when size(hosts) > ATTACHMENT_BYTES_MAX ->
+            when size(hosts) > ATTACHMENT_BYTES_MAX
+                    || GuestControl.bytes(hosts.guest(), hosts.container(), hosts.names()) > ATTACHMENT_BYTES_MAX ->
                 from.send(Codec.BINARY.write(new Downward.Hosted(
                         hosts.guest(),
                         400,
-                        "a container's names on a network may have at most %d KiB"
+                        "a container's names on a network may take at most %d KiB, which is about 150 names: give it fewer aliases"
                                 .formatted(ATTACHMENT_BYTES_MAX >> 10))));
             case Upward.Hosts hosts -> runRequest(from, node, () -> attachContainer(from, node, hosts));
             case Upward.Drops(List<Id<Guest>> guests) -> {

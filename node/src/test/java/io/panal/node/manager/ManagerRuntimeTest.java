@@ -152,6 +152,19 @@ class ManagerRuntimeTest {
         assertThat(session.closed).singleElement().asString().contains("cannot be read");
     }
 
+    /// Such a request is short, but takes 300 KB while it waits.
+    @Test
+    void requestsWithThousandsOfShortNamesDoNotWait() {
+        for (int i = 0; i <= 200; i++) {
+            say(new Upward.Hosts(new Id<>("guest"), "container", "open", Collections.nCopies(5000, "a"), ""));
+        }
+        for (int i = 0; i < 200; i++) {
+            say(new Upward.Drops(List.of()));
+        }
+
+        assertThat(session.closed).isEmpty();
+    }
+
     @Test
     void aNodeNeitherFillsNorForgesTheLog() {
         List<String> lines = new ArrayList<>();

@@ -12,13 +12,27 @@ import io.panal.core.model.Task;
 import io.panal.core.store.Kind;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Commands for containers that belong to no service but use networks of the swarm.
 public final class GuestControl {
     /// Limits what a compromised node can add to the state; a container counts once for each of its networks.
     public static final int GUESTS_PER_NODE = 1000;
 
+    /// The memory for the ids and names of one node's containers: about 15 usual names for each of them.
+    private static final int BYTES_PER_NODE = 2 << 20;
+
+    /// What a text takes in memory beside its characters.
+    private static final int TEXT_BYTES = 64;
+
     private GuestControl() {}
+
+    /// The memory that a container's texts take. In a message, a short name has a twentieth of that.
+    public static long bytes(Id<Guest> id, String container, List<String> names) {
+        return Stream.concat(Stream.of(id.value(), container), names.stream())
+                .mapToLong(text -> TEXT_BYTES + 2L * text.length())
+                .sum();
+    }
 
     /// Allocates addresses immediately, or refuses. A container that already has addresses keeps them.
     static Answer host(Command.HostGuest command, Turn turn) {
@@ -56,6 +70,15 @@ public final class GuestControl {
             return new Answer.Denied(
                     "this node has %d containers on networks of the swarm: remove some, or run them as a service"
                             .formatted(GUESTS_PER_NODE));
+        }
+        long othersBytes = turn.view().guestsOn(command.node()).stream()
+                .filter(guest -> !before.equals(Optional.of(guest)))
+                .mapToLong(guest ->
+                        bytes(guest.id(), guest.container(), guest.attachment().aliases()))
+                .sum();
+        if (othersBytes + bytes(command.id(), command.container(), command.names()) > BYTES_PER_NODE) {
+            return new Answer.Denied(
+                    "this node's containers have too many names on networks of the swarm: remove some containers, or give them fewer aliases");
         }
         Allocator allocator = new Allocator(turn);
         Optional<List<String>> given = before.filter(guest -> isAsAsked(guest, command.address()))
