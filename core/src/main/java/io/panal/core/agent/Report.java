@@ -32,6 +32,18 @@ public record Report(Id<Task> task, TaskStatus status) {
                 .orElse(status);
     }
 
+    /// The memory that its texts and ports take. A port without values has only two bytes in a message.
+    public long bytes() {
+        int container =
+                status.containerStatus().map(own -> own.containerId().length()).orElse(0);
+        return 2L
+                        * (task.value().length()
+                                + status.message().length()
+                                + status.err().length()
+                                + container)
+                + bytes(status.portStatus().ports());
+    }
+
     private static long bytes(List<PortConfig> ports) {
         return ports.stream()
                 .mapToLong(port -> PORT_BYTES + 3L * port.name().length())

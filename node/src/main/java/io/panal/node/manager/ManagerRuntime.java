@@ -255,8 +255,13 @@ public final class ManagerRuntime implements AutoCloseable {
             case Upward.Hello _ -> throw new IllegalStateException("greeted above");
             case Upward.Heartbeat _ ->
                 pass(from, new ManagerEvent.HeartbeatReceived(node, session.session()), message.length);
-            case Upward.Reports(List<Report> reports) ->
-                pass(from, new ManagerEvent.Reported(node, session.session(), reports), message.length);
+            case Upward.Reports(List<Report> reports) -> {
+                long bytes = reports.stream().mapToLong(Report::bytes).sum();
+                pass(
+                        from,
+                        new ManagerEvent.Reported(node, session.session(), reports),
+                        Math.clamp(bytes, message.length, Integer.MAX_VALUE));
+            }
             case Upward.OfVolumes _
             when message.length > VOLUMES_BYTES_MAX ->
                 from.close("a node's reports about volumes may have at most %d KiB".formatted(VOLUMES_BYTES_MAX >> 10));

@@ -29,6 +29,9 @@ import java.util.TreeSet;
 /// Reports from nodes that are not in the state yet. Nodes send each report only once, so the inbox keeps it until
 /// it is committed.
 final class Inbox {
+    /// The texts of a usual report fit into this; a larger one counts as several.
+    private static final int REPORT_BYTES = 256;
+
     private final NavigableMap<Id<Node>, SessionOpened> arrivals = new TreeMap<>();
     private final Deque<Reported> reports = new ArrayDeque<>();
     private final List<SessionOpened> arrivalsTaken = new ArrayList<>();
@@ -47,11 +50,19 @@ final class Inbox {
     }
 
     void add(Reported heard) {
-        reports.add(heard);
-        waiting += heard.reports().size();
+        if (!heard.reports().isEmpty()) {
+            reports.add(heard);
+            waiting += weight(heard);
+        }
     }
 
-    /// The number of waiting reports.
+    private static int weight(Reported heard) {
+        return heard.reports().stream()
+                .mapToInt(report -> Math.toIntExact(Math.ceilDiv(report.bytes(), REPORT_BYTES)))
+                .sum();
+    }
+
+    /// The number of waiting reports; a large one counts as several.
     int waiting() {
         return waiting;
     }
@@ -82,8 +93,8 @@ final class Inbox {
             while (taken < heard.reports().size() && !turn.isFull()) {
                 see(heard.node(), heard.reports().get(taken++), seen, turn);
             }
-            waiting -= taken;
             reportsTaken.add(part(heard, 0, taken));
+            waiting -= weight(reportsTaken.getLast());
             if (taken < heard.reports().size()) {
                 reports.addFirst(part(heard, taken, heard.reports().size()));
             }
@@ -107,7 +118,7 @@ final class Inbox {
         volumesTaken.forEach(volumes::putIfAbsent);
         for (Reported heard : reportsTaken.reversed()) {
             reports.addFirst(heard);
-            waiting += heard.reports().size();
+            waiting += weight(heard);
         }
         forgetTaken();
     }
@@ -128,7 +139,7 @@ final class Inbox {
     /// @return this node
     Optional<Id<Node>> dropMost() {
         NavigableMap<Id<Node>, Integer> each = new TreeMap<>();
-        reports.forEach(heard -> each.merge(heard.node(), heard.reports().size(), Integer::sum));
+        reports.forEach(heard -> each.merge(heard.node(), weight(heard), Integer::sum));
         Optional<Map.Entry<Id<Node>, Integer>> most = each.entrySet().stream().max(Map.Entry.comparingByValue());
         most.ifPresent(dropped -> {
             reports.removeIf(heard -> heard.node().equals(dropped.getKey()));

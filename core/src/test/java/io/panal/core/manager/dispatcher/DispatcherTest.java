@@ -40,6 +40,21 @@ class DispatcherTest {
         dispatcher.reported(new Reported(node, "of " + node, Collections.nCopies(count, report)), NOW);
     }
 
+    /// Reports wait as long as a commit takes, and these few would take 64 MB.
+    @Test
+    void aNodeWithFewButLargeReportsIsSentAwayToo() {
+        open(LOUD);
+        open(OTHER);
+        var large = new Report(new Id<>("a".repeat(1 << 20)), TaskStatus.of(NOW, TaskState.RUNNING, "started"));
+
+        report(OTHER, 1_000);
+        dispatcher.reported(new Reported(LOUD, "of loud", Collections.nCopies(32, large)), NOW);
+        report(OTHER, 1);
+
+        assertThat(dispatcher.heartbeatReceived(OTHER, "of other", NOW)).isTrue();
+        assertThat(dispatcher.heartbeatReceived(LOUD, "of loud", NOW)).isFalse();
+    }
+
     @Test
     void aNodeThatReportsTooMuchIsSentAwayAndKeepsNoOtherOut() {
         open(LOUD);
