@@ -7,6 +7,7 @@ import io.panal.core.model.TaskStatus;
 import io.panal.core.model.TaskStatus.ContainerStatus;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 
 /// A node's report about one of its tasks.
 ///
@@ -16,6 +17,9 @@ public record Report(Id<Task> task, TaskStatus status) {
     private static final int TEXT_CHARACTERS_MAX = 4096;
     private static final int PORTS_BYTES_MAX = 1 << 20;
     private static final int PORT_BYTES = 64;
+
+    /// Users see these texts in their terminals, which obey such characters.
+    private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}&&[^\\n\\t]]");
 
     public Report {
         Objects.requireNonNull(task, "a report needs a task");
@@ -51,6 +55,7 @@ public record Report(Id<Task> task, TaskStatus status) {
     }
 
     private static String cut(String text) {
-        return text.length() <= TEXT_CHARACTERS_MAX ? text : text.substring(0, TEXT_CHARACTERS_MAX) + "...";
+        String kept = text.length() <= TEXT_CHARACTERS_MAX ? text : text.substring(0, TEXT_CHARACTERS_MAX) + "...";
+        return CONTROL.matcher(kept).replaceAll("?");
     }
 }

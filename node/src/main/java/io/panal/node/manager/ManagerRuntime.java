@@ -266,7 +266,10 @@ public final class ManagerRuntime implements AutoCloseable {
             when message.length > VOLUMES_BYTES_MAX ->
                 from.close("a node's reports about volumes may have at most %d KiB".formatted(VOLUMES_BYTES_MAX >> 10));
             case Upward.OfVolumes(VolumeReports reports) ->
-                pass(from, new ManagerEvent.VolumesReported(node, session.session(), reports), message.length);
+                pass(
+                        from,
+                        new ManagerEvent.VolumesReported(node, session.session(), reports),
+                        message.length + reports.objectBytes());
             case Upward.Connected(long generation) ->
                 pass(from, new ManagerEvent.Connected(node, session.session(), generation), message.length);
             case Upward.Hosts hosts
