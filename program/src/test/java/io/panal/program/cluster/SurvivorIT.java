@@ -64,7 +64,9 @@ class SurvivorIT {
         Eventually.is("a former manager", "Ready", () -> swarm.status("three", "one"));
         Eventually.is("the other former manager", "Ready", () -> swarm.status("three", "two"));
         assertThat(swarm.status("three", "three")).isEqualTo("ReadyLeader");
-        assertThat(place.docker("one", "node", "ls").err()).contains("This node is not a swarm manager.");
+        // Its agent may connect before its manager has stepped down.
+        Eventually.asserted(() ->
+                assertThat(place.docker("one", "node", "ls").err()).contains("This node is not a swarm manager."));
         swarm.awaitReplicas("three", "5/5");
 
         // A manager that stepped down continues with its own log, and the others become its workers.
