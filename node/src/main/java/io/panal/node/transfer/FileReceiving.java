@@ -319,9 +319,8 @@ final class FileReceiving {
         return summed;
     }
 
-    /// rsync changes a file's ctime with its owner, but gives new content a new inode. So a large file that is
-    /// still
-    /// at its path need not be read again.
+    /// rsync changes a file's ctime with its owner, but gives new content a new inode. So a large file that
+    /// is still at its path need not be read again.
     private void keepSums(List<Summed> summed) throws IOException {
         for (Summed each : summed) {
             Optional<FileHandle> found = tree.find(each.path());

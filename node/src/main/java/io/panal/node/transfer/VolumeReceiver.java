@@ -32,8 +32,7 @@ public final class VolumeReceiver {
     }
 
     /// Makes `_data` in `staging`; only after the last pass is it complete. Until then `incoming` beside it
-    /// holds sums
-    /// and snapshots, so delete `staging` with [Subvolumes#delete]. A failure closes the socket.
+    /// holds sums and snapshots, so delete `staging` with [Subvolumes#delete]. A failure closes the socket.
     ///
     /// An interrupt or the socket's closing cancels the pass. When this method returns or throws, nothing writes.
     ///

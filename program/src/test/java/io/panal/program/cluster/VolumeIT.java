@@ -199,7 +199,7 @@ class VolumeIT {
                 .must();
     }
 
-    /// `-Dpanal.faults=all` runs each fault at each step, which takes ten minutes.
+    /// `-Dpanal.faults=all` runs each fault at each step, which took 17 minutes on a busy host.
     static Stream<Arguments> faults() {
         List<Arguments> all = new ArrayList<>();
         List<String> usual = List.of("source kill finishing", "target power committed", "leader kill stopping");
