@@ -34,8 +34,8 @@ public final class ActorLoop<E, F> implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ActorLoop.class.getName());
     private static final Duration IDLE = Duration.ofHours(1);
 
-    /// The smallest daemon has 128 MB, and an event is a few times as large as its message.
-    static final int OFFERED_BYTES_MAX = 4 << 20;
+    /// The smallest daemon has 128 MB.
+    static final int OFFERED_BYTES_MAX = 8 << 20;
     /// What the smallest offered event counts for.
     static final int EVENT_BYTES = 256;
 
@@ -107,10 +107,11 @@ public final class ActorLoop<E, F> implements AutoCloseable {
         add(new Letter<>(event, 0));
     }
 
-    /// Adds an event of a client or another node to the mailbox; waits while too many of these are in it. The caller
+    /// Adds an event of a client or another node to the mailbox; waits while too many of these are in it. The
+    /// caller
     /// must be no actor, and must hold no lock that an actor needs.
     ///
-    /// @param bytes size of the message that the event came in; 0 if it is unknown
+    /// @param bytes what the event takes in memory; 0 if it is unknown
     /// @return false if there was no room in time; the actor then never gets the event
     public boolean offer(E event, int bytes, Duration patience) throws InterruptedException {
         int counted = Math.clamp(bytes, EVENT_BYTES, OFFERED_BYTES_MAX);

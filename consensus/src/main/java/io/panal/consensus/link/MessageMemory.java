@@ -4,6 +4,7 @@ import io.panal.consensus.identity.NodeName;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.thirdparty.io.grpc.Grpc;
 import org.apache.ratis.thirdparty.io.grpc.Metadata;
 import org.apache.ratis.thirdparty.io.grpc.ServerStreamTracer;
@@ -12,14 +13,16 @@ import org.apache.ratis.thirdparty.io.grpc.Status;
 /// Limits the memory that the open calls of each node use.
 ///
 /// A call keeps its newest message, even an incomplete one, so a node that never completes its messages could fill
-/// the memory with a few dozen calls. A call that exceeds its node's limit is ended; other nodes have their own
-/// limits.
+/// the memory with a few dozen calls. A call that exceeds its node's limit is ended. While all nodes together
+/// hold too much, that limit is an equal part of what they may hold.
 final class MessageMemory extends ServerStreamTracer.Factory {
     /// The smallest daemon has 128 MB, and a message has at most 8 MB.
     static final long BYTES_PER_NODE = 24 << 20;
 
     private static final long BYTES_PER_CALL = 4 << 10;
 
+    private final long sumMax = Math.max(32 << 20, Runtime.getRuntime().maxMemory() / 4);
+    private final AtomicLong sum = new AtomicLong();
     private final Map<String, Long> held = new ConcurrentHashMap<>();
 
     @Override
@@ -68,10 +71,13 @@ final class MessageMemory extends ServerStreamTracer.Factory {
             long all = Optional.ofNullable(
                             held.merge(node.get(), change, (former, more) -> former + more == 0 ? null : former + more))
                     .orElse(0L);
-            if (change > 0 && all > BYTES_PER_NODE) {
+            long most = sum.addAndGet(change) > sumMax
+                    ? Math.min(BYTES_PER_NODE, sumMax / Math.max(1, held.size()))
+                    : BYTES_PER_NODE;
+            if (change > 0 && all > most) {
                 throw Status.RESOURCE_EXHAUSTED
-                        .withDescription("the open calls of node %s hold more than %d MiB"
-                                .formatted(node.get(), BYTES_PER_NODE >> 20))
+                        .withDescription(
+                                "the open calls of node %s hold more than %d KiB".formatted(node.get(), most >> 10))
                         .asRuntimeException();
             }
         }

@@ -34,11 +34,6 @@ public record VolumeReports(List<Report> reports, Map<String, Volume.Content> un
         unclaimed = Collections.unmodifiableMap(new TreeMap<>(unclaimed));
     }
 
-    /// The memory that they take, apart from the characters of their texts.
-    public int objectBytes() {
-        return 256 * reports.size() + 128 * unclaimed.size();
-    }
-
     /// @param epoch of the order that it answers
     public record Report(Id<Volume> volume, long epoch, News news) {
         public Report {

@@ -62,8 +62,17 @@ public final class Codec {
     public static final Codec BINARY =
             new Codec(configured(SmileMapper.builder().enable(SmileWriteFeature.LENIENT_UTF_ENCODING)));
 
-    /// Enough for the reports about 8,000 tasks in one message.
-    private static final int TOKENS_MAX = 250_000;
+    /// The most memory that a worker's message may take as objects: enough for reports about 8,000 tasks.
+    public static final int MEMORY_BYTES_MAX = 16 << 20;
+
+    /// What a record or a map takes in memory, with the empty values of its missing fields.
+    private static final int OBJECT_BYTES = 96;
+
+    /// What a text, a number, a list or an entry of a map takes beside its characters.
+    private static final int VALUE_BYTES = 48;
+
+    /// A shorter name is usually that of a record's field, which takes no memory.
+    private static final int FIELD_CHARACTERS_MAX = 32;
 
     /// An image's label may be as long; decoding a text takes six bytes for each character.
     private static final int TEXT_CHARACTERS_MAX = 1 << 20;
@@ -71,9 +80,16 @@ public final class Codec {
     private static final Spelling SPELLING = new Spelling();
 
     private final ObjectMapper mapper;
+    private final TokenStreamFactory limited;
 
     private Codec(ObjectMapper mapper) {
         this.mapper = mapper;
+        this.limited = mapper.tokenStreamFactory()
+                .rebuild()
+                .streamReadConstraints(StreamReadConstraints.builder()
+                        .maxStringLength(TEXT_CHARACTERS_MAX)
+                        .build())
+                .build();
     }
 
     private static <M extends ObjectMapper, B extends MapperBuilder<M, B>> M configured(B builder) {
@@ -141,37 +157,73 @@ public final class Codec {
         }
     }
 
-    /// Reads what a worker sent. A value of one byte may become objects of a hundred, so their number is limited.
+    /// Reads what a worker sent.
     ///
-    /// @throws Malformed if the bytes do not contain such a record, or contain too many values or too long ones
+    /// @throws Malformed as [#measure] and [Measured#read] do
     public <T> T readLimited(byte[] bytes, Class<T> type) {
-        try {
-            if (bytes.length > TOKENS_MAX) {
-                checkLimits(bytes);
+        return measure(bytes).read(type);
+    }
+
+    /// Finds out what a worker's message would take in memory, without making its objects. Its length says little:
+    /// a value of one byte may become objects of a hundred, and Smile can name one long text many times.
+    ///
+    /// @throws Malformed if the bytes are not in this format, would take more than [#MEMORY_BYTES_MAX], or contain
+    ///     a text of more than 2^20 characters
+    public Measured measure(byte[] bytes) {
+        try (JsonParser parser = limited.createParser(ObjectReadContext.empty(), bytes)) {
+            int memory = 0;
+            for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
+                memory += memoryBytes(token, parser);
+                if (memory > MEMORY_BYTES_MAX) {
+                    throw new StreamConstraintsException(
+                            "it would take more than %d MiB of memory".formatted(MEMORY_BYTES_MAX >> 20));
+                }
             }
-            return Optional.ofNullable(mapper.readValue(bytes, type))
-                    .orElseThrow(() -> new StreamReadException("it is null"));
+            return new Measured(bytes, memory);
         } catch (JacksonException malformed) {
             throw new Malformed(malformed);
         }
     }
 
-    private void checkLimits(byte[] bytes) {
-        TokenStreamFactory limited = mapper.tokenStreamFactory()
-                .rebuild()
-                .streamReadConstraints(StreamReadConstraints.builder()
-                        .maxStringLength(TEXT_CHARACTERS_MAX)
-                        .build())
-                .build();
-        try (JsonParser parser = limited.createParser(ObjectReadContext.empty(), bytes)) {
-            for (int count = 0; parser.nextToken() != null; count++) {
-                if (count > TOKENS_MAX) {
-                    throw new StreamConstraintsException("it has more than %d values".formatted(TOKENS_MAX));
-                }
-                if (parser.hasToken(JsonToken.VALUE_STRING) && parser.getStringLength() > TEXT_CHARACTERS_MAX) {
+    private static int memoryBytes(JsonToken token, JsonParser parser) {
+        return switch (token) {
+            case START_OBJECT -> OBJECT_BYTES;
+            case END_OBJECT, END_ARRAY -> 0;
+            case PROPERTY_NAME -> {
+                int length = parser.getStringLength();
+                yield VALUE_BYTES + (length > FIELD_CHARACTERS_MAX ? 2 * length : 0);
+            }
+            case VALUE_STRING -> {
+                if (parser.getStringLength() > TEXT_CHARACTERS_MAX) {
                     throw new StreamConstraintsException("it has a text that is too long");
                 }
+                yield VALUE_BYTES + 2 * parser.getStringLength();
             }
+            // No record has such a field, and a parser makes room for it before it has seen its bytes.
+            case VALUE_EMBEDDED_OBJECT -> throw new StreamReadException("it has binary data");
+            default -> VALUE_BYTES;
+        };
+    }
+
+    /// A worker's message that is within the limits.
+    public final class Measured {
+        private final byte[] bytes;
+        private final int memoryBytes;
+
+        private Measured(byte[] bytes, int memoryBytes) {
+            this.bytes = bytes;
+            this.memoryBytes = memoryBytes;
+        }
+
+        /// About what its objects take, rather more than less; at most [#MEMORY_BYTES_MAX].
+        public int memoryBytes() {
+            return memoryBytes;
+        }
+
+        /// @throws Malformed if it is no such record
+        public <T> T read(Class<T> type) {
+            return Optional.ofNullable(Codec.this.read(bytes, type))
+                    .orElseThrow(() -> new Malformed(new StreamReadException("it is null")));
         }
     }
 

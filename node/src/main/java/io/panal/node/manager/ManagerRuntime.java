@@ -20,7 +20,6 @@ import io.panal.core.manager.ManagerEffect;
 import io.panal.core.manager.ManagerEvent;
 import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
-import io.panal.core.manager.control.GuestControl;
 import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
@@ -41,6 +40,7 @@ import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -56,14 +56,22 @@ public final class ManagerRuntime implements AutoCloseable {
     /// From a proposal on: so short that a leader hardly ever loses its majority within it.
     private static final Duration BUSY = Duration.ofMillis(100);
 
+    // All of these count memory, as Codec.measure does.
+
+    /// For the messages of all nodes together, from their decoding until an actor's mailbox has room for them.
+    private static final int DECODED_BYTES_MAX = Codec.MEMORY_BYTES_MAX * 3 / 2;
+
     /// The description of a host with thousands of routes lists all of them.
-    private static final int HELLO_BYTES_MAX = 256 << 10;
+    private static final int HELLO_BYTES_MAX = 1 << 20;
 
     /// The record stays in the state as long as the container exists.
     private static final int ATTACHMENT_BYTES_MAX = 16 << 10;
 
     /// Enough for ten thousand volumes.
-    private static final int VOLUMES_BYTES_MAX = 1 << 20;
+    private static final int VOLUMES_BYTES_MAX = 12 << 20;
+
+    /// An image has some dozens of layers, and a node asks about some hundreds of images at a time.
+    private static final int IMAGES_BYTES_MAX = 1 << 20;
 
     /// Limits one node's open requests, so that it cannot fill the leader's queue.
     private static final int REQUESTS_PER_NODE = 200;
@@ -94,6 +102,9 @@ public final class ManagerRuntime implements AutoCloseable {
     private final Map<NodeSession, Opened> opened = new ConcurrentHashMap<>();
     private final ExecutorService blockingWork = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("leader-", 0).factory());
+    /// Fair, so that a sender of much cannot keep the others out.
+    private final Semaphore decoded = new Semaphore(DECODED_BYTES_MAX, true);
+
     private final NodeLog nodeLog = new NodeLog(LOG);
     private final Histogram transactions = new Histogram();
     private volatile long leadingTerm;
@@ -210,8 +221,22 @@ public final class ManagerRuntime implements AutoCloseable {
     /// Handles a node's message; messages of one session come in order. Waits while the leader is behind, which
     /// slows the node down.
     void received(NodeSession from, byte[] message) {
+        Id<Node> node = new Id<>(from.peer().nodeId());
         try {
-            handle(from, message);
+            Codec.Measured measured = Codec.BINARY.measure(message);
+            int bytes = measured.memoryBytes();
+            if (!decoded.tryAcquire(bytes, ROOM_PATIENCE.toNanos(), TimeUnit.NANOSECONDS)) {
+                from.close(OVERLOADED);
+                return;
+            }
+            try {
+                handle(from, node, measured.read(Upward.class), bytes);
+            } finally {
+                decoded.release(bytes);
+            }
+        } catch (Codec.Malformed malformed) {
+            nodeLog.log(WARNING, "message refused node=" + node, () -> "reason=" + malformed.getMessage());
+            from.close("a message cannot be read: do all nodes run the same version?");
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             from.close("this manager stops");
@@ -227,23 +252,15 @@ public final class ManagerRuntime implements AutoCloseable {
         return isPassed;
     }
 
-    private void handle(NodeSession from, byte[] message) throws InterruptedException {
-        Id<Node> node = new Id<>(from.peer().nodeId());
-        Upward content;
-        try {
-            content = Codec.BINARY.readLimited(message, Upward.class);
-        } catch (Codec.Malformed malformed) {
-            nodeLog.log(WARNING, "message refused node=" + node, () -> "reason=" + malformed.getMessage());
-            from.close("a message cannot be read: do all nodes run the same version?");
-            return;
-        }
+    /// @param bytes what the message takes in memory
+    private void handle(NodeSession from, Id<Node> node, Upward content, int bytes) throws InterruptedException {
         if (content instanceof Upward.Hello hello) {
-            if (size(hello) > HELLO_BYTES_MAX || opened.containsKey(from) || !isAddress(hello.address())) {
+            if (bytes > HELLO_BYTES_MAX || opened.containsKey(from) || !isAddress(hello.address())) {
                 from.close("a session has one greeting, of at most %d KiB, with an IP address"
                         .formatted(HELLO_BYTES_MAX >> 10));
                 return;
             }
-            openSession(from, node, hello, message.length);
+            openSession(from, node, hello, bytes);
             return;
         }
         Opened session = opened.get(from);
@@ -253,28 +270,18 @@ public final class ManagerRuntime implements AutoCloseable {
         }
         switch (content) {
             case Upward.Hello _ -> throw new IllegalStateException("greeted above");
-            case Upward.Heartbeat _ ->
-                pass(from, new ManagerEvent.HeartbeatReceived(node, session.session()), message.length);
-            case Upward.Reports(List<Report> reports) -> {
-                long bytes = reports.stream().mapToLong(Report::bytes).sum();
-                pass(
-                        from,
-                        new ManagerEvent.Reported(node, session.session(), reports),
-                        Math.clamp(bytes, message.length, Integer.MAX_VALUE));
-            }
+            case Upward.Heartbeat _ -> pass(from, new ManagerEvent.HeartbeatReceived(node, session.session()), bytes);
+            case Upward.Reports(List<Report> reports) ->
+                pass(from, new ManagerEvent.Reported(node, session.session(), reports), bytes);
             case Upward.OfVolumes _
-            when message.length > VOLUMES_BYTES_MAX ->
+            when bytes > VOLUMES_BYTES_MAX ->
                 from.close("a node's reports about volumes may have at most %d KiB".formatted(VOLUMES_BYTES_MAX >> 10));
             case Upward.OfVolumes(VolumeReports reports) ->
-                pass(
-                        from,
-                        new ManagerEvent.VolumesReported(node, session.session(), reports),
-                        message.length + reports.objectBytes());
+                pass(from, new ManagerEvent.VolumesReported(node, session.session(), reports), bytes);
             case Upward.Connected(long generation) ->
-                pass(from, new ManagerEvent.Connected(node, session.session(), generation), message.length);
+                pass(from, new ManagerEvent.Connected(node, session.session(), generation), bytes);
             case Upward.Hosts hosts
-            when size(hosts) > ATTACHMENT_BYTES_MAX
-                    || GuestControl.bytes(hosts.guest(), hosts.container(), hosts.names()) > ATTACHMENT_BYTES_MAX ->
+            when bytes > ATTACHMENT_BYTES_MAX ->
                 from.send(Codec.BINARY.write(new Downward.Hosted(
                         hosts.guest(),
                         400,
@@ -288,15 +295,18 @@ public final class ManagerRuntime implements AutoCloseable {
                         .toList();
                 runRequest(from, node, () -> detachContainers(node, some));
             }
+            case Upward.OfImages _
+            when bytes > IMAGES_BYTES_MAX ->
+                nodeLog.log(WARNING, "message about images refused, too long node=" + node, () -> "bytes=" + bytes);
             case Upward.OfImages(NodeWord word) -> {
-                if (!sharing.received(node, session.session(), word)) {
+                if (!sharing.received(node, session.session(), word, bytes)) {
                     from.close(OVERLOADED);
                 }
             }
             case Upward.Farewell _ ->
                 runRequest(from, node, () -> carryOutAndRelease(from, new Command.FarewellNode(node)));
             case Upward.Pausing _ -> {
-                if (pass(from, new ManagerEvent.Paused(node, session.session()), message.length)) {
+                if (pass(from, new ManagerEvent.Paused(node, session.session()), bytes)) {
                     from.send(Codec.BINARY.write(new Downward.Released()));
                 }
             }
@@ -323,11 +333,6 @@ public final class ManagerRuntime implements AutoCloseable {
 
     private void requestEnded(Id<Node> node) {
         openRequests.computeIfPresent(node, (_, waiting) -> waiting == 1 ? null : waiting - 1);
-    }
-
-    /// Size in bytes of the log entry: a short message may name one long text many times.
-    private static int size(Upward content) {
-        return Codec.BINARY.write(content).length;
     }
 
     /// Checks that a node's address is an IP address, because all nodes receive it.

@@ -1,9 +1,6 @@
 package io.panal.node.manager;
 
-import static java.lang.System.Logger.Level.WARNING;
-
 import io.panal.consensus.actor.ActorLoop;
-import io.panal.consensus.link.NodeLog;
 import io.panal.consensus.link.NodeSession;
 import io.panal.core.agent.Downward;
 import io.panal.core.codec.Codec;
@@ -20,15 +17,10 @@ import java.util.function.Function;
 
 /// Runs the leader's actor for sharing images, and connects it to the nodes' sessions.
 final class SharingRuntime implements AutoCloseable {
-    private static final System.Logger LOG = System.getLogger(SharingRuntime.class.getName());
-    /// An image has some dozens of layers, of a hundred bytes each in a message.
-    private static final int MESSAGE_BYTES_MAX = 256 << 10;
-
     private final ClusterState state;
     private final Function<String, Optional<NodeSession>> sessions;
     private final ActorLoop<SharingEvent, SharingEffect> loop;
     private final Runnable unwatch;
-    private final NodeLog nodeLog = new NodeLog(LOG);
 
     /// @param sessions finds an open session by its name
     SharingRuntime(ClusterState state, Function<String, Optional<NodeSession>> sessions, Consumer<String> broken) {
@@ -48,13 +40,9 @@ final class SharingRuntime implements AutoCloseable {
         return view.cluster().flatMap(own -> own.spec().registryKeeper());
     }
 
+    /// @param bytes what the message takes in memory
     /// @return false if the actor is so far behind that the message was not passed on
-    boolean received(Id<Node> node, String session, NodeWord word) throws InterruptedException {
-        int bytes = Codec.BINARY.write(word).length;
-        if (bytes > MESSAGE_BYTES_MAX) {
-            nodeLog.log(WARNING, "message about images refused, too long node=" + node, () -> "bytes=" + bytes);
-            return true;
-        }
+    boolean received(Id<Node> node, String session, NodeWord word, int bytes) throws InterruptedException {
         return loop.offer(
                 new SharingEvent.Said(node, session, word, state.view()), bytes, ManagerRuntime.ROOM_PATIENCE);
     }

@@ -7,10 +7,13 @@ import io.panal.consensus.identity.NodeRole;
 import io.panal.consensus.link.ByteStream;
 import io.panal.consensus.link.NodeSession;
 import io.panal.consensus.log.Submission;
+import io.panal.core.agent.Report;
 import io.panal.core.agent.Upward;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import io.panal.core.model.TaskState;
+import io.panal.core.model.TaskStatus;
 import io.panal.core.store.Batch;
 import io.panal.core.store.Change;
 import io.panal.node.swarm.NodeDescription;
@@ -18,6 +21,7 @@ import io.panal.node.swarm.NodeOptions;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -140,9 +144,41 @@ class ManagerRuntimeTest {
     /// As objects, a message of 8 MB with such values would not fit into a small leader.
     @Test
     void aMessageOfVeryManyTinyValuesIsNotRead() {
-        say(new Upward.Drops(Collections.nCopies(300_000, new Id<>("a"))));
+        say(new Upward.Drops(Collections.nCopies(400_000, new Id<>("a"))));
 
         assertThat(session.closed).singleElement().asString().contains("cannot be read");
+    }
+
+    /// Each message is short, and takes more than half of what all nodes' decoded messages may take.
+    @Test
+    @Timeout(120)
+    void messagesOfAllNodesWaitUndecodedWhileTheLeaderIsBehind() throws InterruptedException {
+        var report = new Report(new Id<>("task"), TaskStatus.of(Instant.EPOCH, TaskState.RUNNING, ""));
+        byte[] one = Codec.BINARY.write(new Upward.Reports(List.of(report)));
+        int count = Codec.MEMORY_BYTES_MAX * 9 / 10 / (Codec.BINARY.measure(one).memoryBytes() - 300);
+        var large = new Upward.Reports(Collections.nCopies(count, report));
+        List<Thread> senders = new ArrayList<>();
+        session.closing.lock();
+        try {
+            runtime.led(2);
+            say(new Upward.Heartbeat());
+            for (int i = 0; i < 6; i++) {
+                senders.add(Thread.ofPlatform().start(() -> say(large)));
+            }
+            while (senders.stream().anyMatch(sender -> sender.getState() != Thread.State.TIMED_WAITING)) {
+                Thread.yield();
+            }
+
+            assertThat(senders)
+                    .filteredOn(sender -> Arrays.stream(sender.getStackTrace())
+                            .anyMatch(call -> call.getMethodName().equals("offer")))
+                    .hasSize(1);
+        } finally {
+            session.closing.unlock();
+        }
+        for (Thread sender : senders) {
+            sender.join();
+        }
     }
 
     @Test

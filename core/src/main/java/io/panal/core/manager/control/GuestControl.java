@@ -28,7 +28,7 @@ public final class GuestControl {
     private GuestControl() {}
 
     /// The memory that a container's texts take. In a message, a short name has a twentieth of that.
-    public static long bytes(Id<Guest> id, String container, List<String> names) {
+    private static long bytes(Id<Guest> id, String container, List<String> names) {
         return Stream.concat(Stream.of(id.value(), container), names.stream())
                 .mapToLong(text -> TEXT_BYTES + 2L * text.length())
                 .sum();
