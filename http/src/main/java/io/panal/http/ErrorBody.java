@@ -1,5 +1,6 @@
 package io.panal.http;
 
+import io.panal.core.text.Printable;
 import java.util.Arrays;
 import java.util.Map;
 import tools.jackson.databind.json.JsonMapper;
@@ -12,7 +13,7 @@ final class ErrorBody {
 
     /// Returns `{"message": ...}` and a line feed, as dockerd sends it.
     static byte[] of(String message) {
-        byte[] json = MAPPER.writeValueAsBytes(Map.of("message", message));
+        byte[] json = MAPPER.writeValueAsBytes(Map.of("message", Printable.lines(message)));
         byte[] line = Arrays.copyOf(json, json.length + 1);
         line[json.length] = '\n';
         return line;

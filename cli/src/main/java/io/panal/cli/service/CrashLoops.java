@@ -8,6 +8,7 @@ import io.panal.cli.json.JsonObject;
 import io.panal.cli.shown.FrameReader;
 import io.panal.cli.shown.Text;
 import io.panal.core.model.Task;
+import io.panal.core.text.Printable;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -111,9 +112,7 @@ final class CrashLoops {
         List<String> lines = new ArrayList<>();
         lines.add("The last output of %s, which ended with status %d:".formatted(name, code));
         // A container must not send commands to the user's terminal.
-        text.toString()
-                .lines()
-                .forEach(line -> lines.add("    " + Text.cut(line.replaceAll("\\p{Cc}", " "), LONGEST_LINE)));
+        text.toString().lines().forEach(line -> lines.add("    " + Text.cut(Printable.line(line), LONGEST_LINE)));
         return lines;
     }
 }

@@ -1,6 +1,7 @@
 package io.panal.consensus.identity;
 
 import io.panal.core.codec.Codec;
+import io.panal.core.text.Printable;
 import io.panal.kernel.crypto.Pem;
 import io.panal.kernel.crypto.TlsContexts;
 import java.io.IOException;
@@ -48,7 +49,7 @@ final class CfsslClient {
                     malformed);
         }
         if (response.statusCode() != 200 || !answer.path("success").asBoolean(false)) {
-            String why = answer.at("/errors/0/message").asString("").replaceAll("\\p{Cc}", " ");
+            String why = Printable.line(answer.at("/errors/0/message").asString(""));
             throw new IOException("it refused with status %d: %s"
                     .formatted(response.statusCode(), why.substring(0, Math.min(why.length(), QUOTE_MAX))));
         }

@@ -5,7 +5,6 @@ import io.panal.images.archive.FileNames;
 import io.panal.images.archive.TarWriter;
 import java.io.IOException;
 import java.nio.file.Files;
-import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.TreeSet;
@@ -31,7 +30,8 @@ final class ImageFiles {
         String last = "\0";
         for (String root : roots) {
             boolean within = root.equals(last) || root.startsWith(last.equals("/") ? "/" : last + "/");
-            if (!within && Files.exists(FileNames.path(root), LinkOption.NOFOLLOW_LINKS)) {
+            // A link that leads nowhere counts as missing, which the caller reports.
+            if (!within && Files.exists(FileNames.path(root))) {
                 // The entry has the path of the link but the content of its target, because the archive may not
                 // contain the links above.
                 FileArchive.write(tar, FileNames.path(root).toRealPath(), root.equals("/") ? "." : root.substring(1));

@@ -6,7 +6,6 @@ import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
-import java.net.URI;
 import java.net.http.HttpRequest.BodyPublisher;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
@@ -113,7 +112,12 @@ final class BlobUpload {
         HttpResponse<InputStream> response = RegistrySession.expect(session.send(new Call("GET", location)), 204, 202);
         moved(response);
         String range = response.headers().firstValue("Range").orElse("0-0");
-        long last = Long.parseLong(range.substring(range.indexOf('-') + 1).trim());
+        String end = range.substring(range.indexOf('-') + 1).trim();
+        // Some registries answer 0--1 for nothing.
+        long last = end.matches("-1|\\d{1,18}") ? Long.parseLong(end) : Long.MAX_VALUE;
+        if (last >= Math.max(1, blob.size())) {
+            throw RegistryException.refused("the registry reports an impossible range of an upload: " + range);
+        }
         // Registries answer 0-0 both for nothing and for one byte; we never send a single byte first.
         return last == 0 ? 0 : last + 1;
     }
@@ -126,10 +130,9 @@ final class BlobUpload {
 
     private void moved(HttpResponse<InputStream> response) throws IOException {
         response.body().close();
-        URI from = response.uri();
-        location = response.headers()
-                .firstValue("Location")
-                .map(to -> from.resolve(to).toString())
-                .orElse(location);
+        location = WebAddresses.resolve(
+                        response.uri(),
+                        response.headers().firstValue("Location").orElse(location))
+                .toString();
     }
 }

@@ -6,7 +6,6 @@ import java.io.InputStream;
 import java.io.InterruptedIOException;
 import java.net.ConnectException;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.net.http.HttpClient;
 import java.net.http.HttpConnectTimeoutException;
 import java.net.http.HttpRequest;
@@ -76,12 +75,12 @@ final class RegistryTransport implements AutoCloseable {
         HttpRequest now = first;
         for (int hop = 0; hop <= MOST_REDIRECTS; hop++) {
             HttpResponse<InputStream> response = exchange(now, isChecked, new AtomicLong(Long.MAX_VALUE));
-            URI elsewhere = redirect(response).orElse(null);
+            String elsewhere = redirect(response).orElse(null);
             if (elsewhere == null) {
                 return response;
             }
             response.body().close();
-            now = redirected(first, now.uri().resolve(elsewhere));
+            now = redirected(first, WebAddresses.resolve(now.uri(), elsewhere));
         }
         throw RegistryException.refused("%s: stopped after %d redirects".formatted(told(first), MOST_REDIRECTS));
     }
@@ -114,23 +113,11 @@ final class RegistryTransport implements AutoCloseable {
         }
     }
 
-    private static Optional<URI> redirect(HttpResponse<?> response) {
+    private static Optional<String> redirect(HttpResponse<?> response) {
         return switch (response.statusCode()) {
-            case 301, 302, 303, 307, 308 ->
-                response.headers().firstValue("Location").flatMap(RegistryTransport::webAddress);
+            case 301, 302, 303, 307, 308 -> response.headers().firstValue("Location");
             default -> Optional.empty();
         };
-    }
-
-    /// Empty unless the text is a relative address, or one of HTTP with a host.
-    private static Optional<URI> webAddress(String text) {
-        try {
-            return Optional.of(new URI(text))
-                    .filter(to -> (to.getScheme() == null || to.getScheme().matches("(?i)https?"))
-                            && (to.getHost() != null || (!to.isAbsolute() && to.getRawAuthority() == null)));
-        } catch (URISyntaxException _) {
-            return Optional.empty();
-        }
     }
 
     /// A login is only for the host that asked for it, so redirects to other hosts do not get it.
@@ -153,6 +140,8 @@ final class RegistryTransport implements AutoCloseable {
                         .formatted(unsafe.getMessage(), request.uri().getAuthority());
             case IOException broken ->
                 broken.getMessage() == null || broken.getMessage().contains("EOF") ? "EOF" : broken.getMessage();
+            // The JDK's client reports an invalid Content-Length so.
+            case NumberFormatException _ -> "malformed HTTP response";
             default -> throw new IllegalStateException(told(request), cause);
         };
         RegistryException failure = RegistryException.unreachable(told(request) + ": " + reason);

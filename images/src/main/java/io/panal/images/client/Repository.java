@@ -160,7 +160,7 @@ public final class Repository {
         String location = opened.headers()
                 .firstValue("Location")
                 .orElseThrow(() -> RegistryException.refused("the registry opened an upload without saying where"));
-        return opened.uri().resolve(location).toString();
+        return WebAddresses.resolve(opened.uri(), location).toString();
     }
 
     /// Uploads a manifest with a tag or its own digest.
@@ -181,7 +181,11 @@ public final class Repository {
 
     /// All tags, in the registry's order.
     public List<String> tags() throws IOException {
-        return ResultPages.all(session, path() + "/tags/list?n=1000", "tags");
+        List<String> tags = ResultPages.all(session, path() + "/tags/list?n=1000", "tags");
+        if (!tags.stream().allMatch(Reference::isTag)) {
+            throw RegistryException.refused("the registry lists an invalid tag of " + name.familiarName());
+        }
+        return tags;
     }
 
     private String path() {

@@ -41,7 +41,7 @@ final class ResultPages {
             if (!link.find()) {
                 return names;
             }
-            next = link.group(1);
+            next = WebAddresses.resolve(response.uri(), link.group(1)).toString();
         }
         throw RegistryException.refused("the registry's list has no end");
     }

@@ -103,11 +103,10 @@ final class ScopeLogin {
     }
 
     private URI realm(LoginChallenge challenge) throws RegistryException {
-        URI realm = endpoint.base().resolve(challenge.parameter("realm"));
-        boolean isWeb = "https".equals(realm.getScheme()) || "http".equals(realm.getScheme());
+        URI realm = WebAddresses.resolve(endpoint.base(), challenge.parameter("realm"));
         // If the registry has a certificate, never send the password unencrypted.
         boolean isWeaker = endpoint.isChecked() && !"https".equals(realm.getScheme());
-        if (!isWeb || isWeaker || realm.getHost() == null) {
+        if (isWeaker) {
             throw RegistryException.refused(
                     "the registry names an insecure or invalid token server: " + challenge.parameter("realm"));
         }
@@ -146,6 +145,9 @@ final class ScopeLogin {
             JsonNode json = LimitedJson.read("the registry's token", bytes, LARGEST_TOKEN);
             String token = json.path("token").asString("");
             String either = token.isEmpty() ? json.path("access_token").asString("") : token;
+            if (either.chars().anyMatch(each -> each < ' ' || each > '~')) {
+                throw RegistryException.refused("the token server's token has characters that no header may contain");
+            }
             if (!either.isEmpty()) {
                 return either;
             }

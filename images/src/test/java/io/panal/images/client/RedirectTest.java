@@ -1,6 +1,7 @@
 package io.panal.images.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -14,6 +15,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class RedirectTest {
     /// Public registries store blobs on other hosts, which refuse requests with a login.
@@ -52,6 +55,40 @@ class RedirectTest {
         } finally {
             registry.stop(0);
             elsewhere.stop(0);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            307 | Location         | http://127.0.0.1:99999/ | {}                      | invalid address
+            307 | Location         | file:///marker          | {}                      | invalid address
+            401 | WWW-Authenticate | Bearer realm="a b"      | {}                      | invalid address
+            401 | WWW-Authenticate | Bearer realm="/token"   | {"token":"a\\nb"}       | no header may contain
+            200 | Link             | <mailto:a>; rel=next    | {}                      | invalid address
+            200 | Server           | hostile                 | {"tags":["../../a:b"]}  | invalid tag
+            202 | Location         | file:///marker          | {}                      | invalid address
+            """)
+    void whatARegistryNamesIsChecked(int status, String header, String value, String body, String why)
+            throws Exception {
+        HttpServer registry = server(exchange -> {
+            exchange.getResponseHeaders().set(header, value);
+            exchange.sendResponseHeaders(exchange.getRequestURI().getPath().contains("/web/") ? status : 200, 0);
+            exchange.getResponseBody().write(body.getBytes(StandardCharsets.UTF_8));
+        });
+        try (RegistryClient client = new RegistryClient("panal-test")) {
+            Reference name =
+                    Reference.parse("127.0.0.1:" + registry.getAddress().getPort() + "/web");
+            Repository repository = client.repository(name, new RegistryCredentials.Password("ann", "a"), Access.PULL);
+
+            assertThatThrownBy(
+                            status == 202
+                                    ? () -> repository.push(
+                                            Descriptor.of("", new byte[1]), _ -> InputStream.nullInputStream(), _ -> {})
+                                    : repository::tags)
+                    .isInstanceOf(RegistryException.class)
+                    .hasMessageContaining(why);
+        } finally {
+            registry.stop(0);
         }
     }
 

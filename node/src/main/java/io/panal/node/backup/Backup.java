@@ -3,6 +3,7 @@ package io.panal.node.backup;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 
 /// One snapshot in a repository.
@@ -14,6 +15,9 @@ public record Backup(String id, Instant time, String host, List<String> tags) {
     static final String BYTES = "bytes=";
 
     public Backup {
+        Objects.requireNonNull(id, "a snapshot needs an id");
+        Objects.requireNonNull(time, "a snapshot needs a time");
+        Objects.requireNonNull(host, "a snapshot needs a host");
         tags = List.copyOf(tags);
     }
 

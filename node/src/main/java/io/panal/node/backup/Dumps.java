@@ -10,6 +10,7 @@ import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.Health;
 import io.panal.containers.plan.MountPlan;
+import io.panal.core.text.Printable;
 import io.panal.kernel.disk.DurableFile;
 import io.panal.kernel.time.Deadline;
 import java.io.IOException;
@@ -85,7 +86,8 @@ final class Dumps {
             if (status == 0) {
                 return;
             }
-            String said = errors.toString().replaceAll("[\\p{Cntrl}\\s]+", " ").strip();
+            String said =
+                    Printable.line(errors.toString()).replaceAll(" +", " ").strip();
             failure =
                     "the %s command ended with status %d in %s%s: remove the cause, or correct the label io.panal.backup.%1$s"
                             .formatted(

@@ -2,6 +2,7 @@ package io.panal.node.backup;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.panal.core.text.Printable;
 import io.panal.kernel.system.Priority;
 import io.panal.kernel.system.SingleUseThread;
 import java.io.BufferedReader;
@@ -111,7 +112,7 @@ final class ResticProcess implements AutoCloseable {
         if (errors.size() == KEPT_LINES) {
             errors.removeFirst();
         }
-        errors.add(line.substring(0, Math.min(line.length(), LONGEST_LINE)).replaceAll("\\p{Cntrl}", " "));
+        errors.add(Printable.line(line.substring(0, Math.min(line.length(), LONGEST_LINE))));
     }
 
     /// Writes restic's input on another thread. If that fails, restic never sees the input's end, which it

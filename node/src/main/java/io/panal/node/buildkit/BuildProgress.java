@@ -10,6 +10,7 @@ import io.panal.buildkit.control.VertexWarning;
 import io.panal.buildkit.ops.Position;
 import io.panal.buildkit.ops.Range;
 import io.panal.buildkit.ops.SourceInfo;
+import io.panal.core.text.Printable;
 import io.panal.images.reference.Digest;
 import java.io.IOException;
 import java.time.Instant;
@@ -162,7 +163,10 @@ final class BuildProgress {
 
         void fails(String message) {
             ended = true;
-            show(vertex.toBuilder().setError(message).setCompleted(now()).build());
+            show(vertex.toBuilder()
+                    .setError(Printable.lines(message))
+                    .setCompleted(now())
+                    .build());
         }
 
         /// Marks the task as cancelled if it has not ended.

@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.protobuf.StatusProto;
+import io.panal.core.text.Printable;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.lang.System.Logger;
@@ -37,7 +38,7 @@ final class Failures {
         range.putObject("end").put("line", lines.last());
         return StatusProto.toStatusRuntimeException(com.google.rpc.Status.newBuilder()
                 .setCode(Status.Code.UNKNOWN.value())
-                .setMessage(message)
+                .setMessage(Printable.lines(message))
                 .addDetails(Any.newBuilder()
                         .setTypeUrl(SOURCE)
                         .setValue(ByteString.copyFrom(JsonMapper.shared().writeValueAsBytes(source))))
@@ -52,7 +53,7 @@ final class Failures {
             case InterruptedIOException _ -> cancelled();
             case IOException told ->
                 Status.UNKNOWN
-                        .withDescription(String.valueOf(told.getMessage()))
+                        .withDescription(Printable.lines(String.valueOf(told.getMessage())))
                         .asRuntimeException();
             default -> {
                 LOG.log(Level.ERROR, "BuildKit request failed", failure);

@@ -5,6 +5,7 @@ import io.panal.buildkit.control.Exporter;
 import io.panal.containers.build.BuildException;
 import io.panal.containers.store.StoredImage;
 import io.panal.core.api.Query;
+import io.panal.core.text.Printable;
 import io.panal.http.Call;
 import io.panal.http.Exchange;
 import io.panal.http.HttpRefusal;
@@ -213,8 +214,8 @@ final class OlderClients {
 
         void fail(String message) throws IOException {
             ObjectNode node = JsonMapper.shared().createObjectNode();
-            node.putObject("errorDetail").put("message", message);
-            send(node.put("error", message));
+            node.putObject("errorDetail").put("message", Printable.lines(message));
+            send(node.put("error", Printable.lines(message)));
         }
 
         private synchronized void send(ObjectNode node) throws IOException {

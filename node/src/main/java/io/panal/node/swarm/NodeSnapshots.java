@@ -5,6 +5,7 @@ import io.panal.core.codec.Codec;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Secret;
+import io.panal.core.text.Printable;
 import io.panal.node.backup.Backup;
 import io.panal.node.backup.Repository;
 import io.panal.node.backup.Restic;
@@ -23,7 +24,12 @@ final class NodeSnapshots {
     private record Question(String secret, String repository, String volume) {}
 
     /// @param error empty if the repository was read
-    private record Answer(List<Backup> backups, String error) {}
+    record Answer(List<Backup> backups, String error) {
+        Answer {
+            backups = List.copyOf(backups);
+            error = Printable.line(error);
+        }
+    }
 
     private NodeSnapshots() {}
 
@@ -31,11 +37,9 @@ final class NodeSnapshots {
             throws IOException, InterruptedException {
         var question = new Question(secret.spec().name(), secret.spec().data(), volume);
         try (ByteStream stream = swarm.open(node, KIND, Codec.BINARY.write(question))) {
-            byte[] content =
-                    stream.receive().orElseThrow(() -> new IOException("the volume's node gave no answer: try again"));
-            Answer answer = Codec.BINARY.readLimited(content, Answer.class);
+            Answer answer = NodeAnswers.receive(stream, Answer.class);
             if (!answer.error().isEmpty()) {
-                throw new IOException(answer.error().replaceAll("\\p{Cc}+", " "));
+                throw new IOException(answer.error());
             }
             return answer.backups();
         }

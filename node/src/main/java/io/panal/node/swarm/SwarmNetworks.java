@@ -3,10 +3,12 @@ package io.panal.node.swarm;
 import io.panal.consensus.link.ByteStream;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Node;
+import io.panal.core.text.Printable;
 import io.panal.network.dataplane.Dataplane;
 import io.panal.node.host.NetworkHealth;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 
 /// Examines and repairs other nodes' networks: one question and one answer over a link.
 public final class SwarmNetworks implements NodeNetworks {
@@ -21,7 +23,12 @@ public final class SwarmNetworks implements NodeNetworks {
 
     /// @param error why the networks could not be compared; empty if they were. A broken stream could not carry
     ///   a reason
-    private record Answer(NetworkHealth health, String error) {}
+    record Answer(NetworkHealth health, String error) {
+        Answer {
+            Objects.requireNonNull(health, "an answer needs a result");
+            error = Printable.line(error);
+        }
+    }
 
     public SwarmNetworks(SwarmNode swarm) {
         this.swarm = swarm;
@@ -34,9 +41,7 @@ public final class SwarmNetworks implements NodeNetworks {
             throw new IOException("it is down" + (why.isEmpty() ? "" : ": " + why));
         }
         try (ByteStream stream = swarm.open(node.id(), KIND, Codec.BINARY.write(new Question(mending)))) {
-            byte[] content =
-                    stream.receive().orElseThrow(() -> new IOException("it has ended the stream without an answer"));
-            Answer answer = Codec.BINARY.readLimited(content, Answer.class);
+            Answer answer = NodeAnswers.receive(stream, Answer.class);
             if (!answer.error().isEmpty()) {
                 throw new IOException(answer.error());
             }

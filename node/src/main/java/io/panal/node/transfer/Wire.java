@@ -2,6 +2,7 @@ package io.panal.node.transfer;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.panal.core.text.Printable;
 import io.panal.kernel.system.SingleUseThread;
 import java.io.BufferedOutputStream;
 import java.io.Closeable;
@@ -244,7 +245,7 @@ final class Wire {
 
     /// A stranger's bytes as one line of a message.
     static String printable(byte[] bytes) {
-        return new String(bytes, UTF_8).strip().replaceAll("\\p{Cntrl}+", " ");
+        return Printable.line(new String(bytes, UTF_8).strip());
     }
 
     private final class Outgoing extends OutputStream {

@@ -74,6 +74,19 @@ class HostileImageTest extends OnOneEngine {
         assertThat(copied("create", image)).containsExactly("link", "replaced", "replaced/new");
     }
 
+    @Test
+    void errorsThatQuoteAStrangerSendNoCommandsToTheTerminal() throws Exception {
+        Path context = Files.createTempDirectory(host.directory, "context");
+        Files.writeString(context.resolve("Dockerfile"), "FROM busybox\nCOPY --from=busybox /a\033c /\n");
+
+        assertThat(host.docker
+                        .run("run", "--network", "none", "--user", "a\033c", "busybox", "true")
+                        .toString())
+                .contains("a?c");
+        assertThat(host.docker.run("build", "-q", context.toString()).toString())
+                .contains("a?c");
+    }
+
     private static String running(String image, String... options) throws Exception {
         List<String> words = new ArrayList<>(List.of("run", "-d", "--network", "none"));
         words.addAll(List.of(options));

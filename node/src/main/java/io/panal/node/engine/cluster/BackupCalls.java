@@ -7,6 +7,7 @@ import io.panal.core.model.Node;
 import io.panal.core.model.Secret;
 import io.panal.core.model.Volume;
 import io.panal.core.store.View;
+import io.panal.core.text.Printable;
 import io.panal.core.volume.VolumeClaims;
 import io.panal.core.volume.VolumeSettings;
 import io.panal.http.Call;
@@ -135,17 +136,12 @@ public final class BackupCalls implements AutoCloseable {
 
     private static ObjectNode shown(Backup backup) {
         ObjectNode node = JsonBodies.object()
-                .put("ID", printable(backup.id()))
+                .put("ID", Printable.line(backup.id()))
                 .put("Time", Codec.text(backup.time()))
-                .put("Hostname", printable(backup.host()))
-                .put("Method", printable(backup.method()));
+                .put("Hostname", Printable.line(backup.host()))
+                .put("Method", Printable.line(backup.method()));
         backup.sizeBytes().ifPresent(size -> node.put("SizeBytes", size));
         return node;
-    }
-
-    /// Other nodes have written these texts, and users see them in their terminals.
-    private static String printable(String text) {
-        return text.replaceAll("\\p{Cc}+", " ");
     }
 
     @Override

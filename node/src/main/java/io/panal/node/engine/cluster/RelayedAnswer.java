@@ -1,6 +1,7 @@
 package io.panal.node.engine.cluster;
 
 import io.panal.core.codec.Codec;
+import io.panal.core.text.Printable;
 import io.panal.http.Exchange;
 import io.panal.http.HttpRefusal;
 import io.panal.http.ParsedResponse;
@@ -34,7 +35,7 @@ record RelayedAnswer(ParsedResponse response, String action) {
         if (REFUSALS.contains(status)) {
             byte[] body = body();
             String why = body.length == 0 ? "" : parsed(body).path("message").asString("");
-            throw new HttpRefusal(status, "%.4096s".formatted(why).replaceAll("[\\p{Cc}&&[^\n\t]]", "?"));
+            throw new HttpRefusal(status, Printable.lines("%.4096s".formatted(why)));
         }
         Set<String> types = switch (action) {
             case "logs", "attach" -> Set.of(LogFrames.RAW, LogFrames.MULTIPLEXED);

@@ -1,6 +1,7 @@
 package io.panal.node.engine.formats;
 
 import io.panal.containers.plan.ContainersException;
+import io.panal.core.text.Printable;
 import io.panal.http.ClientGoneException;
 import io.panal.http.Exchange;
 import io.panal.http.HttpRefusal;
@@ -81,8 +82,9 @@ public final class ProgressLines {
         if (code != 0) {
             detail.put("code", code);
         }
-        detail.put("message", refusal.message());
-        node.put("error", refusal.message());
+        String message = Printable.lines(refusal.message());
+        detail.put("message", message);
+        node.put("error", message);
         send(node.toString());
         close();
     }

@@ -1,6 +1,7 @@
 package io.panal.node.engine.images;
 
 import io.panal.containers.store.StoredImage;
+import io.panal.core.text.Printable;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.images.manifest.Platform;
@@ -50,6 +51,6 @@ public final class Platforms {
                 ? Optional.empty()
                 : Optional.of(
                         "The requested image's platform (%s) does not match the detected host platform (%s) and no specific platform was requested"
-                                .formatted(own, Platform.here()));
+                                .formatted(Printable.line(own.toString()), Platform.here()));
     }
 }

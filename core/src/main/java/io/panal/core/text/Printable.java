@@ -1,0 +1,21 @@
+package io.panal.core.text;
+
+import java.util.regex.Pattern;
+
+/// Removes control characters from texts that quote a stranger, because terminals obey them.
+public final class Printable {
+    private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}&&[^\\n\\t]]");
+    private static final Pattern CONTROLS_AND_BREAKS = Pattern.compile("\\p{Cc}+");
+
+    private Printable() {}
+
+    /// Keeps line feeds and tabs, and shows the other control characters as `?`.
+    public static String lines(String text) {
+        return CONTROL.matcher(text.replace("\r\n", "\n")).replaceAll("?");
+    }
+
+    /// Replaces each run of control characters with a space.
+    public static String line(String text) {
+        return CONTROLS_AND_BREAKS.matcher(text).replaceAll(" ");
+    }
+}

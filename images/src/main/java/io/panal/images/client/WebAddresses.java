@@ -1,0 +1,31 @@
+package io.panal.images.client;
+
+import java.net.URI;
+import java.net.URISyntaxException;
+
+/// Reads the addresses that a registry names: of redirects, uploads, next pages and token servers.
+final class WebAddresses {
+    private static final int LAST_PORT = 65_535;
+
+    private WebAddresses() {}
+
+    /// @param text may be relative to `base`
+    /// @throws RegistryException unless it is an address of HTTP or HTTPS with a host
+    static URI resolve(URI base, String text) throws RegistryException {
+        try {
+            URI address = base.resolve(new URI(text));
+            if (address.getHost() != null
+                    && address.getScheme().matches("(?i)https?")
+                    && address.getPort() <= LAST_PORT) {
+                return address;
+            }
+        } catch (URISyntaxException _) {
+            throw invalid(text);
+        }
+        throw invalid(text);
+    }
+
+    private static RegistryException invalid(String text) {
+        return RegistryException.refused("the registry names an invalid address: %.200s".formatted(text));
+    }
+}

@@ -1,0 +1,22 @@
+package io.panal.node.swarm;
+
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.panal.core.codec.Codec;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import tools.jackson.databind.JsonNode;
+
+class NodeAnswersTest {
+    @ParameterizedTest
+    @ValueSource(strings = {"7", "{\"Backups\":7}", "{\"Backups\":[null]}", "{\"Backups\":[{}]}"})
+    void aMalformedListOfSnapshotsIsTheNodesFailure(String json) {
+        byte[] content = Codec.BINARY.write(Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), JsonNode.class));
+
+        assertThatThrownBy(() -> NodeAnswers.read(content, NodeSnapshots.Answer.class))
+                .isInstanceOf(IOException.class)
+                .hasMessageContaining("malformed");
+    }
+}
