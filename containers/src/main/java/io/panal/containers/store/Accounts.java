@@ -137,6 +137,10 @@ public record Accounts(String passwd, String group) {
     /// Empty unless the path leads to a regular file.
     private static String text(Path root, String path) throws IOException {
         try (FileHandle file = FileHandle.inside(root, path)) {
+            if (file.facts().isPipe()) {
+                // runc reads the file too, and would wait for a writer.
+                throw invalid("cannot look up users: %s is a named pipe".formatted(path));
+            }
             if (!file.facts().isRegular()) {
                 return "";
             }

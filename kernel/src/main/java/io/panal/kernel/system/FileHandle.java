@@ -71,6 +71,10 @@ public final class FileHandle implements Closeable {
             return (mode & 0170000) == 0040000;
         }
 
+        public boolean isPipe() {
+            return (mode & 0170000) == 0010000;
+        }
+
         public boolean isRegular() {
             return (mode & 0170000) == 0100000;
         }

@@ -129,12 +129,7 @@ class HostileImageTest extends OnOneEngine {
     }
 
     @ParameterizedTest(name = "{0}")
-    @CsvSource({
-        "mkfifo /etc/passwd",
-        "mknod /etc/passwd c 1 5",
-        "ln -s /proc/kmsg /etc/passwd",
-        "ln -s passwd /etc/passwd"
-    })
+    @CsvSource({"mknod /etc/passwd c 1 5", "ln -s /proc/kmsg /etc/passwd", "ln -s passwd /etc/passwd"})
     void onlyARegularFileOfTheContainerNamesUsers(String replace) throws Exception {
         String container = running("busybox");
         must("exec", container, "sh", "-c", "rm -f /etc/passwd && " + replace);
@@ -143,6 +138,13 @@ class HostileImageTest extends OnOneEngine {
                         .run("exec", "--user", "marker", container, "true")
                         .toString())
                 .contains("unable to find user marker");
+    }
+
+    @Test
+    void aPipeInPlaceOfTheGroupsIsRefusedAtOnce() throws Exception {
+        String image = image("RUN mkdir -p /etc && rm -f /etc/group && mkfifo /etc/group");
+
+        assertThat(host.docker.run("create", image, "true").toString()).contains("/etc/group is a named pipe");
     }
 
     @Test
