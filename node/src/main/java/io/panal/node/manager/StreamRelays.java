@@ -26,6 +26,10 @@ public final class StreamRelays {
     private static final System.Logger LOG = System.getLogger(StreamRelays.class.getName());
     private static final Duration PATIENCE = Duration.ofSeconds(10);
 
+    /// The asking manager takes what the leader sends without a budget. A node's longest message, a list of
+    /// snapshots, has a third of this.
+    static final int MESSAGE_BYTES_MAX = 1 << 20;
+
     private final Map<String, Waiting> waiting = new ConcurrentHashMap<>();
 
     /// A request to the leader for a relayed stream.
@@ -95,7 +99,7 @@ public final class StreamRelays {
             throws IOException, InterruptedException {
         try (ByteStream source = from.open(kind, request)) {
             Thread back = Thread.ofVirtual().name("relay-back").start(() -> relayBack(sink, source));
-            pass(source, sink);
+            pass(source, sink, MESSAGE_BYTES_MAX);
             back.join();
         } catch (IOException broken) {
             sink.abort(String.valueOf(broken.getMessage()));
@@ -103,8 +107,11 @@ public final class StreamRelays {
         }
     }
 
-    private static void pass(ByteStream from, ByteStream to) throws IOException, InterruptedException {
+    static void pass(ByteStream from, ByteStream to, int mostBytes) throws IOException, InterruptedException {
         for (Optional<byte[]> message = from.receive(); message.isPresent(); message = from.receive()) {
+            if (message.get().length > mostBytes) {
+                throw new IOException("the node sent a message of more than %d KiB".formatted(mostBytes >> 10));
+            }
             to.send(message.get());
         }
         to.end();
@@ -112,7 +119,7 @@ public final class StreamRelays {
 
     private static void relayBack(ByteStream sink, ByteStream source) {
         try {
-            pass(sink, source);
+            pass(sink, source, Integer.MAX_VALUE);
         } catch (IOException broken) {
             source.abort(String.valueOf(broken.getMessage()));
         } catch (InterruptedException _) {
