@@ -61,7 +61,11 @@ public sealed interface Upward {
     }
 
     /// A message about images that nodes fetch from each other.
-    record OfImages(NodeWord word) implements Upward {}
+    record OfImages(NodeWord word) implements Upward {
+        public OfImages {
+            Objects.requireNonNull(word, "a message about images needs content");
+        }
+    }
 
     /// Follows the first orders of a session, and each change.
     record OfVolumes(VolumeReports reports) implements Upward {

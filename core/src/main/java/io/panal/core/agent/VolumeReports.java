@@ -2,6 +2,7 @@ package io.panal.core.agent;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.panal.core.model.Id;
+import io.panal.core.model.ReportedText;
 import io.panal.core.model.Volume;
 import java.util.Collections;
 import java.util.List;
@@ -97,9 +98,7 @@ public record VolumeReports(List<Report> reports, Map<String, Volume.Content> un
         }
     }
 
-    /// Users see these texts in their terminals.
     private static String cut(String text) {
-        return (text.length() <= TEXT_CHARACTERS_MAX ? text : text.substring(0, TEXT_CHARACTERS_MAX) + "...")
-                .replaceAll("\\p{Cc}+", " ");
+        return ReportedText.line(text, TEXT_CHARACTERS_MAX);
     }
 }

@@ -26,6 +26,9 @@ public record Node(
         Optional<String> managerAddress,
         List<Task.Attachment> attachments)
         implements Stored<Node> {
+    /// Managers copy a node's names into events, volumes and the host names of its tasks. Linux allows 64
+    /// characters.
+    private static final int NAME_CHARACTERS_MAX = 255;
 
     public Node {
         attachments = List.copyOf(attachments);
@@ -132,6 +135,13 @@ public record Node(
             TlsInfo tlsInfo,
             List<String> hostSubnets) {
         public Description {
+            hostname = ReportedText.line(hostname, NAME_CHARACTERS_MAX);
+            // A request to join may lack it.
+            if (platform != null) {
+                platform = new TaskSpec.Platform(
+                        ReportedText.line(platform.architecture(), NAME_CHARACTERS_MAX),
+                        ReportedText.line(platform.os(), NAME_CHARACTERS_MAX));
+            }
             hostSubnets = List.copyOf(hostSubnets);
         }
 
@@ -140,7 +150,8 @@ public record Node(
             return new Description(hostname, platform, resources, engine, next, hostSubnets);
         }
 
-        /// Requests to join must be small, and a host can have thousands of routes. The node reports them when it
+        /// Requests to join must be small, and a host can have thousands of routes. The node reports them
+        /// when it
         /// connects.
         public Description withoutSubnets() {
             return new Description(hostname, platform, resources, engine, tlsInfo, List.of());
@@ -150,6 +161,7 @@ public record Node(
     @JsonInclude(Include.NON_EMPTY)
     public record Engine(String engineVersion, Map<String, String> labels, List<Plugin> plugins) {
         public Engine {
+            engineVersion = ReportedText.line(engineVersion, NAME_CHARACTERS_MAX);
             labels = Labels.sorted(labels);
             plugins = List.copyOf(plugins);
         }

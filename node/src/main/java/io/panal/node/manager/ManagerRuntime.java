@@ -80,6 +80,7 @@ public final class ManagerRuntime implements AutoCloseable {
     private static final int DROPS_MAX = 200;
 
     private static final int ID_CHARACTERS_MAX = 64;
+    private static final int ADDRESS_CHARACTERS_MAX = 64;
 
     private static final String NOT_LEADER = "this manager is no longer the leader";
 
@@ -338,7 +339,10 @@ public final class ManagerRuntime implements AutoCloseable {
     /// Checks that a node's address is an IP address, because all nodes receive it.
     static boolean isAddress(String text) {
         try {
-            return text.isEmpty() || !InetAddress.ofLiteral(text).isAnyLocalAddress();
+            // The zone of an IPv6 address may have any number of digits.
+            return text.isEmpty()
+                    || (text.length() <= ADDRESS_CHARACTERS_MAX
+                            && !InetAddress.ofLiteral(text).isAnyLocalAddress());
         } catch (IllegalArgumentException none) {
             return false;
         }
@@ -360,13 +364,14 @@ public final class ManagerRuntime implements AutoCloseable {
         if (!pass(from, new ManagerEvent.SessionOpened(node, session, hello.description(), address), bytes)) {
             return;
         }
-        boolean isEnlisted = state.view()
+        // No limit applies to this request, so a worker must not cause it.
+        boolean isManagerAtNewAddress = state.view()
                 .nodes()
                 .find(node)
-                .flatMap(Node::managerAddress)
-                .filter(hello.managerAddress()::equals)
+                .filter(known ->
+                        known.isManager() && !known.managerAddress().equals(Optional.of(hello.managerAddress())))
                 .isPresent();
-        if (!hello.managerAddress().isEmpty() && !isEnlisted) {
+        if (!hello.managerAddress().isEmpty() && isManagerAtNewAddress) {
             askWithoutReply(new Command.EnlistMember(node, hello.managerAddress()));
         }
     }

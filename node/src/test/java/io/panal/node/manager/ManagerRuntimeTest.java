@@ -10,6 +10,9 @@ import io.panal.consensus.log.Submission;
 import io.panal.core.agent.Report;
 import io.panal.core.agent.Upward;
 import io.panal.core.codec.Codec;
+import io.panal.core.manager.control.Answer;
+import io.panal.core.manager.control.Command;
+import io.panal.core.manager.turn.Limits;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.TaskState;
@@ -19,6 +22,7 @@ import io.panal.core.store.Change;
 import io.panal.node.swarm.NodeDescription;
 import io.panal.node.swarm.NodeOptions;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -179,6 +183,49 @@ class ManagerRuntimeTest {
         for (Thread sender : senders) {
             sender.join();
         }
+    }
+
+    @Test
+    void aMessageAboutImagesWithoutContentIsNotRead() {
+        runtime.received(session, Codec.BINARY.write(Map.of("OfImages", Map.of())));
+
+        assertThat(session.closed).singleElement().asString().contains("cannot be read");
+    }
+
+    /// The leader copies them for each event and each task.
+    @Test
+    void aNodesNamesAndItsAddressAreShortAndPlain() {
+        String name = "\u001b" + "a".repeat(10_000);
+        Map<String, Object> said = Map.of(
+                "Hostname", name,
+                "Platform", Map.of("Architecture", name, "OS", name),
+                "Engine", Map.of("EngineVersion", name));
+
+        Node.Description read = Codec.BINARY.readLimited(Codec.BINARY.write(said), Node.Description.class);
+
+        assertThat(List.of(
+                        read.hostname(),
+                        read.platform().architecture(),
+                        read.platform().os(),
+                        read.engine().engineVersion()))
+                .containsOnly(" " + "a".repeat(254) + "...");
+        assertThat(ManagerRuntime.isAddress("fe80::1%1")).isTrue();
+        assertThat(ManagerRuntime.isAddress("fe80::1%" + "0".repeat(10_000))).isFalse();
+    }
+
+    /// The leader's first batch is never committed, so its queue would keep each request.
+    @Test
+    void aWorkersGreetingsWithAManagersAddressDoNotFillTheLeadersQueue() throws Exception {
+        byte[] hello = Codec.BINARY.write(new Upward.Hello(
+                NodeDescription.describe("0", NodeOptions.NONE, TlsFacts.NONE), "", "192.168.0.2:2377"));
+        for (int i = 0; i <= Limits.DEFAULT.waitingRequests(); i++) {
+            var next = new Told();
+            runtime.received(next, hello);
+            runtime.sessionClosed(next);
+        }
+
+        assertThat(runtime.ask(new Command.PartNode(LOUD), Duration.ofSeconds(1)))
+                .isEqualTo(new Answer.Unavailable("context deadline exceeded"));
     }
 
     @Test
