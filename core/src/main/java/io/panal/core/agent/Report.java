@@ -14,7 +14,11 @@ import java.util.regex.Pattern;
 /// The node may be faulty or malicious. Incomplete reports are rejected, and long texts are shortened, so that an
 /// entry of the log always has room for a report.
 public record Report(Id<Task> task, TaskStatus status) {
-    private static final int TEXT_CHARACTERS_MAX = 4096;
+    // These texts stay in the state for each task of the node, and for each task in its services' histories.
+    private static final int ERROR_CHARACTERS_MAX = 1024;
+    private static final int MESSAGE_CHARACTERS_MAX = 256;
+    private static final int ID_CHARACTERS_MAX = 64;
+
     private static final int PORTS_BYTES_MAX = 1 << 20;
     private static final int PORT_BYTES = 64;
 
@@ -28,10 +32,10 @@ public record Report(Id<Task> task, TaskStatus status) {
         if (bytes(status.portStatus().ports()) > PORTS_BYTES_MAX) {
             throw new IllegalArgumentException("a report has more ports than the log can store");
         }
-        status = status.told(cut(status.message()), cut(status.err()));
+        status = status.told(cut(status.message(), MESSAGE_CHARACTERS_MAX), cut(status.err(), ERROR_CHARACTERS_MAX));
         status = status.containerStatus()
-                .map(container ->
-                        new ContainerStatus(cut(container.containerId()), container.pid(), container.exitCode()))
+                .map(container -> new ContainerStatus(
+                        cut(container.containerId(), ID_CHARACTERS_MAX), container.pid(), container.exitCode()))
                 .map(status::inContainer)
                 .orElse(status);
     }
@@ -54,8 +58,8 @@ public record Report(Id<Task> task, TaskStatus status) {
                 .sum();
     }
 
-    private static String cut(String text) {
-        String kept = text.length() <= TEXT_CHARACTERS_MAX ? text : text.substring(0, TEXT_CHARACTERS_MAX) + "...";
+    private static String cut(String text, int charactersMax) {
+        String kept = text.length() <= charactersMax ? text : text.substring(0, charactersMax) + "...";
         return CONTROL.matcher(kept).replaceAll("?");
     }
 }

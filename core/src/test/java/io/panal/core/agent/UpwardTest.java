@@ -43,8 +43,8 @@ class UpwardTest {
 
         Report report = new Report(new Id<>("t"), status);
 
-        assertThat(report.status().message()).hasSize(4099).startsWith("mm");
-        assertThat(report.status().err()).hasSize(4099).endsWith("...");
+        assertThat(report.status().message()).hasSize(259).startsWith("mm");
+        assertThat(report.status().err()).hasSize(1027).endsWith("...");
     }
 
     @Test
