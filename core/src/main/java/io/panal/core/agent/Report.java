@@ -5,9 +5,9 @@ import io.panal.core.model.PortConfig;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskStatus;
 import io.panal.core.model.TaskStatus.ContainerStatus;
+import io.panal.core.text.Printable;
 import java.util.List;
 import java.util.Objects;
-import java.util.regex.Pattern;
 
 /// A node's report about one of its tasks.
 ///
@@ -22,9 +22,6 @@ public record Report(Id<Task> task, TaskStatus status) {
     private static final int PORTS_BYTES_MAX = 1 << 20;
     private static final int PORT_BYTES = 64;
 
-    /// Users see these texts in their terminals, which obey such characters.
-    private static final Pattern CONTROL = Pattern.compile("[\\p{Cc}&&[^\\n\\t]]");
-
     public Report {
         Objects.requireNonNull(task, "a report needs a task");
         Objects.requireNonNull(status.timestamp(), "a report needs a time");
@@ -32,10 +29,14 @@ public record Report(Id<Task> task, TaskStatus status) {
         if (bytes(status.portStatus().ports()) > PORTS_BYTES_MAX) {
             throw new IllegalArgumentException("a report has more ports than the log can store");
         }
-        status = status.told(cut(status.message(), MESSAGE_CHARACTERS_MAX), cut(status.err(), ERROR_CHARACTERS_MAX));
+        status = status.told(
+                Printable.lines(status.message(), MESSAGE_CHARACTERS_MAX),
+                Printable.lines(status.err(), ERROR_CHARACTERS_MAX));
         status = status.containerStatus()
                 .map(container -> new ContainerStatus(
-                        cut(container.containerId(), ID_CHARACTERS_MAX), container.pid(), container.exitCode()))
+                        Printable.lines(container.containerId(), ID_CHARACTERS_MAX),
+                        container.pid(),
+                        container.exitCode()))
                 .map(status::inContainer)
                 .orElse(status);
     }
@@ -56,10 +57,5 @@ public record Report(Id<Task> task, TaskStatus status) {
         return ports.stream()
                 .mapToLong(port -> PORT_BYTES + 3L * port.name().length())
                 .sum();
-    }
-
-    private static String cut(String text, int charactersMax) {
-        String kept = text.length() <= charactersMax ? text : text.substring(0, charactersMax) + "...";
-        return CONTROL.matcher(kept).replaceAll("?");
     }
 }

@@ -2,8 +2,8 @@ package io.panal.core.agent;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.panal.core.model.Id;
-import io.panal.core.model.ReportedText;
 import io.panal.core.model.Volume;
+import io.panal.core.text.Printable;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -99,6 +99,6 @@ public record VolumeReports(List<Report> reports, Map<String, Volume.Content> un
     }
 
     private static String cut(String text) {
-        return ReportedText.line(text, TEXT_CHARACTERS_MAX);
+        return Printable.line(text, TEXT_CHARACTERS_MAX);
     }
 }

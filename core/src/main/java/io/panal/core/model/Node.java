@@ -4,10 +4,12 @@ import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonInclude.Include;
 import com.fasterxml.jackson.annotation.JsonValue;
+import io.panal.core.text.Printable;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /// A host in the swarm.
 ///
@@ -135,12 +137,12 @@ public record Node(
             TlsInfo tlsInfo,
             List<String> hostSubnets) {
         public Description {
-            hostname = ReportedText.line(hostname, NAME_CHARACTERS_MAX);
+            hostname = Printable.line(hostname, NAME_CHARACTERS_MAX);
             // A request to join may lack it.
             if (platform != null) {
                 platform = new TaskSpec.Platform(
-                        ReportedText.line(platform.architecture(), NAME_CHARACTERS_MAX),
-                        ReportedText.line(platform.os(), NAME_CHARACTERS_MAX));
+                        Printable.line(platform.architecture(), NAME_CHARACTERS_MAX),
+                        Printable.line(platform.os(), NAME_CHARACTERS_MAX));
             }
             hostSubnets = List.copyOf(hostSubnets);
         }
@@ -161,13 +163,20 @@ public record Node(
     @JsonInclude(Include.NON_EMPTY)
     public record Engine(String engineVersion, Map<String, String> labels, List<Plugin> plugins) {
         public Engine {
-            engineVersion = ReportedText.line(engineVersion, NAME_CHARACTERS_MAX);
-            labels = Labels.sorted(labels);
+            engineVersion = Printable.line(engineVersion, NAME_CHARACTERS_MAX);
+            Map<String, String> printable = new TreeMap<>();
+            labels.forEach((name, value) -> printable.put(Printable.line(name), Printable.line(value)));
+            labels = Labels.sorted(printable);
             plugins = List.copyOf(plugins);
         }
     }
 
-    public record Plugin(String type, String name) {}
+    public record Plugin(String type, String name) {
+        public Plugin {
+            type = Printable.line(type, NAME_CHARACTERS_MAX);
+            name = Printable.line(name, NAME_CHARACTERS_MAX);
+        }
+    }
 
     /// @param trustRoot the CA certificate, PEM
     /// @param certIssuerSubject DER, base 64

@@ -18,4 +18,18 @@ public final class Printable {
     public static String line(String text) {
         return CONTROLS_AND_BREAKS.matcher(text).replaceAll(" ");
     }
+
+    /// Like [#lines(String)]; a longer text is cut and ends in three dots.
+    public static String lines(String text, int charactersMax) {
+        return lines(cut(text, charactersMax));
+    }
+
+    /// Like [#line(String)]; a longer text is cut and ends in three dots.
+    public static String line(String text, int charactersMax) {
+        return line(cut(text, charactersMax));
+    }
+
+    private static String cut(String text, int charactersMax) {
+        return text.length() <= charactersMax ? text : text.substring(0, charactersMax) + "...";
+    }
 }

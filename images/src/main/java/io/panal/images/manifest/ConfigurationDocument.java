@@ -3,6 +3,7 @@ package io.panal.images.manifest;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
@@ -62,13 +63,20 @@ public final class ConfigurationDocument {
             "rootfs",
             List.of("diff_ids", "type"));
 
+    /// The kernel's overlay file system stacks no more (`OVL_MAX_STACK`), so such an image could never run.
+    private static final int LAYERS_MAX = 500;
+
     private ConfigurationDocument() {}
 
     /// The document with the specification's field names.
     ///
-    /// @throws tools.jackson.core.JacksonException if it is not JSON, or is too large
+    /// @throws tools.jackson.core.JacksonException if it is not JSON, is too large, or names more than 500 layers
     public static JsonNode read(byte[] json) {
-        return spelled(TOP, LimitedJson.read("the image's configuration", json, LARGEST_BYTES));
+        JsonNode document = spelled(TOP, LimitedJson.read("the image's configuration", json, LARGEST_BYTES));
+        if (document.path("rootfs").path("diff_ids").size() > LAYERS_MAX) {
+            throw new StreamConstraintsException("the image has more than %d layers".formatted(LAYERS_MAX));
+        }
+        return document;
     }
 
     private static JsonNode spelled(String place, JsonNode node) {
