@@ -38,7 +38,7 @@ public final class Builder {
             Accounts.none().getClass(),
             BuildException.class);
 
-    private static final int LARGEST_TEXT_BYTES = 1 << 20;
+    static final int LARGEST_TEXT_BYTES = 1 << 20;
 
     private final Build build;
     private final Build.Surroundings here;

@@ -88,9 +88,12 @@ final class CopySources implements AutoCloseable {
         Optional<Repositories.Address> repository = Repositories.address(address);
         if (repository.isPresent()) {
             Path archive = file();
-            Optional<Path> agent = repository.get().isSsh() ? entrusted.agent("default") : Optional.empty();
             Repositories.fetch(
-                    repository.get(), instruction.isSet("keep-git-dir"), instruction.flag("checksum"), agent, archive);
+                    repository.get(),
+                    instruction.isSet("keep-git-dir"),
+                    instruction.flag("checksum"),
+                    entrusted,
+                    archive);
             sources.add(new CopiedFiles.Source(open(archive), "", "", false));
             return;
         }

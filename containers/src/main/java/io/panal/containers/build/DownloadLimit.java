@@ -6,7 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/// Limits the size and duration of one download by `ADD`, because a server could send without end.
+/// Limits the size and duration of one download of a build, because a server could send without end.
 final class DownloadLimit {
     /// The longest time without new bytes.
     static final Duration SILENCE = Duration.ofMinutes(1);
@@ -35,18 +35,19 @@ final class DownloadLimit {
     /// @param bytes number of bytes so far
     void check(long bytes) throws BuildException {
         if (bytes > mostBytes) {
-            throw new BuildException("%s is too large: ADD fetches at most %d MiB".formatted(address, mostBytes >> 20));
+            throw new BuildException(
+                    "%s is too large: a build fetches at most %d MiB".formatted(address, mostBytes >> 20));
         }
         if (deadline.isOver()) {
             throw new BuildException(
-                    "%s takes too long: ADD waits for at most %d s".formatted(address, longest.toSeconds()));
+                    "%s takes too long: a build waits for at most %d s".formatted(address, longest.toSeconds()));
         }
     }
 
     /// @param file the file or directory to write to
     void checkRoom(Path file) throws IOException {
         if (Files.getFileStore(file).getUsableSpace() < LEAST_FREE_BYTES) {
-            throw new BuildException("%s does not fit on this host's disk: ADD leaves at least %d MiB free"
+            throw new BuildException("%s does not fit on this host's disk: a build leaves at least %d MiB free"
                     .formatted(address, LEAST_FREE_BYTES >> 20));
         }
     }

@@ -18,7 +18,7 @@ import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.HexFormat;
 
-/// Downloads files for `ADD`.
+/// Downloads files for `ADD`, and contexts.
 final class Downloads {
     private static final Duration LONGEST_CONNECTING = Duration.ofSeconds(30);
     private static final int NOT_FOUND = 400;
@@ -76,7 +76,8 @@ final class Downloads {
         }
     }
 
-    private static String write(InputStream body, Path file, DownloadLimit allowance) throws IOException {
+    /// @return the SHA-256 of the bytes
+    static String write(InputStream body, Path file, DownloadLimit allowance) throws IOException {
         MessageDigest hash = Hashes.sha256();
         try (var out = Files.newOutputStream(file)) {
             byte[] piece = new byte[1 << 16];

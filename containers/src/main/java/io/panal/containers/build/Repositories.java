@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -18,10 +19,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/// Downloads git repositories for `ADD`, with this host's git.
+/// Downloads git repositories for `ADD` and as contexts, with this host's git.
 final class Repositories {
     private static final Pattern ADDRESS =
             Pattern.compile("((?:git|ssh)://[^#]+|git@[^#:]+:[^#]+|https?://[^#?]+\\.git)(?:#([^:]*)(?::(.*))?)?");
+    private static final Pattern SERVER = Pattern.compile("(https?://)(?:[^/@]*@)?([^/]+)/");
     private static final int LONGEST_TEXT = 2000;
 
     private Repositories() {}
@@ -48,21 +50,20 @@ final class Repositories {
     ///
     /// @param keepsHistory whether to include `.git`
     /// @param commit the expected commit; empty to accept any
-    /// @param agent provides keys for ssh; the host's own keys are never used
-    static void fetch(Address address, boolean keepsHistory, String commit, Optional<Path> agent, Path archive)
+    /// @param lent provides the keys for ssh, or a token; the host's own keys are never used
+    static void fetch(Address address, boolean keepsHistory, String commit, Build.Entrusted lent, Path archive)
             throws IOException, InterruptedException {
         Path place = Files.createTempDirectory(archive.getParent(), "repository-");
         try {
             Path clone = Files.createDirectory(place.resolve("files"));
-            Git git = new Git(place, clone, agent, DownloadLimit.of(address.remote()));
+            Git git = new Git(place, clone, credentials(address, lent), DownloadLimit.of(address.remote()));
             String wanted = address.reference().isEmpty() ? "HEAD" : address.reference();
             if (wanted.startsWith("-")) {
                 throw new BuildException("invalid reference of git: " + wanted);
             }
             git.run("init", "--quiet", "--template=", ".");
             git.run("remote", "add", "origin", address.remote());
-            git.run("fetch", "--quiet", "--depth=1", "--", "origin", wanted);
-            git.run("checkout", "--quiet", "FETCH_HEAD");
+            git.run("checkout", "--quiet", "--detach", fetch(git, wanted), "--");
             git.run("submodule", "--quiet", "update", "--init", "--recursive", "--depth=1");
             String head = git.run("rev-parse", "HEAD").strip();
             if (!commit.isEmpty() && !head.startsWith(commit)) {
@@ -75,6 +76,53 @@ final class Repositories {
         } finally {
             FileTrees.delete(place);
         }
+    }
+
+    /// @return git's name for the commit
+    private static String fetch(Git git, String wanted) throws IOException, InterruptedException {
+        try {
+            git.run("fetch", "--quiet", "--depth=1", "--", "origin", wanted);
+            return "FETCH_HEAD";
+        } catch (BuildException _) {
+            // A plain web server cannot cut the history, and no server finds a commit by the beginning of its id.
+            boolean isCommit = wanted.matches("[0-9a-f]{7,64}");
+            git.run("fetch", "--quiet", "--", "origin", isCommit ? "+refs/heads/*:refs/remotes/origin/*" : wanted);
+            return isCommit ? wanted : "FETCH_HEAD";
+        }
+    }
+
+    /// The variables that give git the client's agent, or its token for this server alone.
+    ///
+    /// Source: Docker's manual, "Git authentication for remote contexts".
+    private static Map<String, String> credentials(Address address, Build.Entrusted lent) throws IOException {
+        if (address.isSsh()) {
+            return lent.agent("default")
+                    .map(socket -> Map.of("SSH_AUTH_SOCK", socket.toString()))
+                    .orElse(Map.of());
+        }
+        Matcher server = SERVER.matcher(address.remote());
+        for (String suffix : server.lookingAt() ? List.of("." + server.group(2), "") : List.<String>of()) {
+            Optional<String> header = text(lent, "GIT_AUTH_HEADER" + suffix);
+            if (header.isEmpty()) {
+                header = text(lent, "GIT_AUTH_TOKEN" + suffix)
+                        .map(token -> ("x-access-token:" + token).getBytes(StandardCharsets.UTF_8))
+                        .map(login -> "basic " + Base64.getEncoder().encodeToString(login));
+            }
+            if (header.isPresent()) {
+                return Map.of(
+                        "GIT_CONFIG_COUNT",
+                        "1",
+                        "GIT_CONFIG_KEY_0",
+                        "http.%s%s/.extraheader".formatted(server.group(1), server.group(2)),
+                        "GIT_CONFIG_VALUE_0",
+                        "Authorization: " + header.get());
+            }
+        }
+        return Map.of();
+    }
+
+    private static Optional<String> text(Build.Entrusted lent, String secret) throws IOException {
+        return lent.secret(secret).map(bytes -> new String(bytes, StandardCharsets.UTF_8).replaceAll("\\p{Cntrl}", ""));
     }
 
     private static void write(Path clone, String directory, Path archive) throws IOException {
@@ -94,7 +142,7 @@ final class Repositories {
     ///
     /// @param place directory for git's own files
     /// @param files the working directory
-    private record Git(Path place, Path files, Optional<Path> agent, DownloadLimit allowance) {
+    private record Git(Path place, Path files, Map<String, String> credentials, DownloadLimit allowance) {
         private static final String SSH =
                 "ssh -F /dev/null -o BatchMode=yes -o IdentityFile=/dev/null -o StrictHostKeyChecking=yes";
 
@@ -124,13 +172,13 @@ final class Repositories {
                     "GIT_ALLOW_PROTOCOL", "http:https:git:ssh",
                     "GIT_SSH_COMMAND", SSH,
                     "HOME", place.toString()));
-            agent.ifPresent(socket -> environment.put("SSH_AUTH_SOCK", socket.toString()));
+            environment.putAll(credentials);
             Process process;
             try {
                 process = builder.start();
             } catch (IOException missing) {
                 throw new BuildException(
-                        "ADD of a repository needs git, which this host lacks: install it (Debian: apt-get install git)");
+                        "a build from a repository needs git, which this host lacks: install it (Debian: apt-get install git)");
             }
             try {
                 while (!process.waitFor(1, TimeUnit.SECONDS)) {

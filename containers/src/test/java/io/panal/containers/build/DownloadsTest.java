@@ -58,7 +58,7 @@ class DownloadsTest {
         assertThatThrownBy(() ->
                         Downloads.fetch(address, "", file, new DownloadLimit(address, 3 << 20, Duration.ofMinutes(1))))
                 .isInstanceOf(BuildException.class)
-                .hasMessage(address + " is too large: ADD fetches at most 3 MiB");
+                .hasMessage(address + " is too large: a build fetches at most 3 MiB");
 
         assertThat(Files.size(file)).isLessThanOrEqualTo(3 << 20);
         gone.await();
@@ -72,7 +72,7 @@ class DownloadsTest {
                         directory.resolve("file"),
                         new DownloadLimit(address, Long.MAX_VALUE, Duration.ofMillis(50))))
                 .isInstanceOf(BuildException.class)
-                .hasMessage(address + " takes too long: ADD waits for at most 0 s");
+                .hasMessage(address + " takes too long: a build waits for at most 0 s");
         gone.await();
     }
 }

@@ -11,7 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -63,7 +62,7 @@ class RepositoriesTest {
             Files.createDirectory(directory.resolve("scratch"));
             var address = Repositories.address("git://127.0.0.1:%d/served".formatted(port));
 
-            Repositories.fetch(address.orElseThrow(), false, "", Optional.empty(), archive);
+            Repositories.fetch(address.orElseThrow(), false, "", Build.Entrusted.NOTHING, archive);
 
             try (FileSet files = FileSet.open(archive)) {
                 assertThat(files.find(".gitconfig")).isPresent();

@@ -10,8 +10,11 @@ import java.util.Optional;
 public final class BuildParameters {
     private BuildParameters() {}
 
-    /// `POST /build`, for the classic builder.
+    /// `POST /build`.
+    ///
+    /// @param version 2 for BuildKit's messages and session; otherwise the classic builder answers
     public record Order(
+            @Parameter(since = 38) String version,
             @JsonUnwrapped Source source,
             @JsonUnwrapped Result result,
             @JsonUnwrapped Commands commands) {}

@@ -21,7 +21,7 @@ final class BuildJob {
     private final Map<String, StoredImage> results = new ConcurrentHashMap<>();
     private final BlockingQueue<ReturnRequest> returned = new ArrayBlockingQueue<>(1);
 
-    /// @param session        id of the client's session
+    /// @param session        id of the client's session; empty if it has none
     /// @param hasHostNetwork whether commands may use this host's network
     BuildJob(String session, boolean hasHostNetwork) {
         this.session = session;
@@ -32,8 +32,8 @@ final class BuildJob {
         return hasHostNetwork;
     }
 
-    String session() {
-        return session;
+    BuildSession session(AwaitedObjects<BuildSession> sessions) throws InterruptedException {
+        return session.isEmpty() ? BuildSession.none() : sessions.require(session);
     }
 
     BuildProgress progress() {

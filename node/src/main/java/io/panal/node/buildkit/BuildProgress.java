@@ -77,6 +77,18 @@ final class BuildProgress {
         return task;
     }
 
+    /// Warns about an option. Clients show only the warnings of a task that they know.
+    void warn(String text) {
+        Task task = begin("[internal] check options");
+        tell(StatusResponse.newBuilder()
+                .addWarnings(VertexWarning.newBuilder()
+                        .setVertex(task.digest())
+                        .setLevel(1)
+                        .setShort(ByteString.copyFromUtf8(Printable.line(text))))
+                .build());
+        task.ends(false);
+    }
+
     /// Warns about something in the Dockerfile that is allowed but probably a mistake.
     void warn(String rule, String text, Failures.Lines lines) {
         var range = Range.newBuilder()

@@ -51,6 +51,11 @@ final class BuildSession {
         this.sharedKey = sharedKey;
     }
 
+    /// Stands for a client without a session, which has no files, credentials or secrets to give.
+    static BuildSession none() {
+        return new BuildSession(new AbsentClient(), "");
+    }
+
     /// Returns the channel with additional headers, each with any number of values.
     private Channel withHeaders(Map<String, List<String>> headers) {
         Metadata metadata = new Metadata();

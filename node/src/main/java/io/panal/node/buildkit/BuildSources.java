@@ -4,9 +4,9 @@ import io.panal.buildkit.ops.Definition;
 import io.panal.containers.build.Build;
 import io.panal.containers.build.BuildException;
 import io.panal.containers.build.Builder;
-import io.panal.containers.lifecycle.PlainArchive;
+import io.panal.containers.build.RemoteContexts;
+import io.panal.core.text.Booleans;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +29,7 @@ final class BuildSources {
     private final BuildProgress progress;
     private final Path directory;
     private final FrontendOptions options;
+    private final Build.Entrusted lent;
 
     /// Finds a session by its id.
     interface Sessions {
@@ -37,25 +38,32 @@ final class BuildSources {
 
     /// @param sessions  finds sessions; an empty id means the build's own
     /// @param directory for archives
-    BuildSources(Sessions sessions, BuildProgress progress, Path directory, FrontendOptions options) {
+    BuildSources(
+            Sessions sessions, BuildProgress progress, Path directory, FrontendOptions options, Build.Entrusted lent) {
         this.sessions = sessions;
         this.progress = progress;
         this.directory = directory;
         this.options = options;
+        this.lent = lent;
     }
 
     /// Fetches the Dockerfile and the context.
     ///
+    /// @param body    the context, if it came with the request
     /// @param context receives the context's files
-    BuildSteps.Source fetch(ContextStore.Context context, ContextStore store) throws IOException, InterruptedException {
+    BuildSteps.Source fetch(Optional<Path> body, ContextStore.Context context, ContextStore store)
+            throws IOException, InterruptedException {
         String remote = options.text("context");
-        boolean isUploaded = remote.startsWith(UPLOADED);
-        if (!remote.isEmpty() && !isUploaded) {
-            throw new BuildException(
-                    "building from a URL is not supported: fetch %s and build the directory".formatted(remote));
-        }
-        if (isUploaded) {
-            upload(remote.substring(UPLOADED.length()), context.archive());
+        boolean isLocal = body.isEmpty() && remote.isEmpty();
+        if (!isLocal) {
+            boolean _ = progress.show("[internal] load remote build context", _ -> {
+                if (body.isPresent()) {
+                    RemoteContexts.convert(body.get(), options.file(), context.archive());
+                } else {
+                    remote(remote, context.archive());
+                }
+                return true;
+            });
             if (options.text("dockerfilekey").isEmpty()) {
                 return new BuildSteps.Source(options.file(), Builder.dockerfile(context.archive(), options.file()));
             }
@@ -67,7 +75,7 @@ final class BuildSources {
         if (text.isBlank()) {
             throw new BuildException("the Dockerfile (%s) cannot be empty".formatted(options.file()));
         }
-        if (!isUploaded) {
+        if (isLocal) {
             String name = options.directory("context");
             BuildSession.Files wanted = new BuildSession.Files(name, List.of(), ignored(name, files));
             boolean _ = progress.show("[internal] load build context", task -> {
@@ -87,18 +95,18 @@ final class BuildSources {
         return sessions.find(id.substring(id.indexOf(':') + 1));
     }
 
-    private void upload(String path, Path archive) throws IOException, InterruptedException {
+    private void remote(String address, Path archive) throws IOException, InterruptedException {
+        if (!address.startsWith(UPLOADED)) {
+            boolean keepsHistory = Booleans.isTrue(options.text("build-arg:BUILDKIT_CONTEXT_KEEP_GIT_DIR"));
+            RemoteContexts.fetch(new RemoteContexts.Wanted(address, options.file(), keepsHistory), lent, archive);
+            return;
+        }
         Path sent = directory.resolve("uploaded");
-        boolean _ = progress.show("[internal] load remote build context", _ -> {
-            try (OutputStream out = Files.newOutputStream(sent)) {
-                sessions.find("").upload(path, out);
-            }
-            try (InputStream plain = PlainArchive.of(Files.newInputStream(sent));
-                    OutputStream out = Files.newOutputStream(archive)) {
-                plain.transferTo(out);
-            }
-            return Files.deleteIfExists(sent);
-        });
+        try (OutputStream out = Files.newOutputStream(sent)) {
+            sessions.find("").upload(address.substring(UPLOADED.length()), out);
+        }
+        RemoteContexts.convert(sent, options.file(), archive);
+        Files.delete(sent);
     }
 
     private SmallFiles definition() throws IOException, InterruptedException {
@@ -195,9 +203,15 @@ final class BuildSources {
                     return true;
                 });
                 contexts.put(name, new Build.Context.Files(archive));
+            } else if (RemoteContexts.isRemote(from)) {
+                Path archive = directory.resolve("named-%d.tar".formatted(contexts.size()));
+                boolean _ = progress.show("[context %s] load remote build context".formatted(name), _ -> {
+                    RemoteContexts.fetch(new RemoteContexts.Wanted(from, "context", false), lent, archive);
+                    return true;
+                });
+                contexts.put(name, new Build.Context.Files(archive));
             } else {
-                throw new BuildException(
-                        "the build context %s=%s is not supported: name a directory or an image".formatted(name, from));
+                throw RealBuildkit.needed("the build context %s=%s".formatted(name, from));
             }
         }
         return contexts;

@@ -60,9 +60,11 @@ public final class Buildkit implements Closeable {
         return transport.get();
     }
 
-    /// `POST /build` with a session, from clients before Docker 23.
-    public void build(Call call) throws IOException {
-        older.build(call);
+    /// `POST /build?version=2`.
+    ///
+    /// @param body the request's, in a file
+    public void build(Call call, Path body) throws IOException {
+        older.build(call, body);
     }
 
     /// `POST /build/cancel`.

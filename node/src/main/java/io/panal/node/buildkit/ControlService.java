@@ -96,7 +96,12 @@ final class ControlService extends ControlImplBase {
 
     private Map<String, String> solve(SolveRequest request, BuildJob job) throws IOException, InterruptedException {
         List<Exporter> exporters = exporters(request);
-        requireKnown(request, exporters);
+        Exports.require(exporters, job.progress());
+        requireKnown(request);
+        if (request.getFrontend().isEmpty() && request.hasDefinition()) {
+            // The client has sent no instructions, and unlike buildx it will send none later.
+            return Map.of();
+        }
         Optional<StoredImage> image = request.getFrontend().isEmpty()
                 ? job.outcome()
                 : Optional.of(frontend.build(
@@ -106,7 +111,7 @@ final class ControlService extends ControlImplBase {
         if (image.isEmpty() || exporters.isEmpty()) {
             return Map.of();
         }
-        return exports.run(job.progress(), sessions.require(job.session()), image.get(), exporters);
+        return exports.run(job.progress(), job.session(sessions), image.get(), exporters);
     }
 
     @Override
@@ -126,24 +131,22 @@ final class ControlService extends ControlImplBase {
                 .build());
     }
 
-    private static void requireKnown(SolveRequest request, List<Exporter> exporters) throws BuildException {
-        Exports.require(exporters);
+    private static void requireKnown(SolveRequest request) throws BuildException {
         if (request.getFrontend().isEmpty() && request.getDefinition().getDefCount() > 0) {
-            throw new BuildException("BuildKit's own instructions (LLB) are not supported: build a Dockerfile");
+            throw RealBuildkit.needed("a build from BuildKit's own instructions (LLB)");
         }
         if (request.hasSourcePolicy()) {
-            throw new BuildException("source policies are not supported");
+            throw RealBuildkit.needed("a source policy");
         }
         for (String allowed : request.getEntitlementsList()) {
             if (!allowed.equals(HOST_NETWORK)) {
-                throw new BuildException("--allow %s is not supported".formatted(allowed));
+                throw RealBuildkit.needed("--allow " + allowed);
             }
         }
         for (CacheOptionsEntry cache : request.getCache().getExportsList()) {
             // `inline` asks for cache metadata inside the image, which only BuildKit reads.
             if (!cache.getType().equals("inline")) {
-                throw new BuildException(
-                        "--cache-to type=%s is not supported: steps are kept on this host".formatted(cache.getType()));
+                throw RealBuildkit.needed("--cache-to type=" + cache.getType());
             }
         }
     }

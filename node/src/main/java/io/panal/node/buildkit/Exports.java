@@ -25,21 +25,19 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import tools.jackson.databind.json.JsonMapper;
 
 /// Exports a finished image: `docker build --tag`, `--push` and `--output`.
 final class Exports {
-    /// Options that change nothing here, and those that are read in this class.
-    private static final Set<String> KNOWN = Set.of(
-            "name",
-            "push",
-            "context",
-            "dest",
-            "unpack",
-            "platform-split",
-            "prefer-image-digest",
-            "dangling-name-prefix",
-            "oci-mediatypes");
+    /// Options that are read in this class, or that need no effect here. Compose adds `load`.
+    private static final Pattern KNOWN = Pattern.compile(
+            "name|push|context|dest|load|store|unpack|tar|platform-split|prefer-image-digest|dangling-name-prefix"
+                    + "|name-canonical|oci-mediatypes|oci-artifact|attestation-inline|buildinfo.*|compression");
+    /// Options, with their values, that change Docker's images. Source: BuildKit's `exporter/containerimage`.
+    private static final Pattern REFUSED = Pattern.compile(
+            "(?s)(push-by-digest|registry\\.insecure|force-compression|rewrite-timestamp|prefer-nondist-layers)=(?!false$).*"
+                    + "|compression=(?!gzip$).*|(compression-level|annotation[-.\\[].*)=.*|tar=false");
 
     private final Containers containers;
     private final LocalImages images;
@@ -51,22 +49,26 @@ final class Exports {
         this.builds = builds;
     }
 
-    /// Checks the exporters before the build begins.
-    static void require(List<Exporter> exporters) throws BuildException {
+    /// Checks the exporters before the build begins, and warns about options that Docker ignores too.
+    static void require(List<Exporter> exporters, BuildProgress progress) throws BuildException {
         for (Exporter exporter : exporters) {
-            if (!Set.of("moby", "image", "docker", "oci", "local", "tar").contains(exporter.getType())) {
-                throw new BuildException("the output %s is not supported".formatted(exporter.getType()));
+            String type = exporter.getType();
+            boolean isImage = Set.of("moby", "image", "docker", "oci").contains(type);
+            if (!isImage && !Set.of("local", "tar").contains(type)) {
+                throw new BuildException("exporter \"%s\" could not be found".formatted(type));
             }
-            for (Map.Entry<String, String> option : exporter.getAttrsMap().entrySet()) {
-                boolean isOff = option.getValue().equals("false");
-                if (!KNOWN.contains(option.getKey()) && !isOff) {
-                    throw new BuildException("the option %s=%s of the output %s is not supported"
-                            .formatted(option.getKey(), option.getValue(), exporter.getType()));
+            for (Map.Entry<String, String> option : new TreeMap<>(exporter.getAttrsMap()).entrySet()) {
+                String text = "the option %s of the output %s".formatted(option, type);
+                if (option.getKey().equals("source-date-epoch")) {
+                    throw new BuildException(text + " is not supported: use --build-arg SOURCE_DATE_EPOCH");
                 }
-            }
-            if (exporter.getAttrsOrDefault("tar", "true").equals("false")) {
-                throw new BuildException(
-                        "the output %s is an archive: build without tar=false".formatted(exporter.getType()));
+                if (isImage && REFUSED.matcher(option.toString()).matches()) {
+                    throw RealBuildkit.needed(text);
+                }
+                if (!KNOWN.matcher(option.getKey()).matches()
+                        && !option.getValue().equals("false")) {
+                    progress.warn(text + " is ignored");
+                }
             }
         }
     }

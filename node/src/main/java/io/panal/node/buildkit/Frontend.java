@@ -13,6 +13,7 @@ import io.panal.images.transfer.PullProgress.Amount;
 import io.panal.node.images.LocalImages;
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -53,10 +54,11 @@ final class Frontend {
     /// @param frontend   `dockerfile.v0`, or `gateway.v0` with the image of a frontend
     /// @param attributes see [FrontendOptions]
     /// @param inputs     results of the client's other builds, by name
-    record Request(String frontend, Map<String, String> attributes, Map<String, Definition> inputs) {
-        /// A request without inputs.
-        static Request dockerfile(Map<String, String> attributes) {
-            return new Request("dockerfile.v0", attributes, Map.of());
+    /// @param body       the context, if it came with the request
+    record Request(
+            String frontend, Map<String, String> attributes, Map<String, Definition> inputs, Optional<Path> body) {
+        Request(String frontend, Map<String, String> attributes, Map<String, Definition> inputs) {
+            this(frontend, attributes, inputs, Optional.empty());
         }
     }
 
@@ -64,7 +66,8 @@ final class Frontend {
     StoredImage build(BuildJob job, Request order) throws IOException, InterruptedException {
         FrontendOptions options = FrontendOptions.of(order.attributes());
         requireDockerfile(order.frontend(), options);
-        BuildSession session = sessions.require(job.session());
+        options.warnings().forEach(job.progress()::warn);
+        BuildSession session = job.session(sessions);
         try (Builds.TemporaryDirectory temporary = builds.temporaryDirectory();
                 ContextStore.Context context = contexts.begin();
                 BuildSecrets lent = new BuildSecrets(session, temporary.directory())) {
@@ -72,8 +75,9 @@ final class Frontend {
                     id -> id.isEmpty() ? session : sessions.require(id),
                     job.progress(),
                     temporary.directory(),
-                    options);
-            BuildSteps.Source dockerfile = sources.fetch(context, contexts);
+                    options,
+                    lent);
+            BuildSteps.Source dockerfile = sources.fetch(order.body(), context, contexts);
             requireSyntax(dockerfile.text());
             Build build = new Build(
                     dockerfile.text(),
@@ -115,8 +119,9 @@ final class Frontend {
                 || (frontend.equals("gateway.v0")
                         && DOCKERFILE.matcher(options.text("source")).matches());
         if (!known) {
-            throw new BuildException("the frontend %s %s is not supported: build a Dockerfile"
-                    .formatted(frontend, options.text("source")));
+            throw RealBuildkit.needed("the frontend %s %s"
+                    .formatted(frontend, options.text("source"))
+                    .strip());
         }
         requireKnown(options.group("build-arg:").getOrDefault("BUILDKIT_SYNTAX", ""));
     }
@@ -130,9 +135,7 @@ final class Frontend {
 
     private static void requireKnown(String syntax) throws BuildException {
         if (!syntax.isEmpty() && !DOCKERFILE.matcher(syntax).matches()) {
-            throw new BuildException(
-                    "syntax %s is not supported, because Panal runs no external frontends: use docker/dockerfile"
-                            .formatted(syntax));
+            throw RealBuildkit.needed("the frontend " + syntax);
         }
     }
 

@@ -1,7 +1,6 @@
 package io.panal.node.buildkit;
 
 import io.panal.containers.build.BuildException;
-import io.panal.core.text.Booleans;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -11,7 +10,7 @@ import java.util.TreeSet;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
 
-/// The client's options for the Dockerfile frontend. Unknown ones are refused, never ignored.
+/// The client's options for the Dockerfile frontend. Those that Docker would honour and Panal does not are refused.
 ///
 /// Source: BuildKit's `frontend/dockerui/config.go`, buildx's `build/opt.go`.
 record FrontendOptions(Map<String, String> attributes) {
@@ -31,10 +30,12 @@ record FrontendOptions(Map<String, String> attributes) {
             "ulimit");
     /// The client's capabilities, optional cache hints, and the frontend's image.
     private static final Set<String> WITHOUT_EFFECT =
-            Set.of("cache-from", "cache-imports", "cmdline", "frontend.caps", "source");
+            Set.of("cache-from", "cache-imports", "cmdline", "frontend.caps", "multi-platform", "source");
 
-    private static final List<String> GROUPS =
-            List.of("build-arg:", "context:", "input-metadata:", "label:", "local-sessionid:", "vcs:");
+    private static final Set<String> REFUSED = Set.of("contextsubdir", "hostname");
+
+    private static final List<String> GROUPS = List.of(
+            "attest:", "build-arg:", "context:", "input-metadata:", "label:", "local-sessionid:", "sharedkey:", "vcs:");
 
     FrontendOptions {
         attributes = Map.copyOf(attributes);
@@ -43,21 +44,15 @@ record FrontendOptions(Map<String, String> attributes) {
     static FrontendOptions of(Map<String, String> attributes) throws BuildException {
         for (Map.Entry<String, String> each : new TreeMap<>(attributes).entrySet()) {
             String name = each.getKey();
+            String value = each.getValue();
             if (name.equals("requestid")) {
-                throw new BuildException("--call is not supported (%s): build the image".formatted(each.getValue()));
+                throw RealBuildkit.needed("--call (%s)".formatted(value));
             }
-            if (name.startsWith("attest:")) {
-                throw new BuildException("attestations are not supported: build without --%s"
-                        .formatted(name.substring("attest:".length())));
+            if (name.startsWith("attest:") && !value.matches("(.*,)?disabled=true(,.*)?")) {
+                throw RealBuildkit.needed("the attestation --" + name.substring("attest:".length()));
             }
-            if (name.equals("multi-platform") && !Booleans.isTrue(each.getValue())) {
-                continue;
-            }
-            boolean known = KNOWN.contains(name)
-                    || WITHOUT_EFFECT.contains(name)
-                    || GROUPS.stream().anyMatch(name::startsWith);
-            if (!known) {
-                throw new BuildException("the build option %s is not supported".formatted(name));
+            if (REFUSED.contains(name) && !value.isEmpty()) {
+                throw RealBuildkit.needed("the build option " + name);
             }
         }
         FrontendOptions options = new FrontendOptions(attributes);
@@ -66,6 +61,16 @@ record FrontendOptions(Map<String, String> attributes) {
                     .formatted(options.text("platform")));
         }
         return options;
+    }
+
+    /// Warnings about the options that Docker does not know either.
+    List<String> warnings() {
+        return attributes.keySet().stream()
+                .filter(name -> !KNOWN.contains(name) && !WITHOUT_EFFECT.contains(name) && !REFUSED.contains(name))
+                .filter(name -> GROUPS.stream().noneMatch(name::startsWith))
+                .sorted()
+                .map("the unknown build option %s is ignored"::formatted)
+                .toList();
     }
 
     /// Returns an empty text if the option is not set.

@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -25,12 +26,12 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ObjectNode;
 
-/// `POST /build?version=2`: builds for Docker's clients before 23, which open a session but do not use gRPC for the
-/// request.
+/// `POST /build?version=2`: builds for libraries and for Docker's clients before 23, which may open a session but do
+/// not use gRPC for the request.
 ///
 /// Source: Docker CLI 20.10, `image/build_buildkit.go`; moby's `builder/builder-next/builder.go`.
 final class OlderClients {
-    /// Parameters that only the classic builder has.
+    /// Parameters that only the classic builder honours, in Docker too.
     private static final List<String> CLASSIC = List.of(
             "memory",
             "memswap",
@@ -40,8 +41,7 @@ final class OlderClients {
             "cpusetcpus",
             "cpusetmems",
             "isolation",
-            "securityopt",
-            "squash");
+            "securityopt");
 
     private final AwaitedObjects<BuildSession> sessions;
     private final Frontend frontend;
@@ -62,19 +62,31 @@ final class OlderClients {
         call.exchange().respondEmpty(200);
     }
 
-    void build(Call call) throws IOException {
+    /// @param body the context, unless the parameter `remote` names another
+    void build(Call call, Path body) throws IOException {
         Query query = call.query();
         Map<String, String> attributes = attributes(query);
         List<Exporter> exporters = exporters(query);
-        Exports.require(exporters);
+        BuildJob job = new BuildJob(query.text("session"), false);
+        try {
+            Exports.require(exporters, job.progress());
+        } catch (BuildException refused) {
+            throw new HttpRefusal(400, String.valueOf(refused.getMessage()));
+        }
+        for (String name : CLASSIC) {
+            if (!List.of("", "0", "default", "null", "[]").contains(query.text(name))) {
+                job.progress().warn("%s is ignored: only the classic builder honours it".formatted(name));
+            }
+        }
+        Optional<Path> context = query.text("remote").isEmpty() ? Optional.of(body) : Optional.empty();
         String id = query.text("buildid");
         running.put(id, Thread.currentThread());
-        BuildJob job = new BuildJob(query.text("session"), false);
         try (Lines lines = new Lines(call.exchange())) {
             Thread told = Thread.ofVirtual().name("build-progress").start(() -> tell(job.progress(), lines));
             try {
-                StoredImage image = frontend.build(job, Frontend.Request.dockerfile(attributes));
-                BuildSession session = sessions.require(job.session());
+                StoredImage image =
+                        frontend.build(job, new Frontend.Request("dockerfile.v0", attributes, Map.of(), context));
+                BuildSession session = job.session(sessions);
                 Map<String, String> facts = exports.run(job.progress(), session, image, exporters);
                 end(job.progress(), told);
                 if (facts.containsKey("containerimage.config.digest")) {
@@ -86,7 +98,7 @@ final class OlderClients {
             } catch (StatusRuntimeException failed) {
                 end(job.progress(), told);
                 lines.fail(String.valueOf(failed.getStatus().getDescription()));
-            } catch (BuildException failed) {
+            } catch (IOException failed) {
                 end(job.progress(), told);
                 lines.fail(String.valueOf(failed.getMessage()));
             } finally {
@@ -117,21 +129,16 @@ final class OlderClients {
     }
 
     private static Map<String, String> attributes(Query query) throws IOException {
-        for (String name : CLASSIC) {
-            if (!List.of("", "0", "default", "null", "[]").contains(query.text(name))) {
-                throw new HttpRefusal(
-                        400, "%s is not supported with BuildKit: build with DOCKER_BUILDKIT=0".formatted(name));
-            }
-        }
         String remote = query.text("remote");
-        if (!remote.equals("client-session")) {
-            throw new HttpRefusal(501, "a context from %s is not supported: build a directory".formatted(remote));
+        if (remote.equals("upload-request")) {
+            throw new HttpRefusal(501, "a context in a second request is not supported: send it as the body");
         }
         Map<String, String> attributes = new TreeMap<>();
-        attributes.put("filename", query.text("dockerfile"));
+        attributes.put("context", remote.equals("client-session") ? "" : remote);
+        attributes.put("filename", query.text("dockerfile").equals(".") ? "" : query.text("dockerfile"));
         attributes.put("target", query.text("target"));
         attributes.put("platform", query.text("platform"));
-        attributes.put("add-hosts", query.text("extrahosts"));
+        attributes.put("add-hosts", String.join(",", query.all("extrahosts")));
         attributes.put("shm-size", query.text("shmsize").equals("0") ? "" : query.text("shmsize"));
         attributes.put("cgroup-parent", query.text("cgroupparent"));
         attributes.put("force-network-mode", query.text("networkmode"));
@@ -175,6 +182,7 @@ final class OlderClients {
 
     private static List<Exporter> exporters(Query query) throws HttpRefusal {
         List<Exporter> exporters = new ArrayList<>();
+        String tags = String.join(",", query.all("t"));
         for (JsonNode output : json(query, "outputs")) {
             Exporter.Builder exporter =
                     Exporter.newBuilder().setType(output.path("Type").asString(""));
@@ -182,13 +190,17 @@ final class OlderClients {
                     .properties()
                     .forEach(each ->
                             exporter.putAttrs(each.getKey(), each.getValue().asString("")));
+            if (exporter.getType().equals("cacheonly")) {
+                return List.of();
+            }
+            if (List.of("moby", "image").contains(exporter.getType()) && !tags.isEmpty()) {
+                exporter.putAttrs("name", tags);
+            }
             exporters.add(exporter.build());
         }
         if (exporters.isEmpty()) {
-            exporters.add(Exporter.newBuilder()
-                    .setType("moby")
-                    .putAttrs("name", String.join(",", query.all("t")))
-                    .build());
+            exporters.add(
+                    Exporter.newBuilder().setType("moby").putAttrs("name", tags).build());
         }
         return exporters;
     }

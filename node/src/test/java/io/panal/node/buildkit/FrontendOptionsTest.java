@@ -12,9 +12,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class FrontendOptionsTest {
     @ParameterizedTest(name = "{0}={1}")
     @CsvSource(delimiter = '|', textBlock = """
-            requestid         | frontend.lint           | --call is not supported (frontend.lint)
-            attest:provenance | mode=max                | build without --provenance
-            multi-platform    | true                    | multi-platform is not supported
+            requestid         | frontend.lint           | --call (frontend.lint) is not supported
+            attest:provenance | mode=max                | the attestation --provenance is not supported
             platform          | linux/amd64,linux/arm64 | one image for several platforms
             hostname          | there                   | the build option hostname is not supported
             """)

@@ -4,6 +4,7 @@ import io.panal.containers.build.Build;
 import io.panal.containers.build.BuildException;
 import io.panal.containers.build.BuildHistory;
 import io.panal.containers.build.Builder;
+import io.panal.containers.build.RemoteContexts;
 import io.panal.containers.store.ImageStore;
 import io.panal.containers.store.StoredImage;
 import io.panal.core.codec.Codec;
@@ -72,18 +73,18 @@ public final class BuildCalls {
     }
 
     private void build(Call call) throws IOException {
-        if (!call.query().text("session").isEmpty()) {
-            buildkit.build(call);
-            return;
-        }
         BuildParameters.Order order = call.read(BuildParameters.Order.class);
-        String remote = order.source().remote();
-        if (!remote.isEmpty()) {
-            throw new HttpRefusal(
-                    501, "building from a URL is not supported: fetch %s and build the directory".formatted(remote));
+        if (!List.of("", "1", "2").contains(order.version())) {
+            throw new HttpRefusal(400, "invalid version \"%s\"".formatted(order.version()));
         }
         if (order.result().squash()) {
             throw new HttpRefusal(400, "--squash is not supported: build the image without it");
+        }
+        if (order.version().equals("2")) {
+            try (UploadedArchive upload = uploads.of(call.exchange().body())) {
+                buildkit.build(call, upload.archive());
+            }
+            return;
         }
         List<Reference> tags = new ArrayList<>();
         for (String tag : order.result().tags()) {
@@ -123,6 +124,10 @@ public final class BuildCalls {
         HostConfig wishes = BuildOptions.of(order.commands());
         BuildParameters.Source source = order.source();
         String file = source.dockerfile().isEmpty() ? "Dockerfile" : source.dockerfile();
+        if (!source.remote().isEmpty()) {
+            var wanted = new RemoteContexts.Wanted(source.remote(), file, true);
+            RemoteContexts.fetch(wanted, Build.Entrusted.NOTHING, upload.archive());
+        }
         if (!source.cachefrom().isEmpty()) {
             steps.accept("[Warning] --cache-from is ignored: the build uses this host's cache\n");
         }

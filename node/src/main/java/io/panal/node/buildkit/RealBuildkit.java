@@ -1,0 +1,15 @@
+package io.panal.node.buildkit;
+
+import io.panal.containers.build.BuildException;
+
+/// Refuses what only BuildKit itself can do, and says how to start it in a container on this engine.
+final class RealBuildkit {
+    private RealBuildkit() {}
+
+    /// @param what the subject of the sentence
+    static BuildException needed(String what) {
+        return new BuildException("""
+                %s is not supported by Panal's builder. Start BuildKit in a container, and build again:
+                docker buildx create --name buildkit --driver docker-container --driver-opt default-load=true --use""".formatted(what));
+    }
+}
