@@ -36,11 +36,11 @@ final class Compatibility {
             A test generates this page from the records for requests (`core/host`). To change it, change those.
 
             - **honoured**: Panal does what the field says, or refuses the request and says why.
-            - **ignored**: the field has no effect, and none is needed. If a user may expect one, the client prints a warning.
+            - **ignored**: the field has no effect, as in Docker, or none is needed. If a user may expect one, the client prints a warning.
             - **refused**: the request fails with status 400 and a message that names the field, unless the field is null, empty, zero or false.
 
-            Fields that are not on this page are refused too. The case of letters does not matter, except that Panal ignores unknown fields that begin with
-            a lower-case letter, because clients add their own. Clients of API 1.24 to 1.52 get the behaviour of their version (`OlderVersions`).
+            Fields that are not on this page are ignored, as in Docker, with a warning where the answer has `Warnings` ([why](decisions/unknown-fields.md)).
+            The case of letters in a field's name does not matter. Clients of API 1.24 to 1.52 get the behaviour of their version (`OlderVersions`).
             """;
 
     private record Request(String call, Class<?> body) {}

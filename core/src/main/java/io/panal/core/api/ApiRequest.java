@@ -14,6 +14,11 @@ public record ApiRequest(String method, String path, Query query, String body, S
         return new ApiRequest("GET", path, Query.parse(query), "", "");
     }
 
+    /// The same request with another body.
+    public ApiRequest withBody(String other) {
+        return new ApiRequest(method, path, query, other, registryAuth);
+    }
+
     /// The parts of the path: `/services/web/update` has three.
     List<String> segments() {
         return List.of(path.substring(1).split("/", -1));

@@ -6,12 +6,6 @@ import tools.jackson.databind.JsonNode;
 public final class Blanks {
     private Blanks() {}
 
-    /// Whether an unknown field is the client's own, because it begins with a lower-case letter. docker-java 3.7
-    /// sends `containerId` with `exec`, dockerode 5 sends `version` with a service.
-    public static boolean isNote(String name) {
-        return !name.isEmpty() && Character.isLowerCase(name.charAt(0));
-    }
-
     /// Whether a value is null, empty, false, zero, or an object with only such values.
     public static boolean isBlank(JsonNode value) {
         return switch (value.getNodeType()) {

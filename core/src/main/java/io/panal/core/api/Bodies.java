@@ -13,10 +13,15 @@ final class Bodies {
     ///
     /// @throws ApiRefusal 400 if it is not JSON or does not match
     static ObjectNode object(ApiRequest request, Class<? extends Record> type) {
+        return fitted(request, type).tree();
+    }
+
+    /// Like [#object], for requests whose answers have warnings.
+    static Shape.Fitted fitted(ApiRequest request, Class<? extends Record> type) {
         if (request.body().isBlank()) {
             throw new ApiRefusal(400, "got EOF while reading request body");
         }
-        return object(request.body(), type, "");
+        return fitted(request.body(), type, "");
     }
 
     /// Converts a JSON tree to a record.
@@ -41,7 +46,7 @@ final class Bodies {
     }
 
     /// @param prefix begins the message about a syntax error
-    static ObjectNode object(String text, Class<? extends Record> type, String prefix) {
+    static Shape.Fitted fitted(String text, Class<? extends Record> type, String prefix) {
         SyntaxErrors.of(text).ifPresent(wrong -> {
             throw new ApiRefusal(400, prefix + wrong);
         });

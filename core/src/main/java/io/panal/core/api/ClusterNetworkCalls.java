@@ -2,6 +2,7 @@ package io.panal.core.api;
 
 import io.panal.core.api.ApiResult.Answered;
 import io.panal.core.api.ApiResult.Submit;
+import io.panal.core.host.CreateNetwork;
 import io.panal.core.manager.allocator.Attachments;
 import io.panal.core.manager.control.Command;
 import io.panal.core.model.Id;
@@ -121,7 +122,8 @@ public final class ClusterNetworkCalls {
     }
 
     private static ApiResult create(Ask ask) {
-        ObjectNode tree = Bodies.object(ask.request(), Network.NetworkSpec.class);
+        Shape.Fitted body = Bodies.fitted(ask.request(), CreateNetwork.class);
+        ObjectNode tree = body.tree();
         if (!isForSwarm(tree)) {
             return ask.notMine();
         }
@@ -134,7 +136,7 @@ public final class ClusterNetworkCalls {
         return new Submit(new Command.CreateNetwork(id, spec), done -> {
             ObjectNode node = JsonNodeFactory.instance.objectNode();
             node.put("Id", done.id());
-            node.put("Warning", "");
+            node.put("Warning", String.join(" ", body.warnings()));
             return Answered.json(201, node);
         });
     }

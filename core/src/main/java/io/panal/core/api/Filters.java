@@ -27,15 +27,25 @@ public record Filters(Map<String, List<String>> values) {
     ///
     /// @throws ApiRefusal if the text is not JSON, or contains a key that is not accepted
     public static Filters of(Query query, List<String> accepted) {
+        Filters filters = of(query);
+        for (String key : filters.values().keySet()) {
+            if (!accepted.contains(key)) {
+                throw new ApiRefusal(400, "invalid filter '%s'".formatted(key));
+            }
+        }
+        return filters;
+    }
+
+    /// Reads filters with any keys, for requests in which Docker passes over those that it does not know.
+    ///
+    /// @throws ApiRefusal if the text is not JSON
+    public static Filters of(Query query) {
         String text = query.text("filters");
         if (text.isBlank()) {
             return NONE;
         }
         Map<String, List<String>> values = new TreeMap<>();
         for (Map.Entry<String, JsonNode> entry : parsed(text).properties()) {
-            if (!accepted.contains(entry.getKey())) {
-                throw new ApiRefusal(400, "invalid filter '%s'".formatted(entry.getKey()));
-            }
             values.put(entry.getKey(), wanted(entry.getValue()));
         }
         return new Filters(values);

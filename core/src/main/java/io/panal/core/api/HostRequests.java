@@ -3,14 +3,13 @@ package io.panal.core.api;
 import io.panal.core.codec.Codec;
 import io.panal.core.host.CreateContainer;
 import io.panal.core.host.CreateNetwork;
-import io.panal.core.host.HostConfig;
 import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Reads requests for one host. Refuses fields that no node supports, and never ignores them silently.
+/// Reads requests for one host. Refuses what Docker honours and Panal does not; warns of what Docker passes over.
 public final class HostRequests {
     private static final String HOST = "HostConfig";
     private static final String NETWORKING = "NetworkingConfig";
@@ -25,8 +24,8 @@ public final class HostRequests {
     /// @param text an empty text counts as `{}`
     /// @throws ApiRefusal 400 if it is not JSON, a value has the wrong type, or a field is not supported
     public static <T extends Record> Read<T> read(String text, Class<T> type) {
-        ObjectNode fitted = fit(text, type);
-        return new Read<>(Codec.JSON.bind(fitted, type), RecordFields.of(type).warnings(fitted));
+        Shape.Fitted read = fit(text, type);
+        return new Read<>(Codec.JSON.bind(read.tree(), type), read.warnings());
     }
 
     /// Reads the body of `POST /containers/create`.
@@ -37,14 +36,14 @@ public final class HostRequests {
         if (text.isBlank()) {
             throw new ApiRefusal(400, "invalid JSON: got EOF while reading request body");
         }
-        ObjectNode fitted = fit(text, CreateContainer.class);
+        Shape.Fitted read = fit(text, CreateContainer.class);
+        ObjectNode fitted = read.tree();
         for (String part : List.of(HOST, NETWORKING)) {
             if (!fitted.path(part).isObject()) {
                 fitted.putObject(part);
             }
         }
-        List<String> warnings =
-                new ArrayList<>(RecordFields.of(HostConfig.class).warnings(fitted.path(HOST)));
+        List<String> warnings = new ArrayList<>(read.warnings());
         warnings.addAll(OlderVersions.warnings(fitted, minor));
         OlderVersions.adapt(fitted, minor);
         return new Read<>(Codec.JSON.bind(fitted, CreateContainer.class), warnings);
@@ -54,10 +53,10 @@ public final class HostRequests {
     ///
     /// @param minor of the API's version 1
     /// @throws ApiRefusal see [#read]
-    public static CreateNetwork network(String text, int minor) {
-        ObjectNode fitted = fit(text, CreateNetwork.class);
-        OlderVersions.adaptNetwork(fitted, minor);
-        return Codec.JSON.bind(fitted, CreateNetwork.class);
+    public static Read<CreateNetwork> network(String text, int minor) {
+        Shape.Fitted read = fit(text, CreateNetwork.class);
+        OlderVersions.adaptNetwork(read.tree(), minor);
+        return new Read<>(Codec.JSON.bind(read.tree(), CreateNetwork.class), read.warnings());
     }
 
     /// Reads a part of a body that does not come directly from a client, or that was checked before.
@@ -65,7 +64,7 @@ public final class HostRequests {
         return Codec.JSON.bind(tree.isObject() ? tree : JsonNodeFactory.instance.objectNode(), type);
     }
 
-    private static ObjectNode fit(String text, Class<? extends Record> type) {
-        return text.isBlank() ? JsonNodeFactory.instance.objectNode() : Bodies.object(text, type, "invalid JSON: ");
+    private static Shape.Fitted fit(String text, Class<? extends Record> type) {
+        return Bodies.fitted(text.isBlank() ? "{}" : text, type, "invalid JSON: ");
     }
 }

@@ -5,6 +5,7 @@ import io.panal.core.api.ApiResult.Submit;
 import io.panal.core.manager.control.Command;
 import io.panal.core.model.Node;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -71,9 +72,10 @@ final class NodeCalls {
 
     private static void word(ObjectNode tree, String key, List<String> words) {
         String word = tree.path(key).asString("");
-        if (!words.contains(word)) {
+        if (!words.contains(word.toLowerCase(Locale.ROOT))) {
             throw new ApiRefusal(400, "invalid %s: \"%s\"".formatted(key, word));
         }
+        tree.put(key, word.toLowerCase(Locale.ROOT));
     }
 
     private static ApiResult remove(Ask ask, String name) {

@@ -17,8 +17,8 @@ import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
-/// Reads the parameters of a request as a record, according to the types of its components. Ignores unknown names,
-/// like dockerd.
+/// Reads the parameters of a request as a record, according to the types of its components. Like dockerd, it ignores
+/// unknown names, and reads all values of a repeated name for a list and the first one otherwise.
 public final class Parameters {
     private static final JsonNodeFactory JSON = JsonNodeFactory.instance;
 
@@ -38,10 +38,17 @@ public final class Parameters {
             String name = nameOf(component);
             if (component.getAccessor().isAnnotationPresent(JsonUnwrapped.class)) {
                 add(tree, query, component.getType(), minor);
-            } else if (!query.text(name).isEmpty() && (own == null || (minor >= own.since() && minor <= own.until()))) {
+            } else if (isGiven(query, name, component.getGenericType(), own)
+                    && (own == null || (minor >= own.since() && minor <= own.until()))) {
                 tree.set(Codec.nameOf(component), value(query, name, component.getGenericType(), own));
             }
         }
+    }
+
+    private static boolean isGiven(Query query, String name, Type type, @Nullable Parameter own) {
+        return isRepeated(type, own)
+                ? query.all(name).stream().anyMatch(text -> !text.isEmpty())
+                : !query.text(name).isEmpty();
     }
 
     /// The parameter's name for a component.
@@ -61,10 +68,7 @@ public final class Parameters {
         if (type == long.class) {
             return number(query.text(name), wrong);
         }
-        if (type instanceof ParameterizedType list
-                && list.getRawType() == List.class
-                && (own == null || !own.json())
-                && isOneByOne(list.getActualTypeArguments()[0])) {
+        if (type instanceof ParameterizedType list && isRepeated(type, own)) {
             ArrayNode all = JSON.arrayNode();
             for (String text : query.all(name)) {
                 Type inner = list.getActualTypeArguments()[0];
@@ -78,8 +82,11 @@ public final class Parameters {
     }
 
     /// Lists of texts and platforms have a parameter for each element; other lists are one JSON document.
-    private static boolean isOneByOne(Type type) {
-        return type == String.class || type == PlatformSpec.class;
+    private static boolean isRepeated(Type type, @Nullable Parameter own) {
+        return type instanceof ParameterizedType list
+                && list.getRawType() == List.class
+                && (own == null || !own.json())
+                && List.<Type>of(String.class, PlatformSpec.class).contains(list.getActualTypeArguments()[0]);
     }
 
     private static JsonNode number(String text, String wrong) {

@@ -5,19 +5,18 @@ import io.panal.core.codec.Codec;
 import io.panal.core.host.Ignored;
 import io.panal.core.host.Refused;
 import java.lang.reflect.RecordComponent;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import tools.jackson.databind.JsonNode;
 
 /// The fields of a body that is read as a record, by name. Names are not case-sensitive.
 ///
 /// @param held    components of the record, or of records embedded in it
 /// @param ignored fields that are accepted without effect
-/// @param refused unsupported fields with their own error message
+/// @param refused fields that Docker honours and Panal does not
 record RecordFields(Map<String, RecordComponent> held, Map<String, Ignored> ignored, Map<String, Refused> refused) {
+    static final RecordFields NONE = new RecordFields(Map.of(), Map.of(), Map.of());
+
     /// Reflection on a record costs more than reading a body into it.
     private static final ClassValue<RecordFields> KNOWN = new ClassValue<>() {
         @Override
@@ -59,33 +58,12 @@ record RecordFields(Map<String, RecordComponent> held, Map<String, Ignored> igno
         return Optional.ofNullable(held.get(name));
     }
 
-    /// The error message for a field without a component; empty if the field is accepted.
-    ///
-    /// @param path of the field, for the message if the field is unknown
-    Optional<String> refusal(String name, JsonNode value, String path) {
-        Refused known = refused.get(name);
-        if (known == null) {
-            return ignored.containsKey(name)
-                    ? Optional.empty()
-                    : Optional.of("%s is not supported: leave it out".formatted(path));
-        }
-        String word = value.isValueNode() && !value.isBoolean() ? value.asString("") : "";
-        if (List.of(known.usual()).contains(word)) {
-            return Optional.empty();
-        }
-        String whole = word.isEmpty() ? known.option() : known.option() + " " + word;
-        return Optional.of("%s is not supported: %s".formatted(whole, known.instead()));
-    }
-
-    /// The warnings for the client about ignored fields.
-    List<String> warnings(JsonNode tree) {
-        List<String> warnings = new ArrayList<>();
-        for (Map.Entry<String, Ignored> field : ignored.entrySet()) {
-            String option = field.getValue().option();
-            if (!option.isEmpty() && !Blanks.isBlank(tree.path(field.getKey()))) {
-                warnings.add("%s is not supported and is ignored.".formatted(option));
-            }
-        }
-        return warnings;
+    /// The field whose own record has a field of this name, such as `HostConfig` for `Dns`.
+    Optional<String> holder(String name) {
+        return held.entrySet().stream()
+                .filter(field -> field.getValue().getType().isRecord()
+                        && of(field.getValue().getType()).held().containsKey(name))
+                .map(Map.Entry::getKey)
+                .findFirst();
     }
 }

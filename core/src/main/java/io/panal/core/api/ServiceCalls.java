@@ -11,6 +11,7 @@ import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -73,31 +74,33 @@ final class ServiceCalls {
     }
 
     private static ApiResult create(Ask ask) {
-        ServiceSpec spec = spec(ask);
+        Shape.Fitted body = Bodies.fitted(ask.request(), ServiceSpec.class);
+        ServiceSpec spec = SpecTrees.read(resolved(ask, body.tree()));
         ServiceRules.check(spec);
         var id = new Id<Service>(ask.freshName().get());
         return new Submit(
-                new Command.CreateService(id, spec, ask.request().registryAuth()), done -> created(done.id(), done));
+                new Command.CreateService(id, spec, ask.request().registryAuth()),
+                done -> created(done.id(), warnings(body, done)));
     }
 
-    private static Answered created(String id, Answer.Done done) {
+    private static Answered created(String id, List<String> warnings) {
         ObjectNode node = JsonNodeFactory.instance.objectNode();
         node.put("ID", id);
-        if (!done.warnings().isEmpty()) {
-            node.set("Warnings", Codec.JSON.tree(done.warnings()));
+        if (!warnings.isEmpty()) {
+            node.set("Warnings", Codec.JSON.tree(warnings));
         }
         return Answered.json(201, node);
     }
 
     private static ApiResult update(Ask ask, String name) {
-        ObjectNode tree = Bodies.object(ask.request(), ServiceSpec.class);
+        Shape.Fitted body = Bodies.fitted(ask.request(), ServiceSpec.class);
         long version = Bodies.version(ask.request(), "service");
         String rollback = ask.query().text("rollback").toLowerCase(Locale.ROOT);
         if (!rollback.isEmpty() && !rollback.equals("previous") && !rollback.equals("none")) {
             throw new ApiRefusal(400, "unrecognized rollback option " + rollback);
         }
         Service service = Lookup.service(ask.view(), name);
-        ServiceSpec spec = SpecTrees.read(resolved(ask, tree));
+        ServiceSpec spec = SpecTrees.read(resolved(ask, body.tree()));
         ServiceRules.check(spec);
         return new Submit(
                 new Command.UpdateService(
@@ -106,14 +109,12 @@ final class ServiceCalls {
                         spec,
                         rollback.equals("previous"),
                         ask.request().registryAuth()),
-                done -> updated(done));
+                done -> updated(warnings(body, done)));
     }
 
-    private static Answered updated(Answer.Done done) {
+    private static Answered updated(List<String> warnings) {
         ObjectNode node = JsonNodeFactory.instance.objectNode();
-        node.set(
-                "Warnings",
-                done.warnings().isEmpty() ? JsonNodeFactory.instance.nullNode() : Codec.JSON.tree(done.warnings()));
+        node.set("Warnings", warnings.isEmpty() ? JsonNodeFactory.instance.nullNode() : Codec.JSON.tree(warnings));
         return Answered.json(200, node);
     }
 
@@ -122,8 +123,8 @@ final class ServiceCalls {
         return new Submit(new Command.RemoveService(service.id()), _ -> Answered.empty(200));
     }
 
-    private static ServiceSpec spec(Ask ask) {
-        return SpecTrees.read(resolved(ask, Bodies.object(ask.request(), ServiceSpec.class)));
+    private static List<String> warnings(Shape.Fitted body, Answer.Done done) {
+        return Stream.concat(body.warnings().stream(), done.warnings().stream()).toList();
     }
 
     /// Replaces the names of networks by their ids.

@@ -5,6 +5,8 @@ import com.fasterxml.jackson.annotation.JsonFormat.Feature;
 import io.panal.core.codec.Codec;
 import io.panal.core.host.GoName;
 import io.panal.core.host.HostConfig;
+import io.panal.core.host.Ignored;
+import io.panal.core.host.Refused;
 import io.panal.core.model.Id;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Unsigned;
@@ -12,9 +14,11 @@ import java.lang.reflect.ParameterizedType;
 import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.time.Duration;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
@@ -22,20 +26,35 @@ import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /// Matches a client's JSON with a record, as Go's `encoding/json` does with a struct: names are not
-/// case-sensitive, and values of the wrong type or outside the type's range are refused.
+/// case-sensitive, unknown fields have no effect, and values of the wrong type or outside the type's range are
+/// refused.
 ///
 /// Without these checks, the API would return invalid values to Docker's own clients. A client that cannot read
 /// one value cannot read the whole response.
 final class Shape {
+    private static final int WARNINGS_MAX = 20;
+    private static final int PATH_CHARACTERS_MAX = 200;
+
+    /// @param tree the body with the record's spelling of names; unknown fields stay in it
+    /// @param warnings for the client, about fields that have a value and no effect
+    record Fitted(ObjectNode tree, List<String> warnings) {}
+
     /// The position of a value in a body.
     ///
     /// @param struct the name of the record that contains it
     /// @param path the field's name and those of the objects around it, joined by dots; empty for the body itself
     /// @param unsigned whether a number must be at least 0
-    /// @param whole whether to refuse unknown fields; otherwise they stay in the tree
-    private record Place(String struct, String path, boolean unsigned, boolean whole) {
+    /// @param warnings collects those of the whole body
+    private record Place(String struct, String path, boolean unsigned, Set<String> warnings) {
         Place in(Class<?> record, String name, boolean isUnsigned) {
-            return new Place(isOfHost() ? struct : structOf(record), below(name), isUnsigned, whole);
+            return new Place(isOfHost() ? struct : structOf(record), below(name), isUnsigned, warnings);
+        }
+
+        void warn(String name, String why) {
+            if (warnings.size() < WARNINGS_MAX) {
+                warnings.add("%s is ignored: %s."
+                        .formatted(name.substring(0, Math.min(name.length(), PATH_CHARACTERS_MAX)), why));
+            }
         }
 
         /// Newer parts of Docker name the struct for the whole body in error messages.
@@ -66,24 +85,23 @@ final class Shape {
 
     private Shape() {}
 
-    /// Returns the body with the record's spelling of names. `null` counts as an empty body.
+    /// Matches a body. `null` counts as an empty one.
     ///
-    /// @throws ApiRefusal 400, in Go's words, if a value has the wrong type
-    static ObjectNode fit(JsonNode tree, Class<? extends Record> type) {
-        if (tree.isNull()) {
-            return JsonNodeFactory.instance.objectNode();
-        }
-        // Refuses unknown fields of services and containers, because their security may depend on one.
+    /// @throws ApiRefusal 400, in Go's words, if a value has the wrong type; 400 for a field that Docker
+    ///   honours and
+    ///     Panal does not
+    static Fitted fit(JsonNode tree, Class<? extends Record> type) {
         GoName name = type.getAnnotation(GoName.class);
-        String struct = name == null ? "" : name.value();
-        return record(tree, type, new Place(struct, "", false, name != null || type.equals(ServiceSpec.class)));
+        var place = new Place(name == null ? "" : name.value(), "", false, new LinkedHashSet<>());
+        ObjectNode fitted = tree.isNull() ? JsonNodeFactory.instance.objectNode() : record(tree, type, place);
+        return new Fitted(fitted, List.copyOf(place.warnings()));
     }
 
     /// Matches the value of a parameter. Unknown fields stay in it.
     ///
     /// @throws ApiRefusal see [#fit(JsonNode, Class)]
     static JsonNode fit(JsonNode tree, Type type) {
-        return value(tree, type, new Place("", "", false, false));
+        return value(tree, type, new Place("", "", false, new LinkedHashSet<>()));
     }
 
     private static JsonNode value(JsonNode tree, Type type, Place place) {
@@ -105,16 +123,23 @@ final class Shape {
         if (type.getRawType() == List.class) {
             require(tree.isArray(), tree, type, place);
             var fitted = JsonNodeFactory.instance.arrayNode();
-            tree.forEach(element -> fitted.add(value(element, inner, place)));
+            tree.forEach(element -> fitted.add(element(element, inner, place)));
             return fitted;
         }
         if (type.getRawType() == Map.class) {
             require(tree.isObject(), tree, type, place);
             ObjectNode fitted = JsonNodeFactory.instance.objectNode();
-            tree.properties().forEach(entry -> fitted.set(entry.getKey(), value(entry.getValue(), inner, place)));
+            tree.properties().forEach(entry -> fitted.set(entry.getKey(), element(entry.getValue(), inner, place)));
             return fitted;
         }
         return plain(tree, (Class<?>) type.getRawType(), place);
+    }
+
+    /// Among the elements of a list or map, `null` stands for a record without settings.
+    private static JsonNode element(JsonNode tree, Type type, Place place) {
+        return tree.isNull() && type instanceof Class<?> plain && plain.isRecord()
+                ? JsonNodeFactory.instance.objectNode()
+                : value(tree, type, place);
     }
 
     private static JsonNode plain(JsonNode tree, Class<?> type, Place place) {
@@ -155,20 +180,38 @@ final class Shape {
             if (component.isPresent()) {
                 fitted.set(Codec.nameOf(component.get()), held(entry.getValue(), component.get(), place));
             } else {
-                refuse(entry.getKey(), entry.getValue(), fields, place);
+                passOver(entry.getKey(), entry.getValue(), fields, place);
                 fitted.set(entry.getKey(), entry.getValue());
             }
         }
         return fitted;
     }
 
-    /// Refuses a field for which the record has no component.
-    private static void refuse(String name, JsonNode value, RecordFields fields, Place place) {
-        boolean isNote = place.path().isEmpty() && Blanks.isNote(name);
-        if (place.whole() && !isNote && !Blanks.isBlank(value)) {
-            fields.refusal(name, value, place.below(name)).ifPresent(why -> {
-                throw new ApiRefusal(400, why);
-            });
+    /// Decides about a field for which the record has no component (docs/decisions/unknown-fields.md).
+    private static void passOver(String name, JsonNode value, RecordFields fields, Place place) {
+        if (Blanks.isBlank(value)) {
+            return;
+        }
+        Refused refused = fields.refused().get(name);
+        Ignored ignored = fields.ignored().get(name);
+        if (refused != null) {
+            refuse(refused, value);
+        } else if (ignored == null) {
+            place.warn(
+                    place.below(name),
+                    fields.holder(name)
+                            .map(holder -> "it belongs in " + place.below(holder))
+                            .orElse("the API has no such field"));
+        } else if (!ignored.option().isEmpty()) {
+            place.warn(ignored.option(), ignored.because());
+        }
+    }
+
+    private static void refuse(Refused refused, JsonNode value) {
+        String word = value.isValueNode() && !value.isBoolean() ? value.asString("") : "";
+        if (!List.of(refused.usual()).contains(word)) {
+            String whole = word.isEmpty() ? refused.option() : refused.option() + " " + word;
+            throw new ApiRefusal(400, "%s is not supported: %s".formatted(whole, refused.instead()));
         }
     }
 
@@ -184,7 +227,7 @@ final class Shape {
                 place.in(component.getDeclaringRecord(), Codec.nameOf(component), unsigned));
     }
 
-    /// Reads an object whose only field names the kind of its value. Ignores other fields.
+    /// Reads an object whose only field names the kind of its value. Other fields stay in it.
     private static JsonNode oneOf(JsonNode tree, Class<?> type, Place place) {
         require(tree.isObject(), tree, type, place);
         Map<String, Class<?>> kinds = new TreeMap<>();
@@ -195,7 +238,10 @@ final class Shape {
         tree.properties().forEach(entry -> {
             String name = spelled(entry.getKey(), kinds.keySet());
             Class<?> kind = kinds.get(name);
-            if (kind != null) {
+            if (kind == null) {
+                passOver(name, entry.getValue(), RecordFields.NONE, place);
+                fitted.set(name, entry.getValue());
+            } else {
                 fitted.set(name, value(entry.getValue(), kind, place.in(type, name, false)));
             }
         });

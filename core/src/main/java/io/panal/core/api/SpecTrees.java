@@ -20,12 +20,12 @@ final class SpecTrees {
     /// Checks the values in a client's JSON, adds Docker's defaults, and reads it.
     static ServiceSpec read(ObjectNode tree) {
         ObjectNode task = child(tree, "TaskTemplate").orElseThrow(SpecTrees::mismatched);
-        ObjectNode container = child(task, "ContainerSpec").orElseThrow(SpecTrees::mismatched);
         String runtime = task.path("Runtime").asString("");
         if (!runtime.isEmpty() && !runtime.equals("container")) {
             throw new ApiRefusal(
                     501, "rpc error: code = Unimplemented desc = RuntimeSpec: unimplemented runtime in service spec");
         }
+        ObjectNode container = child(task, "ContainerSpec").orElseThrow(SpecTrees::mismatched);
         task.put("Runtime", "container");
         if (container.path("Isolation").asString("").isEmpty()) {
             container.put("Isolation", "default");
@@ -42,6 +42,11 @@ final class SpecTrees {
 
     private static void checkWords(ObjectNode tree, ObjectNode task, ObjectNode container) {
         for (JsonNode mount : container.path("Mounts")) {
+            // Docker reads a missing type as the first of its list.
+            String type = mount.path("Type").asString("").toLowerCase(Locale.ROOT);
+            if (type.isEmpty() || MOUNT_TYPES.contains(type)) {
+                ((ObjectNode) mount).put("Type", type.isEmpty() ? "bind" : type);
+            }
             word(mount, "Type", MOUNT_TYPES, "invalid MountType: \"%s\"");
         }
         word(
@@ -80,6 +85,7 @@ final class SpecTrees {
 
     private static void settleMode(ObjectNode tree) {
         ObjectNode mode = child(tree, "Mode").orElseGet(() -> tree.putObject("Mode"));
+        mode.retain("Replicated", "Global", "ReplicatedJob", "GlobalJob");
         mode.properties().stream()
                 .filter(entry -> entry.getValue().isNull())
                 .map(Map.Entry::getKey)

@@ -41,8 +41,10 @@ final class SwarmCalls {
         Cluster cluster = cluster(ask);
         // Fields that the client omits stay the same.
         ObjectNode whole = (ObjectNode) ApiJson.cluster(cluster).path("Spec");
-        String certificate = taken(tree, "SigningCACert");
-        String key = taken(tree, "SigningCAKey");
+        // The spec has no components for these two, so they are neither stored nor shown with it.
+        ObjectNode authority = FieldNames.caseless(tree.path("CAConfig"));
+        String certificate = authority.path("SigningCACert").asString("");
+        String key = authority.path("SigningCAKey").asString("");
         merge(whole, tree);
         Cluster.ClusterSpec spec = Bodies.bind(whole, Cluster.ClusterSpec.class);
         if (spec.caConfig()
@@ -69,16 +71,6 @@ final class SwarmCalls {
                 rotation,
                 unlockKey(ask, cluster, spec));
         return new Submit(new Command.UpdateCluster(version, settled, fresh), _ -> Answered.empty(200));
-    }
-
-    /// Removes a secret value from the settings, so that it is neither stored nor shown with them.
-    private static String taken(ObjectNode tree, String name) {
-        if (tree.path("CAConfig") instanceof ObjectNode authority) {
-            String text = authority.path(name).asString("");
-            authority.remove(name);
-            return text;
-        }
-        return "";
     }
 
     private static Optional<Cluster.Rotation> rotation(

@@ -49,7 +49,7 @@ public final class BuildParameters {
     public record Commands(
             @JsonUnwrapped Room room,
             String networkmode,
-            String extrahosts,
+            List<String> extrahosts,
 
             @Parameter(wrong = "error reading ulimit settings")
             List<ContainerSpec.Ulimit> ulimits,

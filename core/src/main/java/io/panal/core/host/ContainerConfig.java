@@ -22,16 +22,6 @@ import java.util.Optional;
         because = "only images use it")
 @Ignored(fields = "ArgsEscaped", because = "only Windows containers use it")
 @Refused(field = "NetworkDisabled", option = "NetworkDisabled", instead = "use --network none")
-@Refused(field = "PortSpecs", option = "PortSpecs", instead = "use ExposedPorts")
-@Refused(
-        field = "VolumeDriver",
-        option = "VolumeDriver beside HostConfig",
-        instead = ContainerConfig.IN_HOST,
-        usual = "local")
-@Refused(field = "Memory", option = "Memory beside HostConfig", instead = ContainerConfig.IN_HOST)
-@Refused(field = "MemorySwap", option = "MemorySwap beside HostConfig", instead = ContainerConfig.IN_HOST)
-@Refused(field = "CpuShares", option = "CpuShares beside HostConfig", instead = ContainerConfig.IN_HOST)
-@Refused(field = "Cpuset", option = "Cpuset beside HostConfig", instead = "set CpusetCpus in HostConfig")
 public record ContainerConfig(
         String image,
         String hostname,
@@ -43,7 +33,6 @@ public record ContainerConfig(
         Map<String, String> labels,
         String macAddress,
         Optional<ContainerSpec.HealthConfig> healthcheck) {
-    static final String IN_HOST = "set it in HostConfig, as clients do since API 1.18";
 
     /// Empty fields use the image's values. A list with one empty word counts as an empty list.
     ///

@@ -18,10 +18,7 @@ import java.util.Optional;
 /// @param consoleSize rows and columns of its terminal at the start
 @JsonInclude(Include.NON_DEFAULT)
 @Ignored(fields = "ContainerIDFile", because = "the client writes this file itself")
-@Refused(field = "Cgroup", option = "Cgroup", instead = Resources.WITHOUT)
-@Refused(field = "Capabilities", option = "Capabilities", instead = "use --cap-add and --cap-drop")
-@Refused(field = "DiskQuota", option = "DiskQuota", instead = Resources.WITHOUT)
-@Refused(field = "LxcConf", option = "LxcConf", instead = Resources.WITHOUT)
+@Ignored(fields = "Cgroup", because = "Docker has never used it", option = "HostConfig.Cgroup")
 @Refused(field = "Isolation", option = "--isolation", instead = Resources.OF_WINDOWS, usual = "default")
 public record HostConfig(
         @JsonUnwrapped Resources resources,

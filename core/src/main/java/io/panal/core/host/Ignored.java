@@ -6,7 +6,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// Fields of a request that are accepted without any effect.
+/// Fields of a request that are accepted without any effect. So are fields that no record names, with a warning.
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 @Repeatable(Ignored.All.class)

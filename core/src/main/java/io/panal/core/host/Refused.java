@@ -6,8 +6,7 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-/// An unsupported field of a request, with advice for the user. Fields that no record names are refused too,
-/// without advice.
+/// A field of a request that Docker honours or refuses, and Panal does not support; with advice for the user.
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)
 @Repeatable(Refused.All.class)

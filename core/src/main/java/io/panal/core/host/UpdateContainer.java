@@ -5,18 +5,18 @@ import java.util.Optional;
 
 /// `POST /containers/X/update`.
 @GoName("container.UpdateConfig")
-@Refused(field = "CgroupParent", option = "--cgroup-parent", instead = UpdateContainer.KEPT)
-@Refused(field = "Devices", option = "--device", instead = UpdateContainer.KEPT)
-@Refused(field = "DeviceCgroupRules", option = "--device-cgroup-rule", instead = UpdateContainer.KEPT)
-@Refused(field = "DeviceRequests", option = "--gpus", instead = UpdateContainer.KEPT)
-@Refused(field = "Ulimits", option = "--ulimit", instead = UpdateContainer.KEPT)
-@Refused(field = "MemorySwappiness", option = "--memory-swappiness", instead = UpdateContainer.KEPT, usual = "-1")
-@Refused(field = "OomKillDisable", option = "--oom-kill-disable", instead = UpdateContainer.KEPT)
-@Refused(field = "BlkioWeightDevice", option = "--blkio-weight-device", instead = UpdateContainer.KEPT)
-@Refused(field = "BlkioDeviceReadBps", option = "--device-read-bps", instead = UpdateContainer.KEPT)
-@Refused(field = "BlkioDeviceWriteBps", option = "--device-write-bps", instead = UpdateContainer.KEPT)
-@Refused(field = "BlkioDeviceReadIOps", option = "--device-read-iops", instead = UpdateContainer.KEPT)
-@Refused(field = "BlkioDeviceWriteIOps", option = "--device-write-iops", instead = UpdateContainer.KEPT)
+@Ignored(fields = "CgroupParent", because = UpdateContainer.KEPT, option = "--cgroup-parent")
+@Ignored(fields = "Devices", because = UpdateContainer.KEPT, option = "--device")
+@Ignored(fields = "DeviceCgroupRules", because = UpdateContainer.KEPT, option = "--device-cgroup-rule")
+@Ignored(fields = "DeviceRequests", because = UpdateContainer.KEPT, option = "--gpus")
+@Ignored(fields = "Ulimits", because = UpdateContainer.KEPT, option = "--ulimit")
+@Ignored(fields = "MemorySwappiness", because = UpdateContainer.KEPT, option = "--memory-swappiness")
+@Ignored(fields = "OomKillDisable", because = UpdateContainer.KEPT, option = "--oom-kill-disable")
+@Ignored(fields = "BlkioWeightDevice", because = UpdateContainer.KEPT, option = "--blkio-weight-device")
+@Ignored(fields = "BlkioDeviceReadBps", because = UpdateContainer.KEPT, option = "--device-read-bps")
+@Ignored(fields = "BlkioDeviceWriteBps", because = UpdateContainer.KEPT, option = "--device-write-bps")
+@Ignored(fields = "BlkioDeviceReadIOps", because = UpdateContainer.KEPT, option = "--device-read-iops")
+@Ignored(fields = "BlkioDeviceWriteIOps", because = UpdateContainer.KEPT, option = "--device-write-iops")
 public record UpdateContainer(@JsonUnwrapped Resources resources, Optional<RestartPolicy> restartPolicy) {
     static final String KEPT = "it cannot be changed after the container was created";
 }

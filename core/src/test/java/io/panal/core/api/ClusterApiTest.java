@@ -14,7 +14,9 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The expected texts are those of Docker 20.10.24 (API 1.41).
 class ClusterApiTest {
@@ -48,6 +50,20 @@ class ClusterApiTest {
                         "ForceUpdate":0,"Runtime":"container"},"Mode":{"Replicated":{"Replicas":1}},\
                         "EndpointSpec":{"Mode":"vip"}}""");
         assertThat(get("/services/m2pvvvr").path("Endpoint").toString()).isEqualTo("{\"Spec\":{}}");
+    }
+
+    /// Some tools send the spec, others the spec's fields together with all the rest.
+    @ParameterizedTest
+    @ValueSource(strings = {"/services/web", "/nodes/docker-swarm-worker-1", "/swarm"})
+    void whatInspectReturnsCanBeSentBack(String path) {
+        JsonNode shown = get(path + "?insertDefaults=true");
+        JsonNode mixed = ((ObjectNode) shown.deepCopy()).setAll((ObjectNode) shown.path("Spec"));
+        String target = path + "/update?version=1";
+
+        var plain = (ApiResult.Submit) ask("POST", target, shown.path("Spec").toString());
+
+        assertThat(((ApiResult.Submit) ask("POST", target, mixed.toString())).command())
+                .isEqualTo(plain.command());
     }
 
     @Test

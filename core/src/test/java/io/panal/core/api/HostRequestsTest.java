@@ -9,6 +9,7 @@ import io.panal.core.host.ConnectContainer;
 import io.panal.core.host.CreateContainer;
 import io.panal.core.host.CreateExecution;
 import io.panal.core.host.CreateVolume;
+import io.panal.core.host.EndpointConfig;
 import io.panal.core.host.HostConfig;
 import io.panal.core.host.UpdateContainer;
 import java.util.List;
@@ -72,7 +73,6 @@ class HostRequestsTest {
             quoteCharacter = '`',
             value = {
                 "{'HostConfig':{'StorageOpt':{'size':'1G'}}} | --storage-opt is not supported",
-                "{'Memory':67108864} | Memory beside HostConfig 67108864 is not supported: set it in HostConfig",
                 "{'HostConfig':{'UsernsMode':'remap'}} | --userns remap is not supported",
                 "{'HostConfig':{'Isolation':'hyperv'}} | --isolation hyperv is not supported",
                 "{'NetworkDisabled':true} | NetworkDisabled is not supported: use --network none",
@@ -87,14 +87,28 @@ class HostRequestsTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "{'Sandbox':'strict'} | Sandbox is not supported: leave it out",
-                "{'HostConfig':{'LandlockRules':['/']}} | HostConfig.LandlockRules is not supported",
-                "{'HostConfig':{'Mounts':[{'Type':'bind','BindOptions':{'Quota':1}}]}} | BindOptions.Quota is not supported",
-                "{'hostConfig':{'restartPolicy':{'names':'always'}}} | HostConfig.RestartPolicy.names is not supported",
-                "{'NetworkingConfig':{'EndpointsConfig':{'a':{'Speed':1}}}} | NetworkingConfig.EndpointsConfig.Speed is not",
+                "{'Sandbox':'strict'} | Sandbox is ignored: the API has no such field.",
+                "{'Dns':['192.0.2.1']} | Dns is ignored: it belongs in HostConfig.",
+                "{'memory':67108864} | memory is ignored: it belongs in HostConfig.",
+                "{'HostConfig':{'LxcConf':{'a':'b'}}} | HostConfig.LxcConf is ignored: the API has no such field.",
+                "{'hostConfig':{'restartPolicy':{'names':'always'}}} | HostConfig.RestartPolicy.names is ignored",
+                "{'NetworkingConfig':{'EndpointsConfig':{'a':{'Speed':1},'b':{'Speed':2}}}} | NetworkingConfig.EndpointsConfig.Speed is ignored",
             })
-    void whatNobodyKnowsIsRefusedByItsName(String body, String text) {
-        assertThatThrownBy(() -> creation(body)).hasMessageContaining(text);
+    void whatDockerPassesOverGetsAWarningAndHasNoEffect(String body, String text) {
+        HostRequests.Read<CreateContainer> read = creation(body, NEWEST);
+
+        assertThat(read.warnings()).singleElement().asString().startsWith(text);
+        assertThat(read.body().hostConfig().names().dns()).isEmpty();
+        assertThat(read.body().hostConfig().resources().memory()).isZero();
+    }
+
+    @Test
+    void nullStandsForANetworkWithoutSettings() {
+        assertThat(creation("{'NetworkingConfig':{'EndpointsConfig':{'a':null}}}", 43)
+                        .body()
+                        .networkingConfig()
+                        .endpointsConfig())
+                .containsEntry("a", EndpointConfig.USUAL);
     }
 
     @ParameterizedTest
@@ -141,8 +155,8 @@ class HostRequestsTest {
         assertThat(creation("{'HostConfig':{'KernelMemory':67108864,'CpuPercent':50}}", NEWEST)
                         .warnings())
                 .containsExactly(
-                        "--cpu-percent is not supported and is ignored.",
-                        "--kernel-memory is not supported and is ignored.");
+                        "--kernel-memory is ignored: current kernels have no such limit.",
+                        "--cpu-percent is ignored: only Windows containers use it.");
     }
 
     @Test
@@ -157,16 +171,16 @@ class HostRequestsTest {
     @ParameterizedTest
     @ValueSource(strings = {"null", "''", "0", "false", "[]", "{}", "{'Size':0}"})
     void aFieldThatSaysNothingNeedNotBeKnown(String value) {
-        assertThatCode(() -> creation("{'HostConfig':{'OfTomorrow':%s}}".formatted(value)))
-                .doesNotThrowAnyException();
+        assertThat(creation("{'HostConfig':{'OfTomorrow':%s}}".formatted(value), NEWEST)
+                        .warnings())
+                .isEmpty();
     }
 
     @Test
-    void whatAnUpdateOrACommandCannotHaveIsRefused() {
-        assertThatThrownBy(() -> read("{'Devices':[{'PathOnHost':'/dev/null'}]}", UpdateContainer.class))
-                .hasMessageContaining("--device is not supported: it cannot be changed");
-        assertThatThrownBy(() -> read("{'Cmd':['id'],'CapDrop':['ALL']}", CreateExecution.class))
-                .hasMessageContaining("CapDrop is not supported");
+    void anUpdateWarnsOfWhatOnlyACreationCanSet() {
+        assertThat(HostRequests.read("{\"devices\":[{\"PathOnHost\":\"/dev/null\"}]}", UpdateContainer.class)
+                        .warnings())
+                .containsExactly("--device is ignored: it cannot be changed after the container was created.");
         assertThat(read("{'PidsLimit':0,'MemorySwappiness':-1}", UpdateContainer.class)
                         .resources()
                         .pidsLimit())
@@ -244,10 +258,12 @@ class HostRequestsTest {
     @Test
     void networksMayBeWithoutIpv4Since148() {
         assertThat(HostRequests.network("{\"Name\":\"a\",\"EnableIPv4\":false}", 47)
+                        .body()
                         .kind()
                         .enableIpv4())
                 .isEmpty();
         assertThat(HostRequests.network("{\"Name\":\"a\",\"EnableIPv4\":false}", 48)
+                        .body()
                         .kind()
                         .enableIpv4())
                 .contains(false);

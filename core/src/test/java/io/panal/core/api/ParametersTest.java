@@ -34,6 +34,18 @@ class ParametersTest {
         assertThat(order.commands().room().memory()).isEqualTo(64);
     }
 
+    @Test
+    void aRepeatedNameCountsEachTimeForAListAndOnceOtherwise() {
+        BuildParameters.Order order = read(
+                "extrahosts=a:192.0.2.1&extrahosts=b:192.0.2.2&t=&t=app&target=first&target=second",
+                BuildParameters.Order.class,
+                NEWEST);
+
+        assertThat(order.commands().extrahosts()).containsExactly("a:192.0.2.1", "b:192.0.2.2");
+        assertThat(order.result().tags()).containsExactly("app");
+        assertThat(order.source().target()).isEqualTo("first");
+    }
+
     /// Docker 28.5 gives these answers.
     @ParameterizedTest(name = "{0}: {1}")
     @CsvSource(delimiter = '|', textBlock = """

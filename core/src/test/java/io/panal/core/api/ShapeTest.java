@@ -4,8 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.panal.core.codec.Codec;
+import io.panal.core.manager.control.Answer;
+import io.panal.core.manager.control.Command;
 import io.panal.core.model.ServiceSpec;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -14,7 +18,8 @@ import tools.jackson.databind.JsonNode;
 /// The expected texts are Go's, as dockerd 20.10.24 returns them, except for the names of types.
 class ShapeTest {
     private static JsonNode fit(String body) {
-        return Shape.fit(Codec.JSON.parse(body.getBytes(StandardCharsets.UTF_8)), ServiceSpec.class);
+        return Shape.fit(Codec.JSON.parse(body.getBytes(StandardCharsets.UTF_8)), ServiceSpec.class)
+                .tree();
     }
 
     @Test
@@ -36,19 +41,27 @@ class ShapeTest {
     }
 
     @Test
-    void aModesUnknownKeysSayNothing() {
-        // docker-java adds a field of its own.
-        assertThat(fit("{\"Mode\":{\"mode\":\"REPLICATED\",\"Replicated\":{\"Replicas\":2}}}")
-                        .toString())
-                .isEqualTo("{\"Mode\":{\"Replicated\":{\"Replicas\":2}}}");
-    }
+    void aServicesUnknownFieldsGetWarningsInTheAnswer() {
+        String body = """
+                {"name":"low","Mode":{"mode":"REPLICATED","Replicated":{"Replicas":2}},
+                "TaskTemplate":{"ContainerSpec":{"Image":"web"},"Resources":{"Reservation":{"MemoryBytes":9}}}}""";
+        var request = new ApiRequest("POST", "/services/create", Query.parse(""), body, "");
 
-    @Test
-    void whatAServiceAsksForThatNoNodeKnowsIsRefusedByItsName() {
-        assertThatThrownBy(() -> fit("{\"TaskTemplate\":{\"ContainerSpec\":{\"Privileges\":{\"Landlock\":\"on\"}}}}"))
-                .hasMessageContaining("TaskTemplate.ContainerSpec.Privileges.Landlock is not supported");
-        assertThat(fit("{\"TaskTemplate\":{\"OfTomorrow\":{\"Size\":0}}}").toString())
-                .isEqualTo("{\"TaskTemplate\":{\"OfTomorrow\":{\"Size\":0}}}");
+        var submit = (ApiResult.Submit)
+                new ClusterApi(() -> "id", new FakeKeys()).handle(request, Swarm.base(), Swarm.STANDING);
+
+        ServiceSpec spec = ((Command.CreateService) submit.command()).spec();
+        assertThat(spec.mode()).isEqualTo(new ServiceSpec.Mode.Replicated(Optional.of(2L)));
+        assertThat(spec.taskTemplate().resources().orElseThrow().reservations()).isEmpty();
+        assertThat(submit.outcome(new Answer.Done("id", 1, List.of()))
+                        .body()
+                        .orElseThrow()
+                        .path("Warnings")
+                        .valueStream()
+                        .map(JsonNode::asString))
+                .containsExactly(
+                        "Mode.mode is ignored: the API has no such field.",
+                        "TaskTemplate.Resources.Reservation is ignored: the API has no such field.");
     }
 
     @Test

@@ -37,7 +37,7 @@ public final class BuildOptions {
                 .put("CpusetMems", room.cpusetmems())
                 .put("CgroupParent", asked.cgroupparent());
         ArrayNode hosts = host.putArray("ExtraHosts");
-        List.of(asked.extrahosts().split(",", -1)).forEach(hosts::add);
+        asked.extrahosts().forEach(list -> List.of(list.split(",", -1)).forEach(hosts::add));
         host.set("Ulimits", Codec.JSON.tree(asked.ulimits()));
         HostConfig options =
                 HostRequests.read(host.toString(), HostConfig.class).body();

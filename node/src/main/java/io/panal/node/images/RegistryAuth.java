@@ -1,5 +1,6 @@
 package io.panal.node.images;
 
+import io.panal.core.api.FieldNames;
 import io.panal.core.codec.Codec;
 import io.panal.images.client.RegistryCredentials;
 import java.io.IOException;
@@ -36,6 +37,6 @@ public final class RegistryAuth {
     }
 
     private static String field(JsonNode tree, String name) {
-        return tree.path(name).asString("");
+        return FieldNames.caseless(tree).path(name).asString("");
     }
 }

@@ -120,6 +120,23 @@ class ClusterCallsTest {
         assertThat(isFirst).isFalse();
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aServicesNameCountsInAnyCaseOfItsField(boolean isBusy) throws Exception {
+        List<String> names = new CopyOnWriteArrayList<>();
+        var leader = new ToldLeader(isBusy, new Answer.Done("id", 1, List.of())) {
+            @Override
+            public Answer submit(Command command) {
+                names.add(((Command.CreateService) command).spec().name());
+                return super.submit(command);
+            }
+        };
+
+        String body = "{\"name\": \"low\", \"tasktemplate\": {\"containerspec\": {\"image\": \"nginx\"}}}";
+        assertThat(post(leader, "/services/create", body)).isEqualTo(201);
+        assertThat(names).containsExactly("low");
+    }
+
     private int post(Swarm swarm, String target, String body) throws IOException, InterruptedException {
         var calls = new ClusterCalls(swarm, LocalNetworks.withoutDataplane(directory), new MovedTags((name, _) -> {
             throw new IOException("no registry has " + name);

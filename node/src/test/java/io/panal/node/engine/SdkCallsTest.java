@@ -13,6 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Tests programs that use the API directly: one call follows the other without a delay.
 @Timeout(120)
@@ -58,6 +59,27 @@ class SdkCallsTest extends OnOneEngine {
     @AfterEach
     void remove() throws Exception {
         host.docker.run("rm", "-f", NAME);
+    }
+
+    @Test
+    void whatInspectReturnsOfAContainerMakesItsLike() throws Exception {
+        host.docker.run("create", "--name", NAME, "--memory=32m", "--cap-add=NET_RAW", "--tmpfs=/t", "busybox", "id");
+        JsonNode first = json(ask("GET", "/containers/%s/json".formatted(NAME), ""));
+        remove();
+        ObjectNode body = ((ObjectNode) first.deepCopy()).setAll((ObjectNode) first.path("Config"));
+        body.putObject("NetworkingConfig").set("EndpointsConfig", first.at("/NetworkSettings/Networks"));
+
+        String made = ask("POST", "/containers/create?name=" + NAME, body.toString());
+
+        assertThat(made).contains(" 201 ", "State is ignored");
+        JsonNode second = json(ask("GET", "/containers/%s/json".formatted(NAME), ""));
+        assertThat(second.path("Config")).isEqualTo(first.path("Config"));
+        assertThat(second.path("HostConfig")).isEqualTo(first.path("HostConfig"));
+        assertThat(ask(
+                        "POST",
+                        "/containers/%s/update".formatted(NAME),
+                        first.path("HostConfig").toString()))
+                .contains(" 200 ");
     }
 
     @Test

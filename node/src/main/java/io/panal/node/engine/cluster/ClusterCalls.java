@@ -48,7 +48,7 @@ public final class ClusterCalls {
     public void otherwise(Call call) throws IOException {
         ApiRequest request = request(call, "");
         if (ClusterApi.isClusters(request)) {
-            answer(call, request(call, JsonBodies.text(call)));
+            answer(call, ServiceBodies.spelled(request(call, JsonBodies.text(call))));
         } else {
             Router.notFound(call);
         }

@@ -1,5 +1,6 @@
 package io.panal.node.engine.cluster;
 
+import io.panal.core.api.FieldNames;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Cluster;
 import io.panal.http.Call;
@@ -80,11 +81,13 @@ public final class MembershipCalls {
 
     /// Clients send a spec full of zeros if the user gave no options; only other values count.
     private static Optional<Cluster.ClusterSpec> spec(ObjectNode body) throws HttpRefusal {
-        if (!(body.path("Spec") instanceof ObjectNode asked)) {
+        if (!(body.path("Spec") instanceof ObjectNode)
+                && !body.path("AutoLockManagers").asBoolean(false)) {
             return Optional.empty();
         }
-        if (!asked.at("/CAConfig/SigningCACert").asString("").isEmpty()
-                || !asked.at("/CAConfig/SigningCAKey").asString("").isEmpty()) {
+        ObjectNode asked = FieldNames.spelled(body.withObjectProperty("Spec"), Cluster.ClusterSpec.class);
+        ObjectNode authority = FieldNames.caseless(asked.path("CAConfig"));
+        if (!(text(authority, "SigningCACert") + text(authority, "SigningCAKey")).isEmpty()) {
             throw new HttpRefusal(
                     400,
                     "a new swarm takes no signing CA cert or key: create it, then run docker swarm ca --rotate --ca-cert FILE");

@@ -1,9 +1,13 @@
 package io.panal.node.engine.cluster;
 
+import io.panal.core.api.ApiRefusal;
 import io.panal.core.api.ApiRequest;
+import io.panal.core.api.FieldNames;
 import io.panal.core.api.Lookup;
+import io.panal.core.api.SyntaxErrors;
 import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Answer;
+import io.panal.core.model.ServiceSpec;
 import io.panal.core.store.View;
 import io.panal.http.HttpRefusal;
 import io.panal.network.local.LocalNetwork;
@@ -30,13 +34,33 @@ final class ServiceBodies {
         this.local = local;
     }
 
-    /// Leaves other requests, and bodies that are not JSON, unchanged.
-    ApiRequest completed(ApiRequest request, View view) throws HttpRefusal {
-        boolean creates = request.path().equals(PATH + "create");
-        boolean updates = request.path().startsWith(PATH) && request.path().endsWith("/update");
-        if (!request.method().equals("POST") || !(creates || updates)) {
+    /// Writes the names in a service's spec as the API does, so that all later steps find them.
+    ///
+    /// Leaves other requests unchanged, and invalid ones, which [io.panal.core.api.ClusterApi] refuses.
+    static ApiRequest spelled(ApiRequest request) {
+        if (!hasSpec(request) || SyntaxErrors.of(request.body()).isPresent()) {
             return request;
         }
+        try {
+            JsonNode tree = Codec.JSON.parse(request.body().getBytes(StandardCharsets.UTF_8));
+            return request.withBody(FieldNames.spelled(tree, ServiceSpec.class).toString());
+        } catch (Codec.Malformed | ApiRefusal _) {
+            return request;
+        }
+    }
+
+    private static boolean hasSpec(ApiRequest request) {
+        return request.method().equals("POST")
+                && request.path().startsWith(PATH)
+                && (request.path().equals(PATH + "create") || request.path().endsWith("/update"));
+    }
+
+    /// Leaves other requests, and bodies that are not JSON, unchanged.
+    ApiRequest completed(ApiRequest request, View view) throws HttpRefusal {
+        if (!hasSpec(request)) {
+            return request;
+        }
+        boolean creates = request.path().equals(PATH + "create");
         try {
             JsonNode tree = Codec.JSON.parse(request.body().getBytes(StandardCharsets.UTF_8));
             if (!(tree instanceof ObjectNode spec)) {
@@ -49,10 +73,7 @@ final class ServiceBodies {
                     changed |= network instanceof ObjectNode own && replaceNetworkId(own, view);
                 }
             }
-            return changed
-                    ? new ApiRequest(
-                            request.method(), request.path(), request.query(), spec.toString(), request.registryAuth())
-                    : request;
+            return changed ? request.withBody(spec.toString()) : request;
         } catch (Codec.Malformed _) {
             return request;
         }

@@ -2,6 +2,7 @@ package io.panal.node.engine.formats;
 
 import io.panal.core.api.ApiRefusal;
 import io.panal.core.api.ApiResult;
+import io.panal.core.api.FieldNames;
 import io.panal.core.api.HostRequests;
 import io.panal.core.api.SyntaxErrors;
 import io.panal.core.codec.Codec;
@@ -131,7 +132,8 @@ public final class JsonBodies {
         return HostRequests.read(text(call), type).body();
     }
 
-    /// Returns the body as an object; an empty body and `null` count as `{}`.
+    /// Returns the body as an object that finds its fields by names in any case. An empty body and `null` count
+    /// as `{}`.
     public static ObjectNode body(Call call) throws IOException {
         String text = text(call);
         if (text.isBlank()) {
@@ -144,7 +146,7 @@ public final class JsonBodies {
         try {
             JsonNode tree = Codec.JSON.parse(text.getBytes(StandardCharsets.UTF_8));
             if (tree instanceof ObjectNode object) {
-                return object;
+                return FieldNames.caseless(object);
             }
             if (tree.isNull()) {
                 return object();

@@ -216,7 +216,9 @@ public final class NetworkCalls {
 
     private void create(Call call) throws IOException {
         String text = JsonBodies.text(call);
-        CreateNetwork body = HostRequests.network(text, call.version().minor());
+        HostRequests.Read<CreateNetwork> read =
+                HostRequests.network(text, call.version().minor());
+        CreateNetwork body = read.body();
         String name = body.name();
         String driver = body.driver();
         String scope = body.scope();
@@ -239,7 +241,7 @@ public final class NetworkCalls {
             throw new HttpRefusal(409, "network with name %s already exists".formatted(name));
         }
         if (!shared && !scope.equals("global")) {
-            createHere(call, body);
+            createHere(call, read);
             return;
         }
         switch (swarm.standing()) {
@@ -256,8 +258,8 @@ public final class NetworkCalls {
         }
     }
 
-    private void createHere(Call call, CreateNetwork body) throws IOException {
-        NetworkRequest request = NetworkBodies.own(body);
+    private void createHere(Call call, HostRequests.Read<CreateNetwork> read) throws IOException {
+        NetworkRequest request = NetworkBodies.own(read.body());
         Optional<View> view = view();
         if (view.isPresent() && view.get().networkNamed(request.name()).isPresent()) {
             throw new HttpRefusal(409, "network with name %s already exists".formatted(request.name()));
@@ -266,7 +268,7 @@ public final class NetworkCalls {
         publish(made, "create");
         ObjectNode node = JsonBodies.object();
         node.put("Id", made.id());
-        node.put("Warning", "");
+        node.put("Warning", String.join(" ", read.warnings()));
         JsonBodies.json(call, 201, node);
     }
 

@@ -23,21 +23,6 @@ import java.util.stream.Stream;
 
 /// `/events`.
 public final class EventCalls {
-    private static final List<String> FILTERS = List.of(
-            "config",
-            "container",
-            "daemon",
-            "event",
-            "image",
-            "label",
-            "network",
-            "node",
-            "plugin",
-            "scope",
-            "secret",
-            "service",
-            "type",
-            "volume");
     private static final List<String> TYPES =
             List.of("config", "container", "image", "network", "node", "secret", "service", "volume");
     private static final long LOOK_UP_MILLIS = 1000;
@@ -61,7 +46,7 @@ public final class EventCalls {
     }
 
     private void events(Call call) throws IOException {
-        Filters filters = Filters.of(call.query(), FILTERS);
+        Filters filters = Filters.of(call.query());
         Optional<Instant> until = Times.parse(call.query().text("until"));
         // `since=0`, or `until` alone, asks for all stored events.
         boolean isAll = !call.query().text("since").isEmpty() || until.isPresent();
