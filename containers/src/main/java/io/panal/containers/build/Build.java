@@ -102,6 +102,11 @@ public record Build(
         ///
         /// @throws IOException with a message for users; a [BuildException] if the command has failed
         <T> T run(Command command, Step step, After<T> after) throws IOException, InterruptedException;
+
+        /// Whether the container of a command that has succeeded stays, with its files.
+        default boolean keepsContainers() {
+            return false;
+        }
     }
 
     /// @param image its name in the store
@@ -176,6 +181,9 @@ public record Build(
         /// @param rule name of the rule in `docker build --check`
         /// @param line of the Dockerfile; the first is 1
         void warn(String rule, String text, int line);
+
+        /// Receives the last image of each stage before the target, in the order of the Dockerfile.
+        default void staged(StoredImage image) {}
     }
 
     /// Describes a step.

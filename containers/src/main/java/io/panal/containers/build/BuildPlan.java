@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
 
 /// A Dockerfile's stages, and which of them the image needs.
 ///
@@ -59,7 +60,7 @@ record BuildPlan(
                     instructions.isEmpty() ? "file with no instructions" : "no build stage in current context");
         }
         int target = target(parts, options.target());
-        return new BuildPlan(before, arguments, parts, target, needed(parts, target));
+        return new BuildPlan(before, arguments, parts, target, needed(parts, target, options.history()));
     }
 
     private static Part part(int index, Instruction from, Map<String, String> arguments) throws BuildException {
@@ -126,9 +127,13 @@ record BuildPlan(
         return Optional.of(parts.get(Integer.parseInt(from)));
     }
 
-    private static Set<Integer> needed(List<Part> parts, int target) throws BuildException {
+    /// The classic builder runs all stages up to the target, so a stage with tests counts even if no other uses it.
+    private static Set<Integer> needed(List<Part> parts, int target, BuildHistory builder) throws BuildException {
         Set<Integer> needed = new TreeSet<>();
         Deque<Integer> open = new ArrayDeque<>(List.of(target));
+        if (builder == BuildHistory.CLASSIC) {
+            IntStream.range(0, target).forEach(open::add);
+        }
         while (!open.isEmpty()) {
             Part part = parts.get(open.pop());
             if (needed.add(part.index())) {

@@ -56,7 +56,7 @@ public final class Builder {
         this.here = here;
         this.telling = telling;
         this.plan = plan;
-        this.images = new StepImages(here.containers());
+        this.images = new StepImages(here.containers(), here.runs().keepsContainers());
     }
 
     /// Builds a Dockerfile's image.
@@ -101,9 +101,10 @@ public final class Builder {
     /// @throws IOException with a message for users
     public static String dockerfile(Path context, String name) throws IOException {
         try (FileSet files = FileSet.open(context)) {
-            String text = text(files, name)
+            String text = text(
+                            files, name.equals("Dockerfile") && files.find(name).isEmpty() ? "dockerfile" : name)
                     .orElseThrow(() -> new BuildException("Cannot locate specified Dockerfile: " + name));
-            if (text.isBlank()) {
+            if (text.isEmpty()) {
                 throw new BuildException("the Dockerfile (%s) cannot be empty".formatted(name));
             }
             try {
@@ -162,6 +163,11 @@ public final class Builder {
             }
             stages.values().forEach(scope::execute);
             try {
+                for (int index : plan.needed()) {
+                    if (index != plan.target()) {
+                        made(index).image().ifPresent(telling::staged);
+                    }
+                }
                 return made(plan.target())
                         .image()
                         .orElseThrow(() -> new BuildException("No image was generated. Is your Dockerfile empty?"));

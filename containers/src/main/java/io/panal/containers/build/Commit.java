@@ -2,9 +2,10 @@ package io.panal.containers.build;
 
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.plan.Container;
-import io.panal.containers.plan.ProcessPlan;
 import io.panal.containers.store.ImageLayer;
 import io.panal.containers.store.StoredImage;
+import io.panal.core.codec.Codec;
+import io.panal.core.host.ContainerConfig;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -31,11 +32,15 @@ public record Commit(String comment, String author, List<String> changes, List<S
             "WORKDIR");
 
     /// Creates an image from a container's files and settings.
-    public StoredImage of(Containers containers, Container container) throws IOException {
+    ///
+    /// @param settings the later ones win; empty fields change nothing
+    public StoredImage of(Containers containers, Container container, List<ContainerConfig> settings)
+            throws IOException {
         // The image's name may belong to another image now.
         StoredImage image = containers.images().describe(container.image());
         ImageDraft draft = ImageDraft.of(containers.images(), image);
-        take(draft, container);
+        container.plan().labels().forEach(draft::label);
+        settings.forEach(each -> take(draft, each));
         change(draft, String.join(" ", container.plan().process().command().orElse(List.of())));
         try (var making = containers.images().begin()) {
             ImageLayer layer = containers.changes(container.id(), making);
@@ -72,22 +77,33 @@ public record Commit(String comment, String author, List<String> changes, List<S
         draft.step(by, comment, false, Instant.now());
     }
 
-    private static void take(ImageDraft draft, Container container) {
-        ProcessPlan process = container.plan().process();
-        process.entrypoint().ifPresent(words -> {
-            draft.words("Entrypoint", words);
+    private static void take(ImageDraft draft, ContainerConfig settings) {
+        ContainerConfig.Command process = settings.command();
+        if (!process.entrypoint().isEmpty()) {
+            draft.words("Entrypoint", process.entrypoint().equals(List.of("")) ? List.of() : process.entrypoint());
             draft.words("Cmd", List.of());
-        });
-        process.command().ifPresent(words -> draft.words("Cmd", words));
-        for (String pair : process.environment()) {
+        }
+        if (!process.cmd().isEmpty()) {
+            draft.words("Cmd", process.cmd());
+        }
+        for (String pair : process.env()) {
             String[] parts = pair.split("=", 2);
             if (parts.length == 2) {
                 draft.environment(parts[0], parts[1]);
             }
         }
-        process.directory().ifPresent(directory -> draft.text("WorkingDir", directory));
-        process.user().ifPresent(user -> draft.text("User", user));
-        process.stopSignal().ifPresent(signal -> draft.text("StopSignal", signal));
-        container.plan().labels().forEach(draft::label);
+        replace(draft, "WorkingDir", process.workingDir());
+        replace(draft, "User", process.user());
+        replace(draft, "StopSignal", process.stopSignal());
+        settings.labels().forEach(draft::label);
+        settings.exposedPorts().keySet().forEach(port -> draft.member("ExposedPorts", port));
+        settings.volumes().keySet().forEach(path -> draft.member("Volumes", path));
+        settings.healthcheck().ifPresent(check -> draft.merge("Healthcheck", Codec.JSON.tree(check)));
+    }
+
+    private static void replace(ImageDraft draft, String key, String text) {
+        if (!text.isEmpty()) {
+            draft.text(key, text);
+        }
     }
 }

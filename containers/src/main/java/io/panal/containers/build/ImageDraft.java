@@ -86,6 +86,15 @@ final class ImageDraft {
         config().set(key, value);
     }
 
+    /// Replaces the fields of an object for which `fields` has a value other than zero or an empty list.
+    void merge(String key, JsonNode fields) {
+        for (Map.Entry<String, JsonNode> field : fields.properties()) {
+            if (!field.getValue().isEmpty() || field.getValue().asLong(0) != 0) {
+                config().withObjectProperty(key).set(field.getKey(), field.getValue());
+            }
+        }
+    }
+
     List<String> shell() {
         List<String> own = words("Shell");
         return own.isEmpty() ? DEFAULT_SHELL : own;

@@ -66,6 +66,8 @@ final class Stage {
                     configure(line.toString());
                 });
             }
+        }
+        if (part.index() == builder.plan().target() || history() == BuildHistory.CLASSIC) {
             finish();
         }
         return new Made(image, draft, List.copyOf(settings));

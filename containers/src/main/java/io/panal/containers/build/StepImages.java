@@ -21,8 +21,11 @@ import java.util.Optional;
 /// The build cache: stores the result of each step as an image, and finds it again. Safe for concurrent use.
 final class StepImages {
     private final Containers containers;
+    private final boolean keepsContainers;
 
-    StepImages(Containers containers) {
+    /// @param keepsContainers whether containers still need their files after [#changed]
+    StepImages(Containers containers, boolean keepsContainers) {
+        this.keepsContainers = keepsContainers;
         this.containers = containers;
     }
 
@@ -63,7 +66,8 @@ final class StepImages {
     StoredImage changed(Optional<StoredImage> before, ImageDraft draft, String name, String container)
             throws IOException {
         try (var making = store().begin()) {
-            ImageLayer layer = containers.takeChanges(container, making);
+            ImageLayer layer =
+                    keepsContainers ? containers.changes(container, making) : containers.takeChanges(container, making);
             return making.compose(ImageLayer.appended(layers(before), layer), draft.document(), List.of(name));
         }
     }

@@ -8,13 +8,16 @@ import io.panal.images.archive.TarEntry;
 import io.panal.kernel.system.FileHandle;
 import io.panal.kernel.system.FileTrees;
 import io.panal.kernel.system.HostMounts;
+import io.panal.kernel.system.KernelException;
 import io.panal.kernel.system.PrivateRoot;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// Copies the image's files at a volume's target into the volume if it is empty, as Docker does.
@@ -39,8 +42,7 @@ final class VolumeCopy {
         for (var mount : plan.mounts()) {
             if (mount instanceof MountPlan.Volume volume
                     && volume.copy()
-                    && volume.part().isEmpty()
-                    && isEmpty(Path.of(volume.source()))) {
+                    && (!volume.part().isEmpty() || isEmpty(Path.of(volume.source())))) {
                 fill(volume, layers.directories(), mounts, scratch);
             }
         }
@@ -62,9 +64,9 @@ final class VolumeCopy {
         try {
             // A volume with another file system may already contain files, which are visible only after it is
             // mounted.
-            if (isEmpty(data)) {
+            if (isEmpty(volume)) {
                 FileArchive.rehearse();
-                boolean _ = PrivateRoot.after(() -> mountBoth(layers, data, scratch), scratch, () -> {
+                boolean _ = PrivateRoot.after(() -> mountBoth(layers, volume, scratch), scratch, () -> {
                     FileTrees.walk(FileNames.bytes(FileNames.text(from)), copying);
                     return true;
                 });
@@ -87,10 +89,24 @@ final class VolumeCopy {
         return Files.isDirectory(path) ? Optional.of(ROOT.relativize(path.toRealPath())) : Optional.empty();
     }
 
-    private static void mountBoth(List<Path> layers, Path data, Path root) throws IOException {
+    private static void mountBoth(List<Path> layers, MountPlan.Volume volume, Path root) throws IOException {
         HostMounts.mount("tmpfs", "tmpfs", root, List.of("size=4k"));
         HostMounts.mountLayers(layers, Files.createDirectory(root.resolve(IMAGE)));
-        HostMounts.mount("none", data.toString(), Files.createDirectory(root.resolve(VOLUME)), List.of("bind"));
+        if (volume.part().isEmpty()) {
+            HostMounts.mount("none", volume.source(), Files.createDirectory(root.resolve(VOLUME)), List.of("bind"));
+        } else {
+            HostMounts.bindBelow(Path.of(volume.source()), volume.part(), root.resolve(VOLUME));
+        }
+    }
+
+    /// Whether the mounted part of a volume is an empty directory.
+    private static boolean isEmpty(MountPlan.Volume volume) throws IOException {
+        try (FileHandle part = FileHandle.beneath(Path.of(volume.source()), "./" + volume.part())) {
+            return part.facts().isDirectory() && isEmpty(part.path());
+        } catch (KernelException _) {
+            // The container's start reports a part that cannot be mounted.
+            return false;
+        }
     }
 
     private static boolean isEmpty(Path directory) throws IOException {
@@ -103,6 +119,8 @@ final class VolumeCopy {
     private static final class Copying implements FileTrees.Visitor {
         private final Path from;
         private final Path to;
+        /// The copies of files with several names, by device and inode.
+        private final Map<List<Long>, Path> linked = new HashMap<>();
         private long skipped;
 
         Copying(Path from, Path to) {
@@ -121,6 +139,14 @@ final class VolumeCopy {
             } else if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {
                 return false;
             } else if (file.facts().isRegular()) {
+                Path first = file.inode().links() > 1
+                        ? linked.putIfAbsent(
+                                List.of(file.inode().device(), file.inode().number()), target)
+                        : null;
+                if (first != null) {
+                    Files.createLink(target, first);
+                    return true;
+                }
                 try (InputStream content = file.content()) {
                     FileArchive.unpack(entry, content, to, false);
                 }

@@ -139,7 +139,7 @@ class DockerfileTest {
 
     private static BuildPlan plan(String text, String target) throws BuildException {
         var options =
-                new Build.Options(Map.of("BASE", "given"), Map.of(), target, "", true, Set.of(), BuildHistory.CLASSIC);
+                new Build.Options(Map.of("BASE", "given"), Map.of(), target, "", true, Set.of(), BuildHistory.BUILDKIT);
         return BuildPlan.of(Dockerfile.parse(text), options);
     }
 

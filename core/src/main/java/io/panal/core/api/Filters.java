@@ -5,6 +5,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.regex.PatternSyntaxException;
@@ -84,6 +85,18 @@ public record Filters(Map<String, List<String>> values) {
     /// The values of a key; none if the key is missing.
     public List<String> all(String key) {
         return values.getOrDefault(key, List.of());
+    }
+
+    /// The value of a key that is true or false; empty if the key is missing.
+    ///
+    /// @throws ApiRefusal if it is neither, or both
+    public Optional<Boolean> flag(String key) {
+        boolean isTrue = all(key).contains("true") || all(key).contains("1");
+        boolean isFalse = all(key).contains("false") || all(key).contains("0");
+        if (!all(key).isEmpty() && isTrue == isFalse) {
+            throw new ApiRefusal(400, "invalid filter '%s=[%s]'".formatted(key, String.join(" ", all(key))));
+        }
+        return all(key).isEmpty() ? Optional.empty() : Optional.of(isTrue);
     }
 
     /// Whether one of the key's values equals `text`.

@@ -31,6 +31,7 @@ public final class FileHandle implements Closeable {
     private static final long RESOLVE_NO_XDEV = 1;
     private static final long RESOLVE_NO_MAGICLINKS = 2;
     private static final long RESOLVE_NO_SYMLINKS = 4;
+    private static final long RESOLVE_BENEATH = 8;
     private static final long RESOLVE_IN_ROOT = 0x10;
     private static final long O_RDONLY_CLOEXEC = 0x80000;
     private static final long O_PATH_CLOEXEC = 0x280000;
@@ -138,6 +139,16 @@ public final class FileHandle implements Closeable {
         try (var top = new OpenDescriptor(open(AT_FDCWD, bytes(root), O_PATH_CLOEXEC, 0))) {
             return new FileHandle(
                     open(top.number(), bytes(path), O_PATH_CLOEXEC, RESOLVE_IN_ROOT | RESOLVE_NO_MAGICLINKS));
+        }
+    }
+
+    /// The file that a relative path leads to in a directory.
+    ///
+    /// @throws KernelException with `EXDEV` if a link or `..` leads out of the directory
+    public static FileHandle beneath(Path directory, String path) throws IOException {
+        try (var top = new OpenDescriptor(open(AT_FDCWD, bytes(directory), O_PATH_CLOEXEC, 0))) {
+            return new FileHandle(
+                    open(top.number(), bytes(path), O_PATH_CLOEXEC, RESOLVE_BENEATH | RESOLVE_NO_MAGICLINKS));
         }
     }
 

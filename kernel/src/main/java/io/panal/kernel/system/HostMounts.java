@@ -105,12 +105,12 @@ public final class HostMounts {
         }
     }
 
-    /// Binds a file or directory inside `directory` to a target, which is created. Symbolic links cannot lead out
-    /// of `directory`.
+    /// Binds a file or directory inside `directory` to a target, which is created. A symbolic link that leads out
+    /// of `directory` is refused.
     ///
     /// @param below relative path of the file or directory
     public static void bindBelow(Path directory, String below, Path target) throws IOException {
-        try (FileHandle found = FileHandle.inside(directory, below)) {
+        try (FileHandle found = FileHandle.beneath(directory, below)) {
             if (found.facts().isDirectory()) {
                 Files.createDirectories(target);
             } else if (!Files.exists(target)) {
@@ -118,6 +118,9 @@ public final class HostMounts {
                 Files.createFile(target);
             }
             SystemCalls.mount(found.path().toString(), target, "none", BIND | RECURSIVE, "");
+        } catch (KernelException refused) {
+            refused.unless(KernelException.EXDEV);
+            throw new IOException("path concatenation escapes the base directory: a symbolic link leads out", refused);
         }
     }
 

@@ -30,6 +30,14 @@ public final class BuildRuns implements Build.Runs {
     private final String mode;
     private final boolean hasHostNetwork;
     private final HostConfig options;
+    private Kept kept = Kept.NONE;
+
+    /// The containers that stay after their command has ended, until the daemon's next start.
+    public enum Kept {
+        NONE,
+        FAILED,
+        ALL
+    }
 
     /// For builds whose client can allow the host's network only through the network mode.
     public BuildRuns(ContainerServices host, String mode, HostConfig options) {
@@ -48,6 +56,17 @@ public final class BuildRuns implements Build.Runs {
         this.options = options;
     }
 
+    /// Call it before the first command.
+    public BuildRuns keeping(Kept containers) {
+        kept = containers;
+        return this;
+    }
+
+    @Override
+    public boolean keepsContainers() {
+        return kept == Kept.ALL;
+    }
+
     @Override
     public <T> T run(Build.Command command, Build.Step step, Build.After<T> after)
             throws IOException, InterruptedException {
@@ -56,10 +75,12 @@ public final class BuildRuns implements Build.Runs {
         Path secrets = secrets(host).resolve(brief);
         try (BuildMounts mounts = BuildMounts.of(command.mounts(), host.caches(), secrets);
                 var name = creation.reserveName(id)) {
+            boolean stays = false;
             try {
                 create(id, name.name(), command, mounts.plans());
                 step.note(" ---> Running in " + brief);
                 int code = runs(id, step.output());
+                stays = code == 0 ? kept == Kept.ALL : kept != Kept.NONE;
                 if (code != 0) {
                     throw new BuildException(
                             "The command '%s' returned a non-zero code: %d"
@@ -67,10 +88,12 @@ public final class BuildRuns implements Build.Runs {
                             code);
                 }
                 T seen = after.look(id);
-                step.note(" ---> Removed intermediate container " + brief);
+                if (!stays) {
+                    step.note(" ---> Removed intermediate container " + brief);
+                }
                 return seen;
             } finally {
-                remove(host, id);
+                release(host, id, stays);
             }
         }
     }
@@ -84,7 +107,7 @@ public final class BuildRuns implements Build.Runs {
     public static void clearLeftovers(ContainerServices host) {
         for (Container container : host.containers().list()) {
             if (container.plan().origin().owner() instanceof Owner.Build) {
-                remove(host, container.id());
+                release(host, container.id(), false);
             }
         }
         try {
@@ -142,10 +165,12 @@ public final class BuildRuns implements Build.Runs {
     }
 
     /// Also runs after an interruption, because nothing else would remove the container.
-    private static void remove(ContainerServices host, String id) {
+    ///
+    /// @param stays whether the container only loses its address
+    private static void release(ContainerServices host, String id, boolean stays) {
         try {
             boolean _ = SingleUseThread.run(() -> {
-                if (host.containers().find(id).isPresent()) {
+                if (!stays && host.containers().find(id).isPresent()) {
                     host.containers().remove(id, true);
                 }
                 host.networks().detach(id);

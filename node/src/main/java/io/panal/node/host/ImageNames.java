@@ -94,6 +94,19 @@ public final class ImageNames {
                 .findFirst();
     }
 
+    /// The names of all images with a tag in a repository.
+    public List<Reference> tagsOf(Reference repository) throws ContainersException {
+        String beginning = repository.name() + ":";
+        return store.list().stream()
+                .flatMap(image -> image.names().stream())
+                .filter(name -> name.startsWith(beginning) && !ImageStore.isInternal(name))
+                .map(name -> name.substring(beginning.length()))
+                .filter(Reference::isTag)
+                .sorted()
+                .map(repository::tagged)
+                .toList();
+    }
+
     /// Whether the text is an image's name, not an id.
     public boolean isName(String text) throws ContainersException {
         return named(text).isPresent();

@@ -85,10 +85,10 @@ public final class ArchiveSave {
         for (ImageLayer layer : store.layers(image)) {
             layers.add(layer(layer));
         }
-        blob(image.configuration().id(), configuration);
+        blob(image.configuration().id(), configuration, image.createdAt());
         byte[] manifest = manifest(image.configuration().id(), configuration.length, layers);
         String digest = Digest.of(manifest).toString();
-        blob(digest, manifest);
+        blob(digest, manifest, Instant.EPOCH);
         if (wanted.tags().isEmpty()) {
             describe(manifests.addObject(), MediaType.OCI_MANIFEST, digest, manifest.length);
         }
@@ -124,9 +124,11 @@ public final class ArchiveSave {
         one.set("LayerSources", sources);
     }
 
-    private void blob(String digest, byte[] content) throws IOException {
+    private void blob(String digest, byte[] content, Instant modified) throws IOException {
         if (written.add(digest)) {
-            file(path(digest), content);
+            tar.add(
+                    TarEntry.file(path(digest), 0644, TarEntry.Owner.ROOT, modified, content.length),
+                    new ByteArrayInputStream(content));
         }
     }
 

@@ -81,7 +81,7 @@ class BuildSecretsTest {
                                     .orElseThrow(),
                             runs,
                             directory),
-                    new ClassicSteps(told::append));
+                    new ClassicSteps(told::append, _ -> {}));
             configuration = host.containers.images().source(image);
             assertThat(BuildRuns.secrets(parts)).isEmptyDirectory();
         }

@@ -138,10 +138,8 @@ class BuildSyntaxTest {
     }
 
     @Test
-    void onlyTheNeededStagesAreBuilt() throws Exception {
+    void stagesAfterTheTargetAreNotBuilt() throws Exception {
         String dockerfile = """
-                FROM busybox AS broken
-                RUN exit 3
                 FROM busybox AS one
                 RUN echo one > /one
                 FROM busybox AS two
@@ -150,7 +148,8 @@ class BuildSyntaxTest {
                 COPY --from=one /one /
                 COPY --from=two /two /
                 RUN cat /one /two
-                FROM broken
+                FROM busybox
+                RUN exit 3
                 """;
 
         assertThat(build(dockerfile, "--target", "both"))

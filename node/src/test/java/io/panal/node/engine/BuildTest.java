@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -112,13 +113,37 @@ class BuildTest {
 
     @Test
     void aStepThatFailsEndsTheBuildWithItsReason() throws Exception {
-        assertThat(build("FROM busybox\nRUN echo before && exit 7\n").err())
+        assertThat(build("FROM busybox\nRUN echo before && exit 7\n", "--force-rm")
+                        .err())
                 .contains("The command '/bin/sh -c echo before && exit 7' returned a non-zero code: 7");
         assertThat(build("FROM busybox\nCOPY nope /\n").err())
                 .contains("COPY failed: file not found in build context or excluded by .dockerignore: stat nope");
         assertThat(build("FROM busybox\nFETCH x\n").err())
                 .contains("dockerfile parse error on line 2: unknown instruction: FETCH");
         assertThat(docker("ps", "-aq").out()).isEmpty();
+    }
+
+    @Test
+    void containersStayForInspectionUnlessTheClientWantsThemRemoved() throws Exception {
+        String fails = "FROM busybox\nRUN echo one > /one\nRUN echo two > /two && false\n";
+        build(fails, "--rm=false");
+        List<String> both = docker("ps", "-aq").out().lines().toList();
+        assertThat(both).hasSize(2);
+        assertThat(docker("cp", both.getFirst() + ":/two", "-").out()).contains("two\n");
+        assertThat(docker("cp", both.getLast() + ":/one", "-").out()).contains("one\n");
+        assertThat(docker("rm", both.getFirst(), both.getLast()).code()).isZero();
+
+        build(fails, "--no-cache");
+        String failed = docker("ps", "-aq").out().strip();
+        assertThat(docker("commit", failed).out()).startsWith("sha256:");
+        assertThat(docker("rm", failed).code()).isZero();
+    }
+
+    @Test
+    void theClassicBuilderRunsEveryStageBeforeTheTarget() throws Exception {
+        file("dockerfile", "FROM busybox AS tests\nRUN exit 3\nFROM busybox\nLABEL a=b\n");
+
+        assertThat(docker("build", "--force-rm", directory.toString()).err()).contains("non-zero code: 3");
     }
 
     @Test
@@ -129,7 +154,7 @@ class BuildTest {
                 .isEqualTo(docker("image", "inspect", "quiet:1", "--format", "{{.Id}}")
                         .out()
                         .strip());
-        StockDocker.Outcome failed = build("FROM busybox\nRUN echo aloud && exit 7\n", "-q");
+        StockDocker.Outcome failed = build("FROM busybox\nRUN echo aloud && exit 7\n", "-q", "--force-rm");
         assertThat(failed.out()).isEmpty();
         assertThat(failed.err()).contains("aloud\n", "returned a non-zero code: 7");
     }

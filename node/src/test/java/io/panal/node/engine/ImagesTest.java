@@ -62,6 +62,63 @@ class ImagesTest extends OnOneEngine {
         assertThat(filtered.contains("busybox:latest")).isEqualTo(unfiltered == 1);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            POST | /images/busybox/tag?repo=sha256&tag=a                   | 400 | ambiguous tag
+            POST | /images/busybox/tag?repo=a&tag=-b                       | 400 | invalid tag format
+            POST | /images/create?fromImage=scratch                        | 403 | is a reserved name
+            POST | /images/create?fromImage=a&platform=toaster             | 400 | unknown operating system or architecture
+            POST | /images/create?fromSrc=-&platform=/arm64                | 400 | is an invalid OS component
+            POST | /images/create?fromSrc=-&platform=windows               | 400 | operating system is not supported
+            POST | /build?t=sha256:a                                       | 400 | ambiguous tag
+            GET  | /images/json?filters={"dangling":["maybe"]}             | 400 | invalid filter 'dangling=[maybe]'
+            GET  | /volumes?filters={"dangling":["0","1"]}                 | 400 | invalid filter 'dangling=[0 1]'
+            GET  | /images/json?filters={"until":["0s","1969-01-01"]}      | 200 | []
+            """)
+    void parametersAreCheckedAsDockerDoes(String method, String path, int status, String text) throws Exception {
+        assertThat(SdkCallsTest.ask(method, path, ""))
+                .startsWith("HTTP/1.1 " + status)
+                .contains(text);
+    }
+
+    @Test
+    void aTagReplacesTheOneInTheNameAndAPushWithoutOneSendsAll() throws Exception {
+        SdkCallsTest.ask("POST", "/images/busybox/tag?repo=127.0.0.1:1/all:old&tag=new", "");
+
+        assertThat(SdkCallsTest.ask("POST", "/images/127.0.0.1:1/all/push?tag=old", ""))
+                .contains("does not exist locally");
+        assertThat(SdkCallsTest.ask("POST", "/images/127.0.0.1:1/all/push", "")).contains("connection refused");
+        assertThat(docker("rmi", "127.0.0.1:1/all:new")).contains("Untagged");
+    }
+
+    @Test
+    void aCommitKeepsTheContainersSettingsAndTakesThoseOfTheRequest() throws Exception {
+        docker("create", "--name", "set", "--expose", "81", "-v", "/v", "--health-cmd", "true", "-e", "A=1", "busybox");
+
+        SdkCallsTest.ask("POST", "/commit?container=set&repo=set", """
+                {"Env":["B=2"],"Cmd":["env"],"Healthcheck":{"Retries":7},"Memory":5}""");
+
+        assertThat(docker("image", "inspect", "-f", "{{json .Config}}", "set"))
+                .contains("81/tcp", "\"/v\"", "\"CMD-SHELL\",\"true\"", "\"Retries\":7", "A=1", "B=2", "[\"env\"]");
+        docker("rm", "-v", "set");
+        docker("rmi", "set");
+    }
+
+    @Test
+    void aRunningContainerKeepsItsImageEvenAgainstForce() throws Exception {
+        Files.writeString(directory.resolve("Dockerfile"), "FROM busybox\nLABEL kept=1\n");
+        String id = docker("build", "-q", "-t", "kept", directory.toString())
+                .lines()
+                .findFirst()
+                .orElseThrow();
+        docker("run", "-d", "--name", "keeper", "kept", "sleep", "1000");
+
+        assertThat(docker("rmi", "-f", id)).contains("cannot be forced");
+        assertThat(docker("rmi", "-f", "kept")).isEqualTo("Untagged: kept:latest\n");
+        docker("rm", "-f", "keeper");
+        assertThat(docker("rmi", id)).contains("Deleted: " + id);
+    }
+
     @Test
     void manifestsAreShownWithTheirSizes() throws Exception {
         assertThat(SdkCallsTest.ask("GET", "/images/json?manifests=1", ""))

@@ -92,6 +92,16 @@ class VolumeOptionsTest extends OnOneEngine {
     }
 
     @Test
+    void oldClientsPruneNamedVolumesButNobodyPrunesThoseWithOptions() throws Exception {
+        String only = "/volumes/prune?filters=%7B%22label%22:%5B%22spare%22%5D%7D";
+        docker("volume", "create", "--label", "spare", "named");
+        docker("volume", "create", "--label", "spare", "-o", "type=tmpfs", "-o", "device=tmpfs", "elsewhere");
+
+        assertThat(SdkCallsTest.askIn("1.42", "POST", only, "")).contains("\"VolumesDeleted\":[]");
+        assertThat(SdkCallsTest.askIn("1.41", "POST", only, "")).contains("\"VolumesDeleted\":[\"named\"]");
+    }
+
+    @Test
     void aSubpathOfAVolumeIsMountedWithoutFollowingLinksOutside() throws Exception {
         docker(
                 "run",
@@ -101,7 +111,7 @@ class VolumeOptionsTest extends OnOneEngine {
                 "busybox",
                 "sh",
                 "-c",
-                "mkdir -p /w/a/b; echo in > /w/a/b/c; ln -s / /w/out");
+                "mkdir -p /w/a/b /w/empty; echo in > /w/a/b/c; ln -s / /w/out");
         String part = "type=volume,src=whole,dst=/p,volume-subpath=";
 
         assertThat(docker("run", "--rm", "--mount", part + "a/b", "busybox", "cat", "/p/c")
@@ -111,8 +121,15 @@ class VolumeOptionsTest extends OnOneEngine {
                         .out())
                 .isEqualTo("in\n");
         assertThat(docker("run", "--rm", "--mount", part + "out", "busybox", "ls", "/p")
+                        .err())
+                .contains("escapes the base directory");
+        String filled = "type=volume,src=whole,dst=/tmp,volume-subpath=empty";
+        docker("run", "--name", "linker", "busybox", "sh", "-c", "echo 1 > /tmp/a; busybox ln /tmp/a /tmp/b");
+        docker("commit", "linker", "linked");
+        assertThat(docker("run", "--rm", "--mount", filled, "linked", "busybox", "stat", "-c", "%h", "/tmp/b")
                         .out())
-                .isEqualTo("a\nout\n");
+                .as("an empty part gets the image's files, with their hard links")
+                .isEqualTo("2\n");
         assertThat(docker("run", "--rm", "--mount", part + "none", "busybox", "true")
                         .err())
                 .contains("cannot access path");

@@ -13,6 +13,7 @@ import io.panal.core.host.HostConfig;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
+import io.panal.images.manifest.Platform;
 import io.panal.images.reference.Reference;
 import io.panal.images.transfer.PullProgress;
 import io.panal.node.buildkit.Buildkit;
@@ -21,6 +22,7 @@ import io.panal.node.engine.formats.ProgressLines;
 import io.panal.node.engine.formats.PruneFilters;
 import io.panal.node.engine.formats.UploadedArchive;
 import io.panal.node.engine.formats.UploadedArchives;
+import io.panal.node.engine.images.Platforms;
 import io.panal.node.engine.images.RegistryCalls;
 import io.panal.node.host.BuildOptions;
 import io.panal.node.host.BuildRuns;
@@ -88,7 +90,9 @@ public final class BuildCalls {
         }
         List<Reference> tags = new ArrayList<>();
         for (String tag : order.result().tags()) {
-            tags.add(RegistryCalls.reference(tag).taggedByDefault());
+            if (!tag.isEmpty()) {
+                tags.add(RegistryCalls.newName(tag, ""));
+            }
         }
         var lines = new ProgressLines(call.exchange());
         // `docker build -q` prints everything it receives, so it is sent only the image's id or the output of the
@@ -135,7 +139,7 @@ public final class BuildCalls {
                 arguments(source),
                 order.result().labels(),
                 source.target(),
-                source.platform(),
+                Platforms.asked(call).map(Platform::toString).orElse(""),
                 !source.nocache(),
                 Set.of(),
                 BuildHistory.CLASSIC);
@@ -151,14 +155,27 @@ public final class BuildCalls {
         var surroundings = new Build.Surroundings(
                 host.containers(),
                 bases,
-                new BuildRuns(host, order.commands().networkmode(), wishes),
+                new BuildRuns(host, order.commands().networkmode(), wishes).keeping(kept(call)),
                 upload.directory());
-        StoredImage image = Builder.run(build, surroundings, new ClassicSteps(steps));
+        StoredImage image = Builder.run(
+                build,
+                surroundings,
+                new ClassicSteps(
+                        steps,
+                        stage -> lines.aside(JsonBodies.object()
+                                .put("ID", stage.configuration().id()))));
         List<String> unused = Builder.unused(build);
         if (!unused.isEmpty()) {
             steps.accept("[Warning] One or more build-args %s were not consumed\n".formatted(unused));
         }
         return image;
+    }
+
+    private static BuildRuns.Kept kept(Call call) {
+        if (call.query().isSet("forcerm")) {
+            return BuildRuns.Kept.NONE;
+        }
+        return call.query().isSet("rm", true) ? BuildRuns.Kept.FAILED : BuildRuns.Kept.ALL;
     }
 
     /// An argument without a value has none at the client either, so the Dockerfile's default applies.

@@ -2,6 +2,7 @@ package io.panal.node.engine.build;
 
 import io.panal.containers.build.Build;
 import io.panal.containers.lifecycle.OutputReceiver;
+import io.panal.containers.store.StoredImage;
 import java.nio.charset.StandardCharsets;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -16,11 +17,14 @@ public final class ClassicSteps implements Build.Telling {
     private static final String CLIPPED = "\n[output clipped: more than 2 MiB before the steps above had ended]\n";
 
     private final Consumer<String> lines;
+    private final Consumer<StoredImage> stages;
     private final TreeMap<Integer, ShownStep> waiting = new TreeMap<>();
     private int turn = 1;
     private boolean failed;
 
-    public ClassicSteps(Consumer<String> lines) {
+    /// @param stages receives the image of each stage before the target
+    public ClassicSteps(Consumer<String> lines, Consumer<StoredImage> stages) {
+        this.stages = stages;
         this.lines = lines;
     }
 
@@ -30,6 +34,11 @@ public final class ClassicSteps implements Build.Telling {
         waiting.put(heading.number(), step);
         step.print("Step %d/%d : %s\n".formatted(heading.number(), heading.total(), heading.text()));
         return step;
+    }
+
+    @Override
+    public void staged(StoredImage image) {
+        stages.accept(image);
     }
 
     /// The classic builder has no warnings.

@@ -24,6 +24,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// `/volumes`, with the driver `local`.
 public final class VolumeCalls {
     private static final List<String> FILTERS = List.of("dangling", "driver", "label", "name");
+    private static final int SPARING_NAMED = 42;
 
     private final Volumes volumes;
     private final Containers containers;
@@ -51,14 +52,13 @@ public final class VolumeCalls {
         ArrayNode list = node.putArray("Volumes");
         Set<String> used =
                 containers.list().stream().flatMap(ContainerVolumes::sources).collect(Collectors.toSet());
+        Optional<Boolean> dangling = filters.flag("dangling");
         for (Volumes.Volume volume : volumes.list()) {
-            boolean dangling = !used.contains(volume.data().toString());
+            boolean isUsed = used.contains(volume.data().toString());
             if (filters.pattern("name", volume.name())
                     && filters.labels("label", volume.labels())
                     && filters.exact("driver", "local")
-                    && (filters.all("dangling").isEmpty()
-                            || filters.exact("dangling", String.valueOf(dangling))
-                            || filters.exact("dangling", dangling ? "1" : "0"))) {
+                    && dangling.map(own -> own != isUsed).orElse(true)) {
                 list.add(shown(volume));
             }
         }
@@ -121,16 +121,18 @@ public final class VolumeCalls {
         JsonBodies.empty(call, 204);
     }
 
-    /// Anonymous volumes have names of 64 digits; only these are removed, unless the request says `all`.
+    /// Anonymous volumes have names of 64 digits; only these are removed, unless the request says `all`. Volumes
+    /// with options stay, as in Docker: their data is elsewhere, and only the options tell where.
     private void prune(Call call) throws IOException {
         Filters filters = Filters.of(call.query(), List.of("all", "label", "label!"));
         PruneFilters pruned = new PruneFilters(filters, Optional.empty());
-        boolean all = filters.all("all").contains("true") || filters.all("all").contains("1");
+        boolean all = filters.flag("all").orElse(false) || !call.version().isAtLeast(SPARING_NAMED);
         ObjectNode node = JsonBodies.object();
         ArrayNode deleted = node.putArray("VolumesDeleted");
         long reclaimed = 0;
         for (Volumes.Volume volume : volumes.list()) {
             if (users(volume).isEmpty()
+                    && volume.options().isEmpty()
                     && (all || ContainerVolumes.isUnnamed(volume.name()))
                     && pruned.fits(volume.labels(), Instant.EPOCH)
                     && own.refusal(volume.name()).isEmpty()) {

@@ -26,16 +26,19 @@ public record PruneFilters(Filters filters, Optional<Instant> until) {
         List<String> accepted = new ArrayList<>(List.of("label", "label!", "until"));
         accepted.addAll(List.of(more));
         Filters filters = Filters.of(query, accepted);
-        return new PruneFilters(filters, until(filters, now));
-    }
-
-    /// Only things that were created before this time are removed.
-    public static Optional<Instant> until(Filters filters, Instant now) throws HttpRefusal {
-        List<String> until = filters.all("until");
-        if (until.size() > 1) {
+        if (filters.all("until").size() > 1) {
             throw new HttpRefusal(400, "more than one until filter specified");
         }
-        return until.isEmpty() ? Optional.empty() : Optional.of(time(until.getFirst(), now));
+        return new PruneFilters(filters, earliest(filters, now));
+    }
+
+    /// The earliest of the times under `until`.
+    public static Optional<Instant> earliest(Filters filters, Instant now) throws HttpRefusal {
+        List<Instant> times = new ArrayList<>();
+        for (String text : filters.all("until")) {
+            times.add(time(text, now));
+        }
+        return times.stream().min(Instant::compareTo);
     }
 
     /// Whether labels and age allow the removal.

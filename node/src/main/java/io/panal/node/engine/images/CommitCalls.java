@@ -6,19 +6,22 @@ import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerState;
 import io.panal.containers.store.ImageStore;
 import io.panal.containers.store.StoredImage;
+import io.panal.core.api.HostRequests;
+import io.panal.core.host.ContainerConfig;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
 import io.panal.images.manifest.Platform;
-import io.panal.images.reference.Reference;
 import io.panal.images.transfer.PullProgress;
 import io.panal.kernel.time.Stopwatch;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.engine.formats.ProgressLines;
 import io.panal.node.engine.formats.UploadedArchive;
 import io.panal.node.engine.formats.UploadedArchives;
+import io.panal.node.host.ContainerDetails;
 import io.panal.node.host.ContainerServices;
 import io.panal.node.host.EventFeed;
+import io.panal.node.host.ImageNames;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -26,11 +29,15 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
 /// `docker commit` and `docker import`.
 public final class CommitCalls {
     private static final Logger LOG = System.getLogger(CommitCalls.class.getName());
+    private static final Pattern OF_IMAGES = Pattern.compile(
+            "(?i)Entrypoint|Cmd|Env|WorkingDir|User|StopSignal|ExposedPorts|Volumes|Labels|Healthcheck");
 
     private final ContainerServices host;
     private final EventFeed events;
@@ -50,8 +57,7 @@ public final class CommitCalls {
         if (repository.isEmpty()) {
             return List.of(unnamed());
         }
-        Reference name = RegistryCalls.reference(tag.isEmpty() ? repository : repository + ":" + tag);
-        return List.of(name.storeName());
+        return List.of(RegistryCalls.newName(repository, tag).storeName());
     }
 
     /// Returns a name for an image that its user did not name.
@@ -76,15 +82,19 @@ public final class CommitCalls {
         Stopwatch begin = Stopwatch.started();
         Container container = host.lookup().require(call.query().text("container"));
         List<String> names = names(call.query().text("repo"), call.query().text("tag"));
+        List<ContainerConfig> configurations =
+                List.of(ContainerDetails.of(container).config(), settings(call));
         boolean pauses = call.query().isSet("pause", true)
                 && container.state() instanceof ContainerState.Running running
                 && !running.paused()
                 && isPausedNow(container.id());
         try {
-            StoredImage image = wanted(call, names, "").of(host.containers(), container);
-            host.watch()
-                    .publishLater(
-                            container, "commit", Map.of("comment", call.query().text("comment")), Instant.now());
+            StoredImage image = wanted(call, names, "").of(host.containers(), container, configurations);
+            Map<String, String> facts = Map.of(
+                    "comment", call.query().text("comment"),
+                    "imageID", image.configuration().id(),
+                    "imageRef", ImageStore.isInternal(names.getFirst()) ? "" : ImageNames.brief(names.getFirst()));
+            host.watch().publishLater(container, "commit", facts, Instant.now());
             host.containers().times().done("commit", begin);
             ObjectNode node = JsonBodies.object();
             node.put("Id", image.configuration().id());
@@ -96,6 +106,17 @@ public final class CommitCalls {
                 host.containers().resume(container.id());
             }
         }
+    }
+
+    /// The settings that the request's body gives to the image. Clients may send all that `inspect` has shown.
+    private static ContainerConfig settings(Call call) throws IOException {
+        ObjectNode kept = JsonBodies.object();
+        for (Map.Entry<String, JsonNode> field : JsonBodies.body(call).properties()) {
+            if (OF_IMAGES.matcher(field.getKey()).matches()) {
+                kept.set(field.getKey(), field.getValue());
+            }
+        }
+        return HostRequests.read(kept.toString(), ContainerConfig.class).body();
     }
 
     /// A container that has just ended cannot be paused and need not be.
@@ -115,12 +136,15 @@ public final class CommitCalls {
             throw new HttpRefusal(
                     501, "importing from a URL is not supported; download it and give it to docker import -");
         }
-        String architecture = Platforms.asked(call).orElse(Platform.here()).architecture();
+        Platform platform = Platforms.asked(call).orElse(Platform.here());
+        if (!platform.os().equals(Platform.here().os())) {
+            throw new HttpRefusal(400, "operating system is not supported: this host stores only images for linux");
+        }
         List<String> names = names(call.query().text("repo"), call.query().text("tag"));
         var lines = new ProgressLines(call.exchange());
         try (UploadedArchive upload = uploads.of(call.exchange().body())) {
-            StoredImage image =
-                    wanted(call, names, "Imported from -").of(host.containers(), upload.archive(), architecture);
+            StoredImage image = wanted(call, names, "Imported from -")
+                    .of(host.containers(), upload.archive(), platform.architecture());
             String id = image.configuration().id();
             events.publishLocal("image", "import", id, Map.of("name", id), Instant.now());
             lines.accept(PullProgress.line(id));

@@ -16,7 +16,6 @@ import io.panal.images.client.RegistryException;
 import io.panal.images.manifest.ConfigurationDocument;
 import io.panal.images.manifest.Descriptor;
 import io.panal.images.manifest.Platform;
-import io.panal.images.reference.Digest;
 import io.panal.images.reference.Reference;
 import io.panal.images.transfer.PullProgress;
 import io.panal.images.transfer.Puller;
@@ -31,6 +30,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -92,18 +92,16 @@ public final class ImageCalls {
         List<ImageJson.Shown> listed = new ArrayList<>();
         Instant before = made(filters, "before").min(Comparator.naturalOrder()).orElse(Instant.MAX);
         Instant since = made(filters, "since").max(Comparator.naturalOrder()).orElse(Instant.MIN);
-        Instant until = PruneFilters.until(filters, Instant.now()).orElse(Instant.MAX);
+        Instant until = PruneFilters.earliest(filters, Instant.now()).orElse(Instant.MAX);
+        Optional<Boolean> dangling = filters.flag("dangling");
         List<ImageJson.Shown> all = imageJson.all();
         boolean isWhole = asked.all();
         Ancestry ancestry = new Ancestry(store, isWhole ? all : List.of());
         ImageUsers users = ImageUsers.of(containers);
         SharedLayers shared = SharedLayers.of(asked.sharedSize() ? all : List.of());
         for (ImageJson.Shown shown : all) {
-            boolean dangling = shown.tags().isEmpty();
             boolean fits = filters.labels("label", shown.image().configuration().labels())
-                    && (filters.all("dangling").isEmpty()
-                            || filters.exact("dangling", String.valueOf(dangling))
-                            || filters.exact("dangling", dangling ? "1" : "0"))
+                    && dangling.map(own -> own == shown.tags().isEmpty()).orElse(true)
                     && (wanted.isEmpty() || wanted.stream().anyMatch(pattern -> matches(pattern, shown)));
             Instant made = shown.image().createdAt();
             boolean isBetween = made.isAfter(since) && made.isBefore(before) && made.isBefore(until);
@@ -131,7 +129,7 @@ public final class ImageCalls {
     private Stream<Instant> made(Filters filters, String key) throws IOException {
         List<Instant> made = new ArrayList<>();
         for (String name : filters.all(key)) {
-            made.add(requirePlainly(name).createdAt());
+            made.add(require(name).createdAt());
         }
         return made.stream();
     }
@@ -163,10 +161,6 @@ public final class ImageCalls {
         return names.find(name).orElseThrow(() -> new HttpRefusal(404, "No such image: " + ImageNames.familiar(name)));
     }
 
-    private StoredImage requirePlainly(String name) throws IOException {
-        return names.find(name).orElseThrow(() -> new HttpRefusal(404, "No such image: " + ImageNames.familiar(name)));
-    }
-
     private void inspect(Call call) throws IOException {
         String name = call.name("name");
         ImageParameters.Inspection asked = call.read(ImageParameters.Inspection.class);
@@ -174,12 +168,17 @@ public final class ImageCalls {
             throw new HttpRefusal(400, "conflicting options: manifests and platform options cannot both be set");
         }
         ImageJson.Shown shown = imageJson.shown(require(name));
-        RequestedPlatforms.require(
-                shown.image(), name, asked.platform().stream().toList());
+        if (asked.platform().isPresent()) {
+            Platforms.check(
+                    RequestedPlatforms.platform(asked.platform().get()),
+                    shown.image(),
+                    shown.tags().isEmpty() ? name : shown.tags().getFirst());
+        }
         JsonNode source = ConfigurationDocument.read(store.source(shown.image()));
         ObjectNode node = ImageJson.inspected(shown, source, new Ancestry(store, imageJson.all()).parent(shown));
-        node.set("Descriptor", manifests.target(shown.image()));
+        // Where Docker shows a descriptor, its digest is the image's id. Here the id is the configuration's digest.
         if (asked.manifests()) {
+            node.set("Descriptor", manifests.target(shown.image()));
             node.set(
                     "Manifests",
                     manifests.all(shown.image(), ImageUsers.of(containers).of(shown.image())));
@@ -190,7 +189,7 @@ public final class ImageCalls {
 
     private void history(Call call) throws IOException {
         String name = call.name("name");
-        ImageJson.Shown shown = imageJson.shown(requirePlainly(name));
+        ImageJson.Shown shown = imageJson.shown(require(name));
         RequestedPlatforms.require(
                 shown.image(),
                 ImageNames.familiar(name),
@@ -205,9 +204,10 @@ public final class ImageCalls {
             commits.load(call);
             return;
         }
-        String tag = call.query().text("tag");
-        String separator = Digest.isDigest(tag) ? "@" : ":";
-        Reference name = RegistryCalls.reference(tag.isEmpty() ? from : from + separator + tag);
+        Reference name = RegistryCalls.reference(from, call.query().text("tag"));
+        if (name.familiarName().equals("scratch")) {
+            throw new HttpRefusal(403, "'scratch' is a reserved name");
+        }
         Platform platform = Platforms.asked(call).orElse(Platform.here());
         var lines = new ProgressLines(call.exchange());
         try {
@@ -241,37 +241,44 @@ public final class ImageCalls {
 
     private void tag(Call call) throws IOException {
         String source = call.name("name");
-        StoredImage image = requirePlainly(source);
-        String tag = call.query().text("tag");
-        Reference target = RegistryCalls.reference(
-                tag.isEmpty() ? call.query().text("repo") : call.query().text("repo") + ":" + tag);
+        StoredImage image = require(source);
+        Reference target =
+                RegistryCalls.newName(call.query().text("repo"), call.query().text("tag"));
         store.tag(image.names().getFirst(), target.storeName());
         publish("tag", image.configuration().id(), target.familiar());
         JsonBodies.empty(call, 201);
     }
 
+    /// Without a tag, pushes all tags of the repository.
     private void push(Call call) throws IOException {
         ImageParameters.Push asked = call.read(ImageParameters.Push.class);
-        String said = call.name("name");
-        Reference name = RegistryCalls.reference(asked.tag().isEmpty() ? said : said + ":" + asked.tag());
-        Optional<StoredImage> image = store.find(name.storeName());
-        if (image.isPresent()) {
-            RequestedPlatforms.require(
-                    image.get(), name.familiar(), asked.platform().stream().toList());
+        Reference name = RegistryCalls.reference(call.name("name"), asked.tag());
+        boolean isOne = name.tag().isPresent() || name.digest().isPresent();
+        Map<Reference, StoredImage> found = new LinkedHashMap<>();
+        for (Reference each : isOne ? List.of(name) : names.tagsOf(name)) {
+            Optional<StoredImage> image = store.find(each.storeName());
+            if (image.isPresent()) {
+                RequestedPlatforms.require(
+                        image.get(), each.familiar(), asked.platform().stream().toList());
+                found.put(each, image.get());
+            }
         }
         var lines = new ProgressLines(call.exchange());
-        if (image.isEmpty()) {
+        if (found.isEmpty()) {
             lines.accept(PullProgress.line("The push refers to repository [%s]".formatted(name.name())));
             lines.fail(new HttpRefusal(404, "An image does not exist locally with the tag: " + name.familiarName()));
             return;
         }
         try {
-            Descriptor pushed = images.push(name, image.get(), RegistryCalls.credentials(call), lines::accept);
-            lines.aside(JsonBodies.object()
-                    .put("Tag", name.taggedByDefault().selector())
-                    .put("Digest", pushed.digest().toString())
-                    .put("Size", pushed.size()));
-            publish("push", name.familiar(), name.familiarName());
+            for (Map.Entry<Reference, StoredImage> each : found.entrySet()) {
+                Reference own = each.getKey();
+                Descriptor pushed = images.push(own, each.getValue(), RegistryCalls.credentials(call), lines::accept);
+                lines.aside(JsonBodies.object()
+                        .put("Tag", own.selector())
+                        .put("Digest", pushed.digest().toString())
+                        .put("Size", pushed.size()));
+                publish("push", own.familiar(), own.familiarName());
+            }
             lines.close();
         } catch (IOException failure) {
             lines.fail(failure);
@@ -291,10 +298,10 @@ public final class ImageCalls {
                     deleteDamaged(damaged.get().getKey(), damaged.get().getValue()));
             return;
         }
-        StoredImage image = requirePlainly(asked);
+        StoredImage image = require(asked);
         ImageJson.Shown shown = imageJson.shown(image);
         boolean byName = names.isName(asked);
-        boolean last = !byName || shown.tags().size() <= 1;
+        boolean last = !byName || shown.tags().size() <= (asked.contains("@") ? 0 : 1);
         RequestedPlatforms.require(image, ImageNames.familiar(asked), order.platforms());
         if (!force && !order.platforms().isEmpty()) {
             throw new HttpRefusal(
@@ -302,8 +309,10 @@ public final class ImageCalls {
                     "Content will be removed from all images referencing this variant. Use --force to force delete.");
         }
         List<Container> users = ImageUsers.of(containers).of(image);
-        if (last && !force && !users.isEmpty()) {
-            throw inUse(asked, byName, image, users.getFirst());
+        Optional<Container> running =
+                users.stream().filter(user -> user.state().isRunning()).findFirst();
+        if (last && !users.isEmpty() && (!force || (!byName && running.isPresent()))) {
+            throw inUse(asked, byName, image, running.orElse(users.getFirst()));
         }
         if (!byName && shown.tags().size() > 1 && !force) {
             throw new HttpRefusal(
@@ -312,11 +321,15 @@ public final class ImageCalls {
                             .formatted(brief(image)));
         }
         ArrayNode deleted = JsonBodies.object().putArray("deleted");
-        if (last) {
+        if (last && running.isEmpty()) {
             boolean isPruning = !order.noprune();
             long _ = delete(shown, isPruning ? parents(shown) : List.of(), deleted);
         } else {
             Reference name = RegistryCalls.reference(asked);
+            if (last) {
+                // A running container keeps its image, without a name.
+                store.alias(name.storeName(), CommitCalls.unnamed());
+            }
             untag(image, name.storeName(), deleted);
             for (String rest : digestsLeft(shown.names(), name)) {
                 untag(image, rest, deleted);
@@ -414,8 +427,7 @@ public final class ImageCalls {
 
     private void prune(Call call) throws IOException {
         PruneFilters filters = PruneFilters.of(call.query(), Instant.now(), "dangling");
-        List<String> dangling = filters.filters().all("dangling");
-        boolean all = dangling.contains("false") || dangling.contains("0");
+        boolean all = !filters.filters().flag("dangling").orElse(true);
         ObjectNode node = JsonBodies.object();
         ArrayNode deleted = node.putArray("ImagesDeleted");
         long reclaimed = store.prunePartialBlobs();

@@ -7,6 +7,7 @@ import io.panal.images.client.RegistryClient;
 import io.panal.images.client.RegistryCredentials;
 import io.panal.images.client.RegistryException;
 import io.panal.images.manifest.Platform;
+import io.panal.images.reference.Digest;
 import io.panal.images.reference.InvalidReferenceException;
 import io.panal.images.reference.Reference;
 import io.panal.images.transfer.Puller;
@@ -14,6 +15,7 @@ import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.engine.formats.Refusals;
 import io.panal.node.images.RegistryAuth;
 import java.io.IOException;
+import java.util.Optional;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -88,6 +90,39 @@ public final class RegistryCalls {
         } catch (InvalidReferenceException wrong) {
             throw new HttpRefusal(400, String.valueOf(wrong.getMessage()));
         }
+    }
+
+    /// Reads the two parameters that name an image. The tag, or a digest in its place, replaces the one in the
+    /// name.
+    ///
+    /// @param tag empty to leave the name as it is
+    static Reference reference(String name, String tag) throws HttpRefusal {
+        Reference said = reference(name.endsWith(":") ? name.substring(0, name.length() - 1) : name);
+        if (tag.isEmpty()) {
+            return said;
+        }
+        if (Digest.isDigest(tag)) {
+            return reference(said.name() + "@" + tag);
+        }
+        if (!Reference.isTag(tag)) {
+            throw new HttpRefusal(400, "invalid tag format");
+        }
+        return new Reference(said.domain(), said.path(), Optional.of(tag), said.digest());
+    }
+
+    /// Reads a name that an image is to get.
+    ///
+    /// @param tag as in [#reference(String, String)]
+    /// @throws HttpRefusal if the name has a digest, which only the content can give, or could be taken for an id
+    public static Reference newName(String name, String tag) throws HttpRefusal {
+        Reference wanted = reference(name, tag);
+        if (wanted.digest().isPresent()) {
+            throw new HttpRefusal(400, "refusing to create a tag with a digest reference");
+        }
+        if (wanted.familiarName().equals("sha256")) {
+            throw new HttpRefusal(400, "refusing to create an ambiguous tag using digest algorithm as name");
+        }
+        return wanted.taggedByDefault();
     }
 
     /// Reads the header `X-Registry-Auth`: base 64 of JSON. An unreadable one counts as none, as in dockerd.

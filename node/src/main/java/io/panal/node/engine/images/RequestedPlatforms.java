@@ -44,7 +44,7 @@ final class RequestedPlatforms {
                     400,
                     isKnown
                             ? "multi-platform images are not supported: specify one platform"
-                            : "multiple platform parameters are not supported in this API version; use API version 1.52 or later");
+                            : "multiple platform parameters not supported");
         }
     }
 }

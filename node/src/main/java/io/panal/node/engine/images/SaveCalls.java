@@ -23,7 +23,6 @@ import io.panal.node.images.ArchiveSave;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -111,7 +110,7 @@ public final class SaveCalls {
         boolean every = reference.isPresent()
                 && reference.get().tag().isEmpty()
                 && reference.get().digest().isEmpty();
-        List<Reference> tags = every ? tagsOf(reference.get()) : List.of();
+        List<Reference> tags = every ? names.tagsOf(reference.get()) : List.of();
         for (Reference tag : tags) {
             chosen.add(names.require(tag.toString()), Optional.of(tag));
         }
@@ -130,18 +129,6 @@ public final class SaveCalls {
         } catch (InvalidReferenceException anId) {
             return Optional.empty();
         }
-    }
-
-    private List<Reference> tagsOf(Reference repository) throws ContainersException {
-        List<Reference> tags = new ArrayList<>();
-        for (StoredImage image : store.list()) {
-            for (String name : image.names()) {
-                if (name.startsWith(repository.name() + ":") && !ImageStore.isInternal(name)) {
-                    tags.add(repository.tagged(name.substring(repository.name().length() + 1)));
-                }
-            }
-        }
-        return tags;
     }
 
     private void load(Call call) throws IOException {
