@@ -3,6 +3,7 @@ package io.panal.containers.build;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.lifecycle.OutputReceiver;
 import io.panal.containers.store.StoredImage;
+import io.panal.images.manifest.Platform;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -37,7 +38,7 @@ public record Build(
     /// @param arguments `--build-arg`
     /// @param labels added to the image at the end
     /// @param target name of the last stage to build; empty for the last one in the Dockerfile
-    /// @param platform `os/architecture` to build for; empty for this host's
+    /// @param platform see [BuildPlatform#parse]; empty for this host's
     /// @param cached whether to reuse the results of earlier builds
     /// @param fresh names of stages that do not reuse results
     /// @param history the builder whose style the image's history has
@@ -91,8 +92,9 @@ public record Build(
     public interface Bases {
         /// Finds an image by name, and pulls it if necessary. Several threads may call this.
         ///
+        /// @param platform empty for that of a stored image, or else this host's
         /// @throws IOException with a message for users
-        StoredImage image(String name) throws IOException;
+        StoredImage image(String name, Optional<Platform> platform) throws IOException, InterruptedException;
     }
 
     /// Runs commands. Several threads may call this.

@@ -1,5 +1,6 @@
 package io.panal.containers.build;
 
+import io.panal.images.manifest.Platform;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -23,8 +24,16 @@ record BuildPlan(
     ///
     /// @param name `stage-0` and so on if it has none
     /// @param base the image or stage that it begins with, after variables were replaced
+    /// @param platform of its base image; empty if neither the user nor the Dockerfile names one
     /// @param steps without `FROM`
-    record Part(int index, String name, boolean isNamed, String base, Instruction from, List<Instruction> steps) {
+    record Part(
+            int index,
+            String name,
+            boolean isNamed,
+            String base,
+            Optional<Platform> platform,
+            Instruction from,
+            List<Instruction> steps) {
         /// Number of steps that change files, including `FROM`.
         int places() {
             return 1 + (int) steps.stream().filter(Part::makesFiles).count();
@@ -38,10 +47,11 @@ record BuildPlan(
     static BuildPlan of(List<Instruction> instructions, Build.Options options) throws BuildException {
         List<Instruction> before = new ArrayList<>();
         List<Part> parts = new ArrayList<>();
-        Map<String, String> arguments = BuildPlatform.arguments(options.target());
+        Optional<Platform> platform = BuildPlatform.parse(options.platform());
+        Map<String, String> arguments = BuildPlatform.arguments(platform.orElse(BuildPlatform.OWN), options.target());
         for (Instruction each : instructions) {
             if (each.word().equals("FROM")) {
-                parts.add(part(parts.size(), each, arguments));
+                parts.add(part(parts.size(), each, arguments, platform));
             } else if (!parts.isEmpty()) {
                 parts.getLast().steps().add(each);
             } else if (each.word().equals("ARG")) {
@@ -63,7 +73,8 @@ record BuildPlan(
         return new BuildPlan(before, arguments, parts, target, needed(parts, target, options.history()));
     }
 
-    private static Part part(int index, Instruction from, Map<String, String> arguments) throws BuildException {
+    private static Part part(int index, Instruction from, Map<String, String> arguments, Optional<Platform> target)
+            throws BuildException {
         List<String> words = new ArrayList<>(List.of(from.rest().split("\\s+")));
         boolean named = words.size() == 3 && words.get(1).equalsIgnoreCase("as");
         if (from.rest().isEmpty() || (words.size() != 1 && !named)) {
@@ -79,8 +90,8 @@ record BuildPlan(
             if (base.isEmpty()) {
                 throw new BuildException("base name (%s) should not be blank".formatted(words.getFirst()));
             }
-            BuildPlatform.check(from.fill(from.flag("platform"), arguments));
-            return new Part(index, name, named, base, from, new ArrayList<>());
+            Optional<Platform> own = BuildPlatform.parse(from.fill(from.flag("platform"), arguments));
+            return new Part(index, name, named, base, own.or(() -> target), from, new ArrayList<>());
         } catch (BuildException wrong) {
             throw wrong.at(from.place());
         }

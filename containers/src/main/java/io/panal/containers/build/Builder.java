@@ -2,6 +2,7 @@ package io.panal.containers.build;
 
 import io.panal.containers.store.Accounts;
 import io.panal.containers.store.StoredImage;
+import io.panal.images.manifest.Platform;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -67,7 +68,6 @@ public final class Builder {
             throws IOException, InterruptedException {
         try (FileSet context = FileSet.open(build.context())) {
             Dockerfile.Read read = Dockerfile.read(build.dockerfile());
-            BuildPlatform.check(build.options().platform());
             BuildPlan plan = BuildPlan.of(read.instructions(), build.options());
             Checks.of(read, plan).tell(telling);
             context.leaveOut(Globs.Exclusions.of(build.ignored()));
@@ -79,7 +79,8 @@ public final class Builder {
 
     /// Names of `--build-arg` that no `ARG` of the Dockerfile declares, sorted.
     public static List<String> unused(Build build) throws BuildException {
-        Set<String> known = new HashSet<>(BuildPlatform.arguments("").keySet());
+        Set<String> known =
+                new HashSet<>(BuildPlatform.arguments(BuildPlatform.OWN, "").keySet());
         known.addAll(BuildVariables.PROXIES);
         known.add("SOURCE_DATE_EPOCH");
         for (Instruction each : Dockerfile.parse(build.dockerfile())) {
@@ -221,16 +222,17 @@ public final class Builder {
     ///
     /// @param index of the stage that contains `--from`
     Source source(String from, int index) throws IOException, InterruptedException {
+        Optional<Platform> platform = BuildPlatform.parse(build.options().platform());
         Optional<Build.Context> named = context(from);
         if (named.isPresent()) {
             return switch (named.get()) {
                 case Build.Context.Files files -> new Source.Archive(files.archive());
-                case Build.Context.Image image -> new Source.Image(here.bases().image(image.name()));
+                case Build.Context.Image image -> new Source.Image(here.bases().image(image.name(), platform));
             };
         }
         Optional<BuildPlan.Part> stage = plan.source(from, index);
         if (stage.isEmpty()) {
-            return new Source.Image(here.bases().image(from));
+            return new Source.Image(here.bases().image(from, platform));
         }
         Stage.Made made = made(stage.get().index());
         return new Source.Image(

@@ -4,6 +4,7 @@ import io.panal.containers.plan.ContainersException;
 import io.panal.containers.store.ImageStore;
 import io.panal.containers.store.StoredImage;
 import io.panal.images.manifest.ConfigurationDocument;
+import io.panal.images.manifest.Platform;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -35,7 +36,7 @@ final class ImageDraft {
     /// Begins as `FROM scratch` does.
     static ImageDraft scratch() {
         ObjectNode document = JsonNodeFactory.instance.objectNode();
-        document.put("architecture", BuildPlatform.architecture());
+        document.put("architecture", BuildPlatform.OWN.architecture());
         document.put("os", "linux");
         ImageDraft draft = new ImageDraft(document);
         draft.words("Env", List.of(DEFAULT_PATH));
@@ -45,6 +46,14 @@ final class ImageDraft {
     /// @param name in Go's form: `amd64`
     void architecture(String name) {
         document.put("architecture", name);
+    }
+
+    Platform platform() {
+        return Platform.of(document);
+    }
+
+    void platform(Platform platform) {
+        platform.describe(document);
     }
 
     /// A copy that can be changed independently.

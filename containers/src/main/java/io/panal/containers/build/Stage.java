@@ -2,7 +2,9 @@ package io.panal.containers.build;
 
 import io.panal.containers.store.ImageStore;
 import io.panal.containers.store.StoredImage;
+import io.panal.core.text.Printable;
 import io.panal.images.archive.TarEntry;
+import io.panal.images.manifest.Platform;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -66,6 +68,8 @@ final class Stage {
                     configure(line.toString());
                 });
             }
+            // As with BuildKit, the image is for the requested platform even if its last stage is not.
+            BuildPlatform.parse(builder.build().options().platform()).ifPresent(this::declare);
         }
         if (part.index() == builder.plan().target() || history() == BuildHistory.CLASSIC) {
             finish();
@@ -119,13 +123,16 @@ final class Stage {
             draft = made.draft().copy();
             settings = new ArrayList<>(made.settings());
         } else if (replaced.isPresent() && replaced.get() instanceof Build.Context.Files) {
+            part.platform().ifPresent(this::declare);
             copy(Dockerfile.instruction("COPY --from=%s / /".formatted(part.base())));
         } else if (!part.base().equals("scratch")) {
             String name = replaced.isPresent() && replaced.get() instanceof Build.Context.Image(String other)
                     ? other
                     : part.base();
-            image = Optional.of(builder.here().bases().image(name));
+            image = Optional.of(builder.here().bases().image(name, part.platform()));
             draft = ImageDraft.of(builder.here().containers().images(), image.orElseThrow());
+        } else {
+            part.platform().ifPresent(this::declare);
         }
         note(" ---> " + image.map(Builder::brief).orElse(""));
         part.from().budget().spend(draft.document());
@@ -137,6 +144,15 @@ final class Stage {
         }
         for (String trigger : triggers) {
             follow(Dockerfile.instruction(trigger, part.from().budget()));
+        }
+    }
+
+    /// Says for which platform the image is. It keeps its variant if only the architecture is named.
+    private void declare(Platform wanted) {
+        Platform own = draft.platform();
+        if (!wanted.equals(own) && !wanted.equals(new Platform(own.os(), own.architecture(), ""))) {
+            draft.platform(wanted);
+            settings.add("platform " + wanted);
         }
     }
 
@@ -272,6 +288,17 @@ final class Stage {
                     return builder.images().changed(image, draft, name, container);
                 });
             });
+        } catch (BuildException failed) {
+            if (failed.code() == 0 || !BuildPlatform.lacksEmulator(draft.platform())) {
+                throw failed;
+            }
+            throw new BuildException(
+                    ("%s; this stage is for %s, and this host has no emulator: install one (Debian: apt-get install "
+                                    + "qemu-user-static), or run commands only in stages with FROM --platform=$BUILDPLATFORM")
+                            .formatted(
+                                    failed.getMessage(),
+                                    Printable.line(draft.platform().toString())),
+                    failed.code());
         }
     }
 

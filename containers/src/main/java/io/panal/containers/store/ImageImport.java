@@ -16,6 +16,7 @@ import io.panal.containerd.types.Mount;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.store.ImageDocuments.Blob;
 import io.panal.containers.store.ImageDocuments.Manifest;
+import io.panal.images.manifest.MediaType;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
@@ -310,6 +311,33 @@ public final class ImageImport implements AutoCloseable {
         write(ImageDocuments.digest(config), config);
         write(ImageDocuments.digest(bytes), bytes);
         return complete(names, ImageDocuments.digest(bytes), OCI_MANIFEST, ImageDocuments.digest(bytes));
+    }
+
+    /// Creates an index that keeps all its images. The store shows it as the first of them.
+    ///
+    /// @param images each for another platform
+    public StoredImage index(List<StoredImage> images, List<String> names) throws ContainersException {
+        var index =
+                JsonMapper.shared().createObjectNode().put("schemaVersion", 2).put("mediaType", MediaType.OCI_INDEX);
+        var list = index.putArray("manifests");
+        for (var image : images) {
+            var manifest = store.manifest(image);
+            store.platform(image)
+                    .describe(list.addObject()
+                            .put("mediaType", manifest.mediaType())
+                            .put("digest", manifest.digest())
+                            .put("size", manifest.sizeBytes())
+                            .putObject("platform"));
+        }
+        var bytes = JsonMapper.shared().writeValueAsBytes(index);
+        var digest = ImageDocuments.digest(bytes);
+        write(digest, bytes);
+        label(digest, ImageDocuments.references(ImageDocuments.indexed(bytes).stream()));
+        return complete(
+                names,
+                digest,
+                MediaType.OCI_INDEX,
+                store.manifest(images.getFirst()).digest());
     }
 
     private static void describe(ObjectNode descriptor, String mediaType, byte[] content) {

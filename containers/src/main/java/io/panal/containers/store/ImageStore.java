@@ -11,6 +11,8 @@ import io.panal.containerd.snapshots.UsageRequest;
 import io.panal.containerd.types.Descriptor;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.store.ImageDocuments.Manifest;
+import io.panal.images.manifest.ConfigurationDocument;
+import io.panal.images.manifest.Platform;
 import io.panal.kernel.disk.DamagedData;
 import io.panal.kernel.system.FileTrees;
 import java.io.FileInputStream;
@@ -227,6 +229,22 @@ public final class ImageStore {
     /// The original JSON of an image's configuration, which stays on the disk.
     public byte[] source(StoredImage image) throws ContainersException {
         return readChecked(image.configuration().id());
+    }
+
+    /// An image's platform, with its variant.
+    public Platform platform(StoredImage image) throws ContainersException {
+        return Platform.of(ConfigurationDocument.read(source(image)));
+    }
+
+    /// The images of an index that this host has, which may have no name; empty for an image without an index.
+    public List<StoredImage> members(StoredImage image) throws ContainersException {
+        var members = new ArrayList<StoredImage>();
+        for (var blob : ImageDocuments.indexed(readChecked(image.digest()))) {
+            if (size(blob.digest()).isPresent()) {
+                members.add(describe(blob.digest()));
+            }
+        }
+        return members;
     }
 
     /// Whether an image has this name; this counts as a use of it.

@@ -52,11 +52,9 @@ public sealed interface Manifest {
             manifests = List.copyOf(manifests);
         }
 
-        /// The first image that runs on the platform.
+        /// The image that fits the platform best.
         public Optional<Descriptor> matching(Platform wanted) {
-            return manifests.stream()
-                    .filter(one -> one.platform().map(wanted::runs).orElse(false))
-                    .findFirst();
+            return wanted.best(manifests, Descriptor::platform);
         }
     }
 

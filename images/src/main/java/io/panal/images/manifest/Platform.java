@@ -1,6 +1,12 @@
 package io.panal.images.manifest;
 
+import java.util.Comparator;
+import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
+import java.util.function.Function;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// The platform for which a program was built, with Go's names: `linux`, `amd64`, `v8`.
 ///
@@ -26,15 +32,39 @@ public record Platform(String os, String architecture, String variant) {
         return new Platform(parts[0], parts[1], parts.length == 3 ? parts[2] : "");
     }
 
+    /// Reads the platform of an image's configuration.
+    public static Platform of(JsonNode document) {
+        return new Platform(
+                document.path("os").asString(""),
+                document.path("architecture").asString(""),
+                document.path("variant").asString(""));
+    }
+
+    /// Writes the platform into an image's configuration, or an entry of an index.
+    public void describe(ObjectNode document) {
+        document.put("architecture", architecture).put("os", os).remove("variant");
+        if (!variant.isEmpty()) {
+            document.put("variant", variant);
+        }
+    }
+
     /// Whether this platform can run programs built for the other one.
     ///
-    /// A missing variant fits any; a 32-bit arm also runs programs for older variants.
+    /// A missing variant fits any; a processor also runs programs for older variants.
     public boolean runs(Platform built) {
         if (!os.equals(built.os) || !architecture.equals(built.architecture)) {
             return false;
         }
-        boolean isOlderArm = architecture.equals("arm") && built.variant.compareTo(variant) <= 0;
-        return variant.isEmpty() || built.variant.isEmpty() || variant.equals(built.variant) || isOlderArm;
+        return variant.isEmpty() || built.variant.compareTo(variant) <= 0;
+    }
+
+    /// The first of the candidates that fit best: those with the newest variant that is not newer than this one.
+    public <T> Optional<T> best(List<T> candidates, Function<T, Optional<Platform>> platform) {
+        Comparator<String> newest = Comparator.<String, Boolean>comparing(own -> own.compareTo(variant) <= 0)
+                .thenComparing(own -> own.compareTo(variant) <= 0 ? own : "");
+        return candidates.stream()
+                .filter(each -> platform.apply(each).filter(this::runs).isPresent())
+                .max(Comparator.comparing(each -> platform.apply(each).orElseThrow().variant, newest));
     }
 
     @Override

@@ -76,6 +76,19 @@ public final class Puller {
         }
     }
 
+    /// The digest of the manifest that a pull would choose for the order's platform; stores nothing.
+    public Digest choose(Order order) throws IOException {
+        Origin origin = registry(order);
+        try {
+            return new Pull(order, origin, _ -> {})
+                    .chosen(origin.manifest(order.name.selector()))
+                    .descriptor()
+                    .digest();
+        } catch (RegistryException failure) {
+            throw failure.whenPulling(order.name);
+        }
+    }
+
     /// All tags of a name's repository.
     public List<String> tags(Order order) throws IOException {
         return new ImageSources(client, order).first(Repository::tags);

@@ -73,7 +73,7 @@ final class BuildJob {
         return switch (result.getResultCase()) {
             case REF -> image(result.getRef().getId());
             case REFDEPRECATED -> image(result.getRefDeprecated());
-            case REFS -> throw new BuildException("an image for several platforms is not supported: build one by one");
+            case REFS -> throw RealBuildkit.needed("a result that the client has joined itself");
             case RESULT_NOT_SET -> Optional.empty();
         };
     }

@@ -17,6 +17,7 @@ final class BuildSteps implements Build.Telling {
 
     private final BuildProgress progress;
     private final Source dockerfile;
+    private final String platform;
     private final Set<Shown> open = ConcurrentHashMap.newKeySet();
     /// Only the first failure is shown: others follow from it.
     private final AtomicBoolean failed = new AtomicBoolean();
@@ -24,7 +25,9 @@ final class BuildSteps implements Build.Telling {
     /// @param name the Dockerfile's name as the client shows it
     record Source(String name, String text) {}
 
-    BuildSteps(BuildProgress progress, Source dockerfile) {
+    /// @param platform shown with each step; empty if the build has only one
+    BuildSteps(BuildProgress progress, Source dockerfile, String platform) {
+        this.platform = platform.isEmpty() ? "" : platform + " ";
         this.progress = progress;
         this.dockerfile = dockerfile;
     }
@@ -56,7 +59,11 @@ final class BuildSteps implements Build.Telling {
                 && STAGE.matcher(dockerfile.text()).results().count() == 1;
         String stage = isOnly ? "" : heading.stage() + " ";
         return "[%s%d/%d] %s"
-                .formatted(stage, heading.place().number(), heading.place().total(), heading.text());
+                .formatted(
+                        platform + stage,
+                        heading.place().number(),
+                        heading.place().total(),
+                        heading.text());
     }
 
     /// A step that creates no files, such as `ENV`; it takes no time and is not shown.

@@ -27,6 +27,7 @@ public final class Buildkit implements Closeable {
     private final AwaitedObjects<BuildSession> sessions = new AwaitedObjects<>("session");
     private final ContextStore contexts;
     private final OlderClients older;
+    private final StepCache cache;
     private final List<BindableService> services;
     private Optional<GrpcTransport> transport = Optional.empty();
 
@@ -44,12 +45,10 @@ public final class Buildkit implements Closeable {
         Frontend frontend = new Frontend(new Frontend.Parts(containers, images, builds, sessions, contexts));
         Exports exports = new Exports(containers, images, builds);
         older = new OlderClients(sessions, frontend, exports);
+        cache = new StepCache(images.store(), builds, contexts);
         services = List.of(
                 new ControlService(
-                        new ControlService.Parts(jobs, sessions, frontend, exports),
-                        new StepCache(images.store(), builds, contexts),
-                        worker,
-                        this::open),
+                        new ControlService.Parts(jobs, sessions, frontend, exports), cache, worker, this::open),
                 new BridgeService(jobs, frontend, builds, worker, images.store()));
     }
 
@@ -65,6 +64,10 @@ public final class Buildkit implements Closeable {
     /// @param body the request's, in a file
     public void build(Call call, Path body) throws IOException {
         older.build(call, body);
+    }
+
+    public StepCache cache() {
+        return cache;
     }
 
     /// `POST /build/cancel`.

@@ -36,6 +36,12 @@ public interface Builds {
     /// The address at which containers reach this host, if there is one.
     Optional<String> gateway();
 
+    /// The directories of `RUN --mount=type=cache`.
+    List<StepCache.Kept> cacheMounts() throws IOException;
+
+    /// @return false if a build uses it, or it is gone
+    boolean removeCacheMount(String id) throws IOException;
+
     /// Publishes that cached steps were removed.
     void pruned(long bytes);
 }

@@ -117,6 +117,11 @@ final class ContextStore {
         return bytes;
     }
 
+    /// Free space of the disk that holds the contexts and the images.
+    long freeBytes() throws IOException {
+        return Files.getFileStore(Files.createDirectories(directory)).getUsableSpace();
+    }
+
     synchronized long sizeBytes() throws IOException {
         long bytes = 0;
         for (Context context : latest.values()) {

@@ -24,6 +24,7 @@ import io.panal.containers.build.BuildException;
 import io.panal.containers.store.StoredImage;
 import io.panal.http.Duplex;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -208,14 +209,15 @@ final class ControlService extends ControlImplBase {
     @Override
     public void prune(PruneRequest request, StreamObserver<UsageRecord> client) {
         BlockingCalls.many(client, outlet -> {
-            boolean isBounded =
-                    request.getReservedSpace() > 0 || request.getMaxUsedSpace() > 0 || request.getMinFreeSpace() > 0;
             requireNoFilter(request.getFilterList());
-            if (isBounded) {
-                throw new BuildException(
-                        "pruning by size is not supported: use --filter until=... to keep recent cache entries");
-            }
-            for (StepCache.Kept step : cache.prune(request.getKeepDuration())) {
+            var limits = new StepCache.Limits(
+                    Optional.of(request.getKeepDuration())
+                            .filter(nanos -> nanos > 0)
+                            .map(Instant.now()::minusNanos),
+                    request.getReservedSpace(),
+                    request.getMaxUsedSpace(),
+                    request.getMinFreeSpace());
+            for (StepCache.Kept step : cache.prune(limits)) {
                 outlet.send(record(step));
             }
         });

@@ -24,8 +24,7 @@ final class Definitions {
 
     static Definition of(StoredImage image) {
         ByteString source = Op.newBuilder()
-                .setSource(SourceOp.newBuilder()
-                        .setIdentifier(IMAGE + image.configuration().id()))
+                .setSource(SourceOp.newBuilder().setIdentifier(IMAGE + image.digest()))
                 .build()
                 .toByteString();
         String digest = Digest.of(source.toByteArray()).toString();
@@ -66,7 +65,6 @@ final class Definitions {
     }
 
     private static BuildException refused() {
-        return new BuildException(
-                "remote files and contexts are not supported: fetch them first, and name a directory");
+        return RealBuildkit.needed("a build from BuildKit's own instructions (LLB)");
     }
 }

@@ -91,13 +91,22 @@ final class Exports {
                     }
                 }
                 case "docker", "oci" -> {
+                    if (Frontend.isMultiPlatform(image)) {
+                        throw RealBuildkit.needed("an archive of an image for several platforms");
+                    }
                     var wanted = List.of(new ArchiveSave.Wanted(image, names));
                     boolean _ = progress.show("exporting to %s image format".formatted(exporter.getType()), _ -> {
                         session.send(output, out -> ArchiveSave.save(images.store(), wanted, out));
                         return true;
                     });
                 }
-                default -> files(progress, session, image, exporter.getType().equals("local"), output);
+                default ->
+                    files(
+                            progress,
+                            session,
+                            parts(image, exporter),
+                            exporter.getType().equals("local"),
+                            output);
             }
             if (!Set.of("local", "tar").contains(exporter.getType())) {
                 told.putAll(facts(image, pushed));
@@ -156,7 +165,25 @@ final class Exports {
         return pushed;
     }
 
-    private void files(BuildProgress progress, BuildSession session, StoredImage image, boolean isDirectory, int output)
+    /// An image whose files go into a directory of the output.
+    private record Part(String directory, StoredImage image) {}
+
+    private List<Part> parts(StoredImage image, Exporter exporter) throws IOException {
+        boolean isMulti = Frontend.isMultiPlatform(image);
+        boolean isSplit = Booleans.isTrue(exporter.getAttrsOrDefault("platform-split", String.valueOf(isMulti)));
+        List<Part> parts = new ArrayList<>();
+        for (StoredImage each : isMulti ? images.store().members(image) : List.of(image)) {
+            // A base image may name any platform.
+            String platform = images.store().platform(each).toString().replaceAll("[^A-Za-z0-9.-]", "_");
+            parts.add(new Part(isSplit ? platform : ".", each));
+        }
+        if (parts.size() > 1 && !isSplit) {
+            throw RealBuildkit.needed("platform-split=false with several platforms");
+        }
+        return parts;
+    }
+
+    private void files(BuildProgress progress, BuildSession session, List<Part> parts, boolean isDirectory, int output)
             throws IOException, InterruptedException {
         try (Builds.TemporaryDirectory temporary = builds.temporaryDirectory()) {
             Path archive = temporary.directory().resolve("files.tar");
@@ -164,10 +191,12 @@ final class Exports {
                     progress.show(isDirectory ? "exporting to client directory" : "exporting to client tarball", _ -> {
                         try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(archive), 1 << 16)) {
                             TarWriter tar = new TarWriter(out);
-                            containers.filesOf(Optional.of(image), () -> {
-                                FileArchive.write(tar, Path.of("/"), ".");
-                                return true;
-                            });
+                            for (Part part : parts) {
+                                containers.filesOf(Optional.of(part.image()), () -> {
+                                    FileArchive.write(tar, Path.of("/"), part.directory());
+                                    return true;
+                                });
+                            }
                             tar.finish();
                         }
                         if (isDirectory) {

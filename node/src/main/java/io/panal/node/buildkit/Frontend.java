@@ -3,21 +3,20 @@ package io.panal.node.buildkit;
 import io.panal.buildkit.ops.Definition;
 import io.panal.containers.build.Build;
 import io.panal.containers.build.BuildException;
-import io.panal.containers.build.BuildHistory;
 import io.panal.containers.build.Builder;
 import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.store.ImageStore;
 import io.panal.containers.store.StoredImage;
-import io.panal.images.reference.InvalidReferenceException;
 import io.panal.images.reference.Reference;
 import io.panal.images.transfer.PullProgress.Amount;
 import io.panal.node.images.LocalImages;
 import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.UUID;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -26,6 +25,8 @@ final class Frontend {
     private static final Pattern SYNTAX = Pattern.compile("(?i)\\A(?:#[^\\n]*\\n)*?#\\s*syntax\\s*=\\s*(\\S+)");
     /// The image of the Dockerfile's own syntax, in any registry.
     private static final Pattern DOCKERFILE = Pattern.compile("(.*/)?docker/dockerfile(-upstream)?([:@].*)?");
+
+    private static final String JOINED = ImageStore.BUILD_RESULT + "platforms-";
 
     private final Containers containers;
     private final LocalImages images;
@@ -79,30 +80,32 @@ final class Frontend {
                     lent);
             BuildSteps.Source dockerfile = sources.fetch(order.body(), context, contexts);
             requireSyntax(dockerfile.text());
-            Build build = new Build(
-                    dockerfile.text(),
-                    context.archive(),
-                    sources.contexts(order.inputs()),
-                    new Build.Options(
-                            options.group("build-arg:"),
-                            options.group("label:"),
-                            options.text("target"),
-                            options.text("platform"),
-                            options.isCached(),
-                            options.fresh(),
-                            BuildHistory.BUILDKIT),
-                    lent);
             var surroundings = new Build.Surroundings(
                     containers,
-                    new Bases(
-                            session,
-                            job.progress(),
-                            options.text("image-resolve-mode").equals("pull")),
+                    new BaseImages(
+                            images,
+                            builds,
+                            options.text("image-resolve-mode").equals("pull"),
+                            (name, pull) -> pull(session, job.progress(), name, pull)),
                     withBuildkitMessages(
                             builds.runs(options.text("force-network-mode"), job.hasHostNetwork(), options.wishes())),
                     temporary.directory());
-            return run(build, surroundings, new BuildSteps(job.progress(), dockerfile));
+            Map<String, Build.Context> named = sources.contexts(order.inputs());
+            List<StoredImage> built = new ArrayList<>();
+            for (String platform : options.platforms()) {
+                Build build = new Build(dockerfile.text(), context.archive(), named, options.build(platform), lent);
+                String shown = options.isMultiPlatform() ? platform : "";
+                built.add(run(build, surroundings, new BuildSteps(job.progress(), dockerfile, shown)));
+            }
+            return options.isMultiPlatform()
+                    ? job.progress().show("joining platforms", _ -> images.joined(built, JOINED + UUID.randomUUID()))
+                    : built.getFirst();
         }
+    }
+
+    /// Whether a build's result has an image for each of its platforms.
+    static boolean isMultiPlatform(StoredImage result) {
+        return result.names().stream().anyMatch(name -> name.startsWith(JOINED));
     }
 
     private static StoredImage run(Build build, Build.Surroundings surroundings, BuildSteps steps)
@@ -160,51 +163,18 @@ final class Frontend {
         };
     }
 
-    /// Provides the base images of stages; pulls them with the client's credentials if necessary.
-    private final class Bases implements Build.Bases {
-        private final BuildSession session;
-        private final BuildProgress progress;
-        private final boolean isPulled;
-        private final Set<String> fresh = ConcurrentHashMap.newKeySet();
-
-        /// @param isPulled whether to ask the registry even for images that are stored here
-        Bases(BuildSession session, BuildProgress progress, boolean isPulled) {
-            this.session = session;
-            this.progress = progress;
-            this.isPulled = isPulled;
-        }
-
-        @Override
-        public StoredImage image(String name) throws IOException {
-            Optional<StoredImage> here = builds.find(name);
-            boolean isAsked = isPulled && !name.startsWith("sha256:") && !fresh.contains(name);
-            if (here.isPresent() && !isAsked) {
-                return here.get();
-            }
-            try {
-                pull(Reference.parse(name).taggedByDefault());
-            } catch (InvalidReferenceException wrong) {
-                throw new BuildException("failed to parse stage name \"%s\": %s".formatted(name, wrong.getMessage()));
-            } catch (InterruptedException _) {
-                Thread.currentThread().interrupt();
-                throw new InterruptedIOException("the client has left");
-            }
-            fresh.add(name);
-            return builds.find(name).orElseThrow(() -> new BuildException("No such image: " + name));
-        }
-
-        private void pull(Reference name) throws IOException, InterruptedException {
-            var _ = progress.show(
-                    "[internal] pull " + name,
-                    task -> images.pull(
-                            name,
-                            session.credentials(name),
-                            line -> line.id().ifPresent(layer -> {
-                                Amount amount = line.amount().orElse(new Amount(0, 0));
-                                boolean isThere = line.status().equals("Pull complete")
-                                        || line.status().equals("Already exists");
-                                task.reached(layer, amount.current(), amount.total(), isThere);
-                            })));
-        }
+    private static void pull(BuildSession session, BuildProgress progress, Reference name, BaseImages.Pull pull)
+            throws IOException, InterruptedException {
+        boolean _ = progress.show("[internal] pull " + name, task -> {
+            pull.with(
+                    session.credentials(name),
+                    line -> line.id().ifPresent(layer -> {
+                        Amount amount = line.amount().orElse(new Amount(0, 0));
+                        boolean isThere = line.status().equals("Pull complete")
+                                || line.status().equals("Already exists");
+                        task.reached(layer, amount.current(), amount.total(), isThere);
+                    }));
+            return true;
+        });
     }
 }

@@ -1,7 +1,13 @@
 package io.panal.node.buildkit;
 
+import io.panal.containers.build.Build;
 import io.panal.containers.build.BuildException;
+import io.panal.containers.build.BuildHistory;
+import io.panal.containers.build.BuildPlatform;
+import io.panal.core.text.Booleans;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -23,6 +29,7 @@ record FrontendOptions(Map<String, String> attributes) {
             "filename",
             "force-network-mode",
             "image-resolve-mode",
+            "multi-platform",
             "no-cache",
             "platform",
             "shm-size",
@@ -30,7 +37,7 @@ record FrontendOptions(Map<String, String> attributes) {
             "ulimit");
     /// The client's capabilities, optional cache hints, and the frontend's image.
     private static final Set<String> WITHOUT_EFFECT =
-            Set.of("cache-from", "cache-imports", "cmdline", "frontend.caps", "multi-platform", "source");
+            Set.of("cache-from", "cache-imports", "cmdline", "frontend.caps", "source");
 
     private static final Set<String> REFUSED = Set.of("contextsubdir", "hostname");
 
@@ -55,12 +62,39 @@ record FrontendOptions(Map<String, String> attributes) {
                 throw RealBuildkit.needed("the build option " + name);
             }
         }
-        FrontendOptions options = new FrontendOptions(attributes);
-        if (options.text("platform").contains(",")) {
-            throw new BuildException("one image for several platforms (%s) is not supported: build them one by one"
-                    .formatted(options.text("platform")));
+        return new FrontendOptions(attributes);
+    }
+
+    /// The platforms to build for, this host's first; one empty text if the client names none.
+    List<String> platforms() throws BuildException {
+        Set<String> platforms = new LinkedHashSet<>();
+        for (String text : list("platform")) {
+            BuildPlatform.parse(text).ifPresent(platform -> platforms.add(platform.toString()));
         }
-        return options;
+        String own = BuildPlatform.OWN.toString();
+        return platforms.isEmpty()
+                ? List.of("")
+                : platforms.stream()
+                        .sorted(Comparator.comparing((String text) -> !text.equals(own))
+                                .thenComparing(text -> !text.startsWith(own + "/")))
+                        .toList();
+    }
+
+    boolean isMultiPlatform() throws BuildException {
+        return platforms().size() > 1
+                || Booleans.isTrue(text("multi-platform"))
+                || Booleans.isTrue(text("build-arg:BUILDKIT_MULTI_PLATFORM"));
+    }
+
+    Build.Options build(String platform) {
+        return new Build.Options(
+                group("build-arg:"),
+                group("label:"),
+                text("target"),
+                platform,
+                isCached(),
+                fresh(),
+                BuildHistory.BUILDKIT);
     }
 
     /// Warnings about the options that Docker does not know either.
@@ -101,12 +135,12 @@ record FrontendOptions(Map<String, String> attributes) {
     }
 
     /// Whether to reuse cached steps.
-    boolean isCached() {
+    private boolean isCached() {
         return !attributes.containsKey("no-cache") || !text("no-cache").isEmpty();
     }
 
     /// Stages that must be built without the cache.
-    Set<String> fresh() {
+    private Set<String> fresh() {
         return text("no-cache").isEmpty()
                 ? Set.of()
                 : new TreeSet<>(List.of(text("no-cache").split(",", -1)));

@@ -9,7 +9,7 @@ final class RealBuildkit {
     /// @param what the subject of the sentence
     static BuildException needed(String what) {
         return new BuildException("""
-                %s is not supported by Panal's builder. Start BuildKit in a container, and build again:
-                docker buildx create --name buildkit --driver docker-container --driver-opt default-load=true --use""".formatted(what));
+                %s is not supported by Panal's builder. Start BuildKit in a container, and build with --builder buildkit and --push or --load:
+                docker buildx create --name buildkit --driver docker-container --bootstrap""".formatted(what));
     }
 }

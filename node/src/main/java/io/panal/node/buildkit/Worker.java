@@ -24,8 +24,8 @@ final class Worker {
             "gateway.solve.evaluate",
             "gateway.evaluate",
             "frontend.caps");
-    private static final List<String> INSTRUCTIONS =
-            List.of("source.image", "constraints", "platform", "meta.description", "exporter.multiple");
+    private static final List<String> INSTRUCTIONS = List.of(
+            "source.image", "constraints", "platform", "meta.description", "exporter.multiple", "gc.freespacefilter");
 
     private final String id;
     private final String version;

@@ -8,6 +8,8 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -70,6 +72,7 @@ public final class BuildCaches {
             if (!Files.exists(use.files())) {
                 make(wanted, use.files());
             }
+            Files.setLastModifiedTime(use.files(), FileTime.from(Instant.now()));
             return use;
         } catch (IOException | RuntimeException failed) {
             use.close();
@@ -121,28 +124,35 @@ public final class BuildCaches {
         }
     }
 
-    /// Deletes the caches that no build uses.
-    ///
-    /// @param deleted receives their names
-    /// @return size of their files in bytes
-    public long prune(List<String> deleted) throws IOException {
-        long bytes = 0;
+    public record Cache(String name, Instant usedAt, long sizeBytes) {}
+
+    public List<Cache> list() throws IOException {
+        List<Cache> caches = new ArrayList<>();
         for (Path place : places()) {
             String name = String.valueOf(place.getFileName());
-            Path gone = root.resolve(NEW + UUID.randomUUID());
-            lock.lock();
-            try {
-                if (name.startsWith(NEW) || users.containsKey(name)) {
-                    continue;
-                }
-                Files.move(place, gone, StandardCopyOption.ATOMIC_MOVE);
-            } finally {
-                lock.unlock();
+            if (!name.startsWith(NEW)) {
+                caches.add(new Cache(
+                        name, Instant.ofEpochMilli(place.toFile().lastModified()), FileTrees.sizeBytes(place)));
             }
-            bytes += FileTrees.delete(gone);
-            deleted.add(name);
         }
-        return bytes;
+        return caches;
+    }
+
+    /// @param name from [#list]
+    /// @return false if a build uses the cache, or it is gone
+    public boolean remove(String name) throws IOException {
+        Path gone = root.resolve(NEW + UUID.randomUUID());
+        lock.lock();
+        try {
+            if (users.containsKey(name) || !Files.exists(root.resolve(name))) {
+                return false;
+            }
+            Files.move(root.resolve(name), gone, StandardCopyOption.ATOMIC_MOVE);
+        } finally {
+            lock.unlock();
+        }
+        var _ = FileTrees.delete(gone);
+        return true;
     }
 
     /// Deletes incomplete caches that a killed daemon left. Call it before the first use.

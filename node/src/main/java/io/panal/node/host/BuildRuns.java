@@ -136,9 +136,8 @@ public final class BuildRuns implements Build.Runs {
             }
             case "", "default", "bridge", "sandbox" ->
                 Optional.of(host.networks().attachByDefault(id, id.substring(0, 12)));
-            default ->
-                throw new BuildException(
-                        "a build on network %s is not supported: leave it out, or use none or host".formatted(mode));
+            // The container joins a named network when it starts, like any other.
+            default -> Optional.empty();
         };
         var _ = creation.create(
                 BuildOptions.request(options, command, attached.isPresent() ? "default" : asked),

@@ -50,6 +50,7 @@ public final class LocalImages implements TaskWork.ImageSource {
     private final Pusher pusher;
     private final SharedImages sharing;
     private final Map<String, ReentrantLock> pulling = new ConcurrentHashMap<>();
+    private final ReentrantLock pullingAside = new ReentrantLock();
     private final Map<String, Answer> answers = new ConcurrentHashMap<>();
 
     private record Answer(Stopwatch age, Optional<String> refusal) {
@@ -138,22 +139,61 @@ public final class LocalImages implements TaskWork.ImageSource {
     /// Returns the image in the form that registries expect. It takes over the name, because services are pinned
     /// to the digest in the registry. The former image stays available by its digest.
     private StoredImage packed(Reference name, StoredImage image) throws IOException {
-        List<ImageLayer> layers = store.layers(image);
         try (ImageImport making = store.begin()) {
-            List<ImageLayer> packed = new ArrayList<>();
-            for (ImageLayer layer : layers) {
-                packed.add(
-                        store.compression(layer.digest()) == Compression.NONE
-                                ? making.compressed(store.open(layer.digest(), 0), layer.unpacked())
-                                : layer);
-            }
-            if (packed.equals(layers)) {
+            List<ImageLayer> packed = packed(making, image);
+            if (packed.equals(store.layers(image))) {
                 return image;
             }
             String former = image.digest().substring(image.digest().indexOf(':') + 1);
             store.tag(image.names().getFirst(), ImageStore.UNNAMED + former);
             byte[] configuration = store.source(image);
             return making.compose(packed, configuration, List.of(name.storeName()));
+        }
+    }
+
+    private List<ImageLayer> packed(ImageImport making, StoredImage image) throws IOException {
+        List<ImageLayer> packed = new ArrayList<>();
+        for (ImageLayer layer : store.layers(image)) {
+            packed.add(
+                    store.compression(layer.digest()) == Compression.NONE
+                            ? making.compressed(store.open(layer.digest(), 0), layer.unpacked())
+                            : layer);
+        }
+        return packed;
+    }
+
+    /// Joins the images of several platforms under one name, in the form that registries expect.
+    ///
+    /// @param images the first is the one that runs here
+    public StoredImage joined(List<StoredImage> images, String name) throws IOException {
+        try (ImageImport making = store.begin()) {
+            List<StoredImage> members = new ArrayList<>();
+            for (StoredImage image : images) {
+                members.add(making.compose(packed(making, image), store.source(image), List.of()));
+            }
+            return making.index(members, List.of(name));
+        }
+    }
+
+    /// Pulls the image of a platform under another name, so that its tag stays with the image that runs here.
+    public void pullAs(String name, Puller.Order order, Consumer<PullProgress> progress)
+            throws IOException, InterruptedException {
+        Reference exact;
+        try {
+            exact = Reference.parse(order.name().name() + "@" + puller.choose(order));
+        } catch (InvalidReferenceException invalid) {
+            throw new IOException(invalid.getMessage(), invalid);
+        }
+        pullingAside.lockInterruptibly();
+        try {
+            boolean isNew = !store.has(exact.storeName());
+            PulledImage _ = pull(new Puller.Order(exact, order.credentials(), order.platform()), progress);
+            store.tag(exact.storeName(), name);
+            if (isNew) {
+                store.remove(exact.storeName());
+            }
+        } finally {
+            pullingAside.unlock();
         }
     }
 

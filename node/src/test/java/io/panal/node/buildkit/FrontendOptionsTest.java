@@ -14,7 +14,6 @@ class FrontendOptionsTest {
     @CsvSource(delimiter = '|', textBlock = """
             requestid         | frontend.lint           | --call (frontend.lint) is not supported
             attest:provenance | mode=max                | the attestation --provenance is not supported
-            platform          | linux/amd64,linux/arm64 | one image for several platforms
             hostname          | there                   | the build option hostname is not supported
             """)
     void anUnsupportedOptionIsRefusedByName(String name, String value, String reason) {

@@ -75,7 +75,7 @@ class BuildSecretsTest {
                     build(agent),
                     new Build.Surroundings(
                             host.containers,
-                            _ -> host.containers
+                            (_, _) -> host.containers
                                     .images()
                                     .find("docker.io/library/busybox:latest")
                                     .orElseThrow(),

@@ -189,8 +189,6 @@ class BuildkitTest {
     void anUnsupportedOptionIsRefusedByName() throws Exception {
         String dockerfile = "FROM busybox\n";
 
-        assertThat(build(dockerfile, "--platform", "linux/amd64,linux/arm64").err())
-                .contains("one image for several platforms (linux/amd64,linux/arm64) is not supported");
         assertThat(build("# syntax=example.com/own:1\n" + dockerfile).err()).contains("example.com/own:1");
         assertThat(build(dockerfile, "--cache-to", "type=registry,ref=example.com/cache")
                         .err())

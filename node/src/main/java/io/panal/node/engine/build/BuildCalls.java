@@ -5,7 +5,6 @@ import io.panal.containers.build.BuildException;
 import io.panal.containers.build.BuildHistory;
 import io.panal.containers.build.Builder;
 import io.panal.containers.build.RemoteContexts;
-import io.panal.containers.store.ImageStore;
 import io.panal.containers.store.StoredImage;
 import io.panal.core.codec.Codec;
 import io.panal.core.host.BuildParameters;
@@ -16,7 +15,9 @@ import io.panal.http.Router;
 import io.panal.images.manifest.Platform;
 import io.panal.images.reference.Reference;
 import io.panal.images.transfer.PullProgress;
+import io.panal.node.buildkit.BaseImages;
 import io.panal.node.buildkit.Buildkit;
+import io.panal.node.buildkit.StepCache;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.engine.formats.ProgressLines;
 import io.panal.node.engine.formats.PruneFilters;
@@ -27,8 +28,6 @@ import io.panal.node.engine.images.RegistryCalls;
 import io.panal.node.host.BuildOptions;
 import io.panal.node.host.BuildRuns;
 import io.panal.node.host.ContainerServices;
-import io.panal.node.host.EventFeed;
-import io.panal.node.host.ImageNames;
 import io.panal.node.images.LocalImages;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -37,10 +36,8 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Base64;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
@@ -51,9 +48,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class BuildCalls {
     private final ContainerServices host;
     private final LocalImages images;
-    private final ImageStore store;
-    private final ImageNames names;
-    private final EventFeed events;
+    private final BuildkitBuilds builds;
     private final UploadedArchives uploads;
     private final Buildkit buildkit;
 
@@ -61,9 +56,7 @@ public final class BuildCalls {
     public BuildCalls(ContainerServices host, LocalImages images, UploadedArchives uploads, Buildkit buildkit) {
         this.host = host;
         this.images = images;
-        this.store = images.store();
-        this.names = new ImageNames(store);
-        this.events = host.events();
+        this.builds = new BuildkitBuilds(host, images, uploads);
         this.uploads = uploads;
         this.buildkit = buildkit;
     }
@@ -151,7 +144,11 @@ public final class BuildCalls {
                 Build.Entrusted.NOTHING,
                 Builder.ignored(upload.archive(), file));
         Consumer<PullProgress> pulled = order.result().quiet() ? _ -> {} : lines::accept;
-        Build.Bases bases = name -> base(call, name, source.pull(), pulled);
+        Build.Bases bases = new BaseImages(
+                images,
+                builds,
+                source.pull(),
+                (name, pull) -> pull.with(RegistryCalls.credentials(authority(call, name)), pulled));
         var surroundings = new Build.Surroundings(
                 host.containers(),
                 bases,
@@ -185,17 +182,6 @@ public final class BuildCalls {
         return arguments;
     }
 
-    private StoredImage base(Call call, String name, boolean isNewest, Consumer<PullProgress> pulled)
-            throws IOException {
-        Optional<StoredImage> here = names.find(name);
-        if (here.isPresent() && !isNewest) {
-            return here.get();
-        }
-        Reference reference = RegistryCalls.reference(name).taggedByDefault();
-        images.pull(reference, RegistryCalls.credentials(authority(call, reference)), pulled);
-        return names.require(name);
-    }
-
     /// Extracts the credentials for one registry from the header `X-Registry-Config`: base 64 of the credentials
     /// by registry.
     private static String authority(Call call, Reference name) {
@@ -218,7 +204,7 @@ public final class BuildCalls {
     private void finish(StoredImage image, List<Reference> tags, ProgressLines lines, Consumer<String> steps)
             throws IOException {
         String id = image.configuration().id();
-        new BuildkitBuilds(host, images, uploads).name(image, tags);
+        builds.name(image, tags);
         lines.aside(JsonBodies.object().put("ID", id));
         steps.accept("Successfully built %s\n"
                 .formatted(id.replaceFirst("^sha256:", "").substring(0, 12)));
@@ -227,49 +213,20 @@ public final class BuildCalls {
         }
     }
 
-    /// Deletes the cached results of single steps, oldest first; the next build runs them again.
     private void prune(Call call) throws IOException {
         BuildParameters.Prune asked = call.read(BuildParameters.Prune.class);
-        if (asked.minFreeSpace() > 0) {
-            throw new HttpRefusal(
-                    400, "--min-free-space is not supported: use --reserved-space to set how much cache to keep");
-        }
-        Optional<Instant> until = PruneFilters.of(call.query(), Instant.now()).until();
-        long kept = Math.max(Math.max(asked.reservedSpace(), asked.keepStorage()), asked.maxUsedSpace());
-        List<StoredImage> steps = store.list().stream()
-                .filter(image -> image.names().stream().anyMatch(name -> name.startsWith(ImageStore.BUILD_STEP)))
-                .filter(image -> until.map(image.createdAt()::isBefore).orElse(true))
-                .sorted(Comparator.comparing(StoredImage::createdAt))
-                .toList();
+        List<StepCache.Kept> gone = buildkit.cache()
+                .prune(new StepCache.Limits(
+                        PruneFilters.of(call.query(), Instant.now()).until(),
+                        Math.max(asked.reservedSpace(), asked.keepStorage()),
+                        asked.maxUsedSpace(),
+                        asked.minFreeSpace()));
         ObjectNode node = JsonBodies.object();
         var deleted = node.putArray("CachesDeleted");
-        long reclaimed = 0;
-        long left = steps.stream().mapToLong(BuildCalls::ownBytes).sum();
-        for (StoredImage image : steps) {
-            if (kept > 0 && left <= kept) {
-                break;
-            }
-            for (String name : image.names()) {
-                if (name.startsWith(ImageStore.BUILD_STEP)) {
-                    store.remove(name);
-                }
-            }
-            left -= ownBytes(image);
-            if (image.names().stream().allMatch(name -> name.startsWith(ImageStore.BUILD_STEP))) {
-                deleted.add(image.configuration().id());
-                reclaimed += ownBytes(image);
-            }
-        }
-        List<String> caches = new ArrayList<>();
-        reclaimed += kept > 0 || until.isPresent() ? 0 : host.caches().prune(caches);
-        caches.forEach(deleted::add);
-        events.publishPruned("builder", reclaimed);
-        node.put("SpaceReclaimed", reclaimed);
+        gone.forEach(each -> deleted.add(each.id()));
+        node.put(
+                "SpaceReclaimed",
+                gone.stream().mapToLong(StepCache.Kept::sizeBytes).sum());
         JsonBodies.json(call, 200, node);
-    }
-
-    /// Size of the layer that the image's last step added.
-    private static long ownBytes(StoredImage image) {
-        return image.layers().isEmpty() ? 0 : image.layers().getLast().sizeBytes();
     }
 }

@@ -10,6 +10,7 @@ import io.panal.http.ApiVersion;
 import io.panal.images.reference.Reference;
 import io.panal.network.local.LocalNetwork;
 import io.panal.node.buildkit.Builds;
+import io.panal.node.buildkit.StepCache;
 import io.panal.node.engine.formats.UploadedArchives;
 import io.panal.node.engine.images.CommitCalls;
 import io.panal.node.host.BuildOptions;
@@ -84,6 +85,19 @@ public final class BuildkitBuilds implements Builds {
                 .flatMap(network -> network.subnets().stream())
                 .map(subnet -> subnet.gateway().replaceFirst("/.*", ""))
                 .findFirst();
+    }
+
+    @Override
+    public List<StepCache.Kept> cacheMounts() throws IOException {
+        return host.caches().list().stream()
+                .map(cache ->
+                        new StepCache.Kept(cache.name(), "a cache mount", cache.usedAt(), cache.sizeBytes(), false))
+                .toList();
+    }
+
+    @Override
+    public boolean removeCacheMount(String id) throws IOException {
+        return host.caches().remove(id);
     }
 
     @Override

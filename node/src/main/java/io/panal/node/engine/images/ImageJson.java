@@ -120,6 +120,9 @@ public final class ImageJson {
         said(node, "Author", source.path("author").asString(""));
         node.set("Config", config(configuration, source.path("config")));
         node.put("Architecture", configuration.architecture());
+        if (!source.path("variant").asString("").isEmpty()) {
+            node.put("Variant", source.path("variant").asString(""));
+        }
         node.put("Os", configuration.operatingSystem());
         node.put("Size", image.sizeBytes());
         ObjectNode root = node.putObject("RootFS");

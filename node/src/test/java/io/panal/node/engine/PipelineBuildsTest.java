@@ -1,0 +1,218 @@
+package io.panal.node.engine;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.sun.net.httpserver.Filter;
+import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.SimpleFileServer;
+import io.panal.images.registry.RegistryServer;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/// Tests builds as pipelines and libraries ask for them: other platforms, remote contexts, a bounded cache.
+@Timeout(180)
+class PipelineBuildsTest extends OnOneEngine {
+    private static final InetSocketAddress ANYWHERE = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
+    private static final String PLATFORM = "{{.Os}}/{{.Architecture}}/{{.Variant}}";
+
+    private static StockDocker buildx;
+
+    @TempDir
+    private Path directory;
+
+    @BeforeAll
+    static void install() throws Exception {
+        buildx = StockDocker.building("unix://" + host.socket());
+    }
+
+    /// @param line words without spaces in them
+    /// @return all that the client has printed
+    private static String succeeds(StockDocker client, String line) throws Exception {
+        StockDocker.Outcome outcome = client.run(line.split(" ", -1));
+        assertThat(outcome.code()).as(outcome.err()).isZero();
+        return outcome.out() + outcome.err();
+    }
+
+    /// @return the directory of a context with only this Dockerfile
+    private Path context(String dockerfile) throws IOException {
+        Path context = Files.createTempDirectory(directory, "context");
+        Files.writeString(context.resolve("Dockerfile"), dockerfile);
+        return context;
+    }
+
+    private void shell(String script) throws Exception {
+        Process process = new ProcessBuilder("sh", "-ec", script)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .start();
+        String said = new String(process.getInputStream().readAllBytes(), ISO_8859_1);
+        assertThat(process.waitFor()).as(said).isZero();
+    }
+
+    @Test
+    void twoPlatformsArePushedWithoutAnEmulatorAndEachGetsItsOwnBase() throws Exception {
+        try (RegistryServer registry = RegistryServer.start(ANYWHERE, directory.resolve("registry"))) {
+            String base = "127.0.0.1:%d/base".formatted(registry.address().getPort());
+            Path crossed = context("""
+                    FROM --platform=$BUILDPLATFORM busybox AS compiler
+                    ARG TARGETARCH TARGETVARIANT
+                    RUN echo "$TARGETARCH$TARGETVARIANT" >/program
+                    FROM scratch
+                    COPY --from=compiler /program /
+                    """);
+            succeeds(buildx, "build --platform linux/s390x,linux/amd64/v2 --push -t %s %s".formatted(base, crossed));
+            String copy = "build --platform linux/amd64/v2,linux/s390x %s -o ".formatted(context("FROM " + base));
+
+            succeeds(buildx, copy + directory.resolve("stored"));
+            succeeds(buildx, "rmi " + base);
+            succeeds(buildx, copy + directory.resolve("pulled"));
+
+            for (String output : List.of("stored", "pulled")) {
+                assertThat(directory.resolve(output + "/linux_s390x/program")).hasContent("s390x");
+                assertThat(directory.resolve(output + "/linux_amd64_v2/program"))
+                        .hasContent("amd64v2");
+            }
+            assertThat(succeeds(buildx, "images -q " + base))
+                    .as("a foreign base takes no tag")
+                    .isEmpty();
+            succeeds(
+                    host.docker,
+                    "build --platform linux/s390x -t foreign " + context("FROM %s\nCOPY . /".formatted(base)));
+            assertThat(succeeds(buildx, "image inspect foreign -f " + PLATFORM)).isEqualTo("linux/s390x/\n");
+        }
+    }
+
+    @Test
+    void anImageHasTheRequestedPlatformAndAFailedCommandNamesTheEmulator() throws Exception {
+        Path context = context("FROM --platform=$BUILDPLATFORM busybox\n");
+        succeeds(buildx, "build --platform linux/arm/v6 -t small " + context);
+        assertThat(succeeds(buildx, "image inspect small -f " + PLATFORM)).isEqualTo("linux/arm/v6\n");
+
+        String failed = buildx.run("build", context("FROM small\nRUN false\n").toString())
+                .err();
+
+        try (var emulators = Files.list(Path.of("/proc/sys/fs/binfmt_misc"))) {
+            assertThat(failed.contains("this stage is for linux/arm/v6, and this host has no emulator"))
+                    .as(failed)
+                    .isEqualTo(emulators.noneMatch(each -> each.toString().contains("qemu-")));
+        }
+    }
+
+    @Test
+    void aContextMayBeARepositoryAnArchiveOrADockerfileOnAServer() throws Exception {
+        Path secret = Files.writeString(directory.resolve("secret"), "of the host");
+        shell("""
+                mkdir -p work/app; cd work; ln -s .. outside; ln -s ../../../../../../../..%s app/link
+                printf 'FROM busybox\\nCOPY . /c\\nCMD cat /c/text /c/link' >app/Dockerfile; echo served >app/text
+                tar -C app -czf ../app.tgz .; printf 'FROM busybox\\nCMD echo alone' >../plain
+                git init -q -b topic; git add .; git -c user.name=a -c user.email=a@example.com commit -qm all
+                git clone -q --bare . ../app.git; git -C ../app.git update-server-info
+                """.formatted(secret));
+        List<String> logins = new CopyOnWriteArrayList<>();
+        Filter noting = Filter.beforeHandler(
+                "logins", call -> logins.addAll(call.getRequestHeaders().getOrDefault("Authorization", List.of())));
+        HttpServer server = HttpServer.create(ANYWHERE, 0, "/", SimpleFileServer.createFileHandler(directory), noting);
+        server.start();
+        try {
+            String site = "http://127.0.0.1:%d/".formatted(server.getAddress().getPort());
+            succeeds(
+                    buildx,
+                    "build -t git --secret id=GIT_AUTH_TOKEN,src=%s %sapp.git#topic:app".formatted(secret, site));
+            succeeds(buildx, "build -t archive %sapp.tgz".formatted(site));
+            assertThat(SdkCallsTest.ask("POST", "/build?t=plain&remote=%splain".formatted(site), ""))
+                    .contains("Successfully tagged plain");
+
+            assertThat(host.docker.run("run", "--rm", "git").out()).isEqualTo("served\n");
+            assertThat(host.docker.run("run", "--rm", "archive").out()).isEqualTo("served\n");
+            assertThat(succeeds(host.docker, "run --rm plain")).isEqualTo("alone\n");
+            assertThat(logins)
+                    .containsOnly("basic "
+                            + Base64.getEncoder().encodeToString("x-access-token:of the host".getBytes(ISO_8859_1)));
+            assertThat(buildx.run("build", site + "app.git#topic:outside").err())
+                    .contains("the repository has no directory outside");
+        } finally {
+            server.stop(0);
+        }
+    }
+
+    @Test
+    void aLibraryMaySendItsContextAsTheBodyOfABuildkitBuild() throws Exception {
+        shell(
+                "printf 'FROM busybox\\nCOPY text /\\nCMD cat /text' >Dockerfile; echo sent >text; tar czf c.tgz Dockerfile text");
+
+        String answer = SdkCallsTest.ask(
+                "POST", "/build?version=2&t=sent&memory=1", Files.readString(directory.resolve("c.tgz"), ISO_8859_1));
+
+        assertThat(answer).contains("moby.buildkit.trace", "moby.image.id");
+        assertThat(succeeds(host.docker, "run --rm sent")).isEqualTo("sent\n");
+    }
+
+    @Test
+    void optionsThatDockerIgnoresAreIgnored() throws Exception {
+        String said =
+                succeeds(buildx, "build -o type=image,name=loaded,load=true,colour=red " + context("FROM busybox"));
+
+        assertThat(said).contains("colour=red").doesNotContain("load=true");
+        assertThat(succeeds(buildx, "images -q loaded")).isNotEmpty();
+    }
+
+    @Test
+    void aRefusalPrintsALineThatCreatesABuilderForBuildkit() throws Exception {
+        String refusal = buildx.run(
+                        "build",
+                        "--cache-to",
+                        "type=registry,ref=example.com/c",
+                        context("FROM busybox").toString())
+                .err();
+        String line = refusal.lines()
+                .filter(each -> each.startsWith("docker "))
+                .findFirst()
+                .orElseThrow();
+
+        try {
+            succeeds(buildx, line.substring("docker ".length()).replace(" --bootstrap", ""));
+            assertThat(succeeds(buildx, "buildx inspect buildkit")).contains("docker-container");
+        } finally {
+            buildx.run("buildx", "rm", "buildkit");
+        }
+    }
+
+    @Test
+    void commandsReachTheContainersOfANamedNetwork() throws Exception {
+        succeeds(host.docker, "network create tests");
+        try {
+            succeeds(host.docker, "run -d --name database --network tests busybox sleep 99");
+
+            succeeds(host.docker, "build --network tests " + context("FROM busybox\nRUN ping -c 1 database\n"));
+        } finally {
+            host.docker.run("rm", "-f", "database");
+            succeeds(host.docker, "network rm tests");
+        }
+    }
+
+    @Test
+    void aPruneToASizeKeepsTheYoungestSteps() throws Exception {
+        succeeds(buildx, "builder prune -f");
+        String dockerfile = "FROM busybox\nRUN head -c 3000000 /dev/zero >/%s\nRUN touch /done\n";
+        String old = "build -o type=cacheonly " + context(dockerfile.formatted("old"));
+        String young = "build -o type=cacheonly " + context(dockerfile.formatted("young"));
+        succeeds(buildx, old);
+        succeeds(buildx, young);
+
+        succeeds(buildx, "builder prune -f --keep-storage 4mb");
+
+        assertThat(succeeds(buildx, young).split("CACHED", -1)).hasSize(3);
+        assertThat(succeeds(buildx, old)).doesNotContain("CACHED");
+    }
+}
