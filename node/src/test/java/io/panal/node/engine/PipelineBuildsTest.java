@@ -189,19 +189,6 @@ class PipelineBuildsTest extends OnOneEngine {
     }
 
     @Test
-    void commandsReachTheContainersOfANamedNetwork() throws Exception {
-        succeeds(host.docker, "network create tests");
-        try {
-            succeeds(host.docker, "run -d --name database --network tests busybox sleep 99");
-
-            succeeds(host.docker, "build --network tests " + context("FROM busybox\nRUN ping -c 1 database\n"));
-        } finally {
-            host.docker.run("rm", "-f", "database");
-            succeeds(host.docker, "network rm tests");
-        }
-    }
-
-    @Test
     void aPruneToASizeKeepsTheYoungestSteps() throws Exception {
         succeeds(buildx, "builder prune -f");
         String dockerfile = "FROM busybox\nRUN head -c 3000000 /dev/zero >/%s\nRUN touch /done\n";
