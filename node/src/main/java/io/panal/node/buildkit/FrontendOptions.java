@@ -39,6 +39,9 @@ record FrontendOptions(Map<String, String> attributes) {
     private static final Set<String> WITHOUT_EFFECT =
             Set.of("cache-from", "cache-imports", "cmdline", "frontend.caps", "source");
 
+    /// An attestation that is switched off, or that buildx adds by itself.
+    private static final String UNASKED = "(.*,)?disabled=true(,.*)?|mode=min,inline-only=true";
+
     private static final Set<String> REFUSED = Set.of("contextsubdir", "hostname");
 
     private static final List<String> GROUPS = List.of(
@@ -55,7 +58,7 @@ record FrontendOptions(Map<String, String> attributes) {
             if (name.equals("requestid")) {
                 throw RealBuildkit.needed("--call (%s)".formatted(value));
             }
-            if (name.startsWith("attest:") && !value.matches("(.*,)?disabled=true(,.*)?")) {
+            if (name.startsWith("attest:") && !value.matches(UNASKED)) {
                 throw RealBuildkit.needed("the attestation --" + name.substring("attest:".length()));
             }
             if (REFUSED.contains(name) && !value.isEmpty()) {

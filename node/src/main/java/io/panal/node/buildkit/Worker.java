@@ -8,8 +8,8 @@ import java.util.List;
 
 /// Describes this host's abilities to BuildKit's clients.
 ///
-/// They do not include attestations, so that buildx does not ask for any by default. Source of the names: BuildKit's
-/// `frontend/gateway/pb/caps.go`, `solver/pb/caps.go` and `worker/label`.
+/// They include attestations, so that buildx sends the request and Panal's refusal can say what to do. Source of the
+/// names: BuildKit's `frontend/gateway/pb/caps.go`, `solver/pb/caps.go` and `worker/label`.
 final class Worker {
     private static final List<String> GATEWAY = List.of(
             "solve.base",
@@ -25,7 +25,13 @@ final class Worker {
             "gateway.evaluate",
             "frontend.caps");
     private static final List<String> INSTRUCTIONS = List.of(
-            "source.image", "constraints", "platform", "meta.description", "exporter.multiple", "gc.freespacefilter");
+            "source.image",
+            "constraints",
+            "platform",
+            "meta.description",
+            "exporter.multiple",
+            "exporter.image.attestations",
+            "gc.freespacefilter");
 
     private final String id;
     private final String version;

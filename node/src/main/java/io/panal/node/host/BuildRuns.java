@@ -136,13 +136,15 @@ public final class BuildRuns implements Build.Runs {
             }
             case "", "default", "bridge", "sandbox" ->
                 Optional.of(host.networks().attachByDefault(id, id.substring(0, 12)));
-            // The container joins a named network when it starts, like any other.
             default -> Optional.empty();
         };
-        var _ = creation.create(
+        ContainerCreation.Created created = creation.create(
                 BuildOptions.request(options, command, attached.isPresent() ? "default" : asked),
                 new ContainerCreation.Prepared(
                         id, name, new Owner.Build(), command.image(), attached, Optional.empty(), mounts));
+        if (attached.isEmpty() && !List.of("none", "host").contains(asked)) {
+            new ContainerStarts(host).connectStep(created.container());
+        }
     }
 
     private int runs(String id, OutputReceiver output) throws IOException, InterruptedException {

@@ -69,7 +69,8 @@ public record ContainerDetails(ContainerOrigin origin) {
     /// Whether the container can join networks of this host: false if it shares a namespace or has no network.
     public boolean isOnBridges() {
         String mode = networkMode();
-        return isOfUser() && !mode.equals("host") && !mode.equals("none") && !mode.startsWith("container:");
+        boolean isChosen = isOfUser() || (origin.owner() instanceof Owner.Build && !mode.equals("default"));
+        return isChosen && !mode.equals("host") && !mode.equals("none") && !mode.startsWith("container:");
     }
 
     public List<EndpointSettings> endpoints() {

@@ -87,6 +87,12 @@ public final class ContainerStarts implements Supervisor {
         }
     }
 
+    /// Joins a build's container to the network that its request names, before its only start.
+    void connectStep(Container container) throws IOException {
+        join(container);
+        var _ = attach(container);
+    }
+
     @Override
     public void disconnect(Container container) throws IOException {
         if (ContainerDetails.of(container).isOfUser()) {

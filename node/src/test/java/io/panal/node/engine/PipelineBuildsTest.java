@@ -170,10 +170,7 @@ class PipelineBuildsTest extends OnOneEngine {
     @Test
     void aRefusalPrintsALineThatCreatesABuilderForBuildkit() throws Exception {
         String refusal = buildx.run(
-                        "build",
-                        "--cache-to",
-                        "type=registry,ref=example.com/c",
-                        context("FROM busybox").toString())
+                        "build", "--sbom=true", context("FROM busybox").toString())
                 .err();
         String line = refusal.lines()
                 .filter(each -> each.startsWith("docker "))

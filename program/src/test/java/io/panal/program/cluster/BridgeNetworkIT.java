@@ -2,11 +2,15 @@ package io.panal.program.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 /// Networks of one host, which is a worker of a swarm, created and used by the docker client.
 @OnSharedCluster
@@ -66,7 +70,12 @@ class BridgeNetworkIT {
     }
 
     @Test
-    void containersFindEachOtherByNameAndAreReachedThroughTheirPorts() {
+    void containersFindEachOtherByNameAndAreReachedThroughTheirPorts(@TempDir Path context) throws IOException {
+        Files.writeString(
+                context.resolve("Dockerfile"), "FROM %s\nRUN ping -c 1 store\n".formatted(cluster.image("busybox")));
+        String built =
+                docker("build", "-q", "--network", "app", context.toString()).must();
+        docker("rmi", built.strip()).must();
         for (String name : List.of("web", "store", "web.app", "10.77.0.50")) {
             assertThat(ping("client", name).must()).contains("10.77.0.50");
         }
