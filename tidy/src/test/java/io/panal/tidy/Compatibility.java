@@ -81,7 +81,7 @@ final class Compatibility {
         }
         page.lines.addAll(List.of("", "## Parameters of images, builds, archives and `docker system df`", ""));
         page.lines.add(
-                "All are honoured or refused with a message, except `cachefrom`, for which the client prints a warning. "
+                "All are honoured or refused with a message; `cachefrom` only decides whether the host's cache is used, and prints a warning. "
                         + "Parameters with a version are ignored from clients of other versions, as in Docker.");
         for (Request query : QUERIES) {
             page.lines.addAll(List.of("", "### `" + query.call() + "`", "", "| parameter | versions |", "|---|---|"));
@@ -109,7 +109,8 @@ final class Compatibility {
         for (RecordComponent component : record.getRecordComponents()) {
             if (component.getAccessor().isAnnotationPresent(JsonUnwrapped.class)) {
                 addFields(component.getType(), path);
-            } else {
+            } else if (Stream.of(record.getAnnotationsByType(Refused.class))
+                    .noneMatch(refused -> refused.field().equals(Codec.nameOf(component)))) {
                 add(component.getGenericType(), path + Codec.nameOf(component));
             }
         }

@@ -19,6 +19,11 @@ import java.util.UUID;
 /// Instructions that change no files are collected. An image is created only for a step that changes files, and at
 /// the end.
 final class Stage {
+    private static final String USING_CACHE = " ---> Using cache";
+
+    /// The key of the image with a stage's last settings, which belongs to no step of its own.
+    private static final List<String> END = List.of("end");
+
     private final Builder builder;
     private final BuildPlan.Part part;
     private final Numbers numbers;
@@ -33,6 +38,11 @@ final class Stage {
     private int place;
     private Optional<Build.Step> told = Optional.empty();
     private boolean isCached;
+    private boolean isSetting;
+
+    /// Steps without files that have not been reported as ended: only the next image shows whether they were
+    /// cached.
+    private final List<Build.Step> undecided = new ArrayList<>();
 
     /// @param first number of the stage's first step in the whole build
     record Numbers(int first, int total) {}
@@ -74,6 +84,7 @@ final class Stage {
         if (part.index() == builder.plan().target() || history() == BuildHistory.CLASSIC) {
             finish();
         }
+        decide(false);
         return new Made(image, draft, List.copyOf(settings));
     }
 
@@ -93,9 +104,15 @@ final class Stage {
                         new Build.Place(makesFiles ? place : 0, part.places())));
         told = Optional.of(step);
         isCached = false;
+        isSetting = false;
         try {
             work.run();
-            step.ends(isCached);
+            if (isSetting && !makesFiles) {
+                undecided.add(step);
+            } else {
+                decide(false);
+                step.ends(isCached);
+            }
         } catch (BuildException failed) {
             step.fails(String.valueOf(failed.getMessage()));
             throw failed.at(instruction.place());
@@ -106,6 +123,16 @@ final class Stage {
             step.fails("canceled");
             throw stopped;
         }
+    }
+
+    private void decide(boolean cached) {
+        for (Build.Step step : undecided) {
+            if (cached) {
+                step.note(USING_CACHE);
+            }
+            step.ends(cached);
+        }
+        undecided.clear();
     }
 
     private void note(String line) {
@@ -201,12 +228,13 @@ final class Stage {
     private void configure(String text) throws IOException {
         note(history().setting(text), true);
         settings.add(text);
+        isSetting = true;
     }
 
     /// Creates an image with the collected instructions.
     private void finish() throws IOException, InterruptedException {
         if (!settings.isEmpty()) {
-            become(List.of("end"), name -> builder.images().configured(image, draft, name));
+            become(END, name -> builder.images().configured(image, draft, name));
         }
     }
 
@@ -241,6 +269,7 @@ final class Stage {
         List<String> names =
                 keys.stream().map(key -> StepImages.name(image, settings, key)).toList();
         Optional<StoredImage> made = found(names);
+        decide(made.isPresent());
         if (made.isEmpty()) {
             builder.turns().acquire();
             try {
@@ -250,7 +279,9 @@ final class Stage {
             }
         } else {
             isCached = true;
-            note(" ---> Using cache");
+            if (!keys.equals(END)) {
+                note(USING_CACHE);
+            }
         }
         for (String name : names) {
             if (!made.get().names().contains(name)) {

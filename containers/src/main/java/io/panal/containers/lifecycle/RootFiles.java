@@ -5,6 +5,7 @@ import io.panal.containerd.types.Mount;
 import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.ContainersSettings;
+import io.panal.containers.plan.HostFiles;
 import io.panal.containers.plan.MountPlan;
 import io.panal.containers.specification.ImageMounts;
 import io.panal.containers.store.Containerd;
@@ -15,7 +16,9 @@ import io.panal.kernel.system.NetworkNamespace;
 import io.panal.kernel.system.PrivateRoot;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -51,7 +54,23 @@ final class RootFiles {
             }
             awaitWordOf(ended, container.id());
         }
-        return mounted(active(container.id()), further(container), work);
+        return mounted(active(container.id()), further(container), () -> {
+            createHostFiles();
+            return work.run();
+        });
+    }
+
+    /// Every container has these files, also before its first start; Docker's are empty until then too.
+    private static void createHostFiles() throws IOException {
+        Path folder = Path.of("/etc");
+        if (Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS) && Files.isWritable(folder)) {
+            for (String name : HostFiles.NAMES) {
+                if (!Files.exists(folder.resolve(name), LinkOption.NOFOLLOW_LINKS)) {
+                    Files.write(
+                            folder.resolve(name), new byte[0], StandardOpenOption.CREATE, LinkOption.NOFOLLOW_LINKS);
+                }
+            }
+        }
     }
 
     /// The container's mounts by their paths on this host. A file system in memory is missing, because it only

@@ -27,6 +27,8 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
     private static final List<String> COMMON =
             List.of("mode", "max-buffer-size", "compress", "labels", "labels-regex", "env", "env-regex", "tag");
 
+    private static final List<String> OF_DOCKER_ALONE = List.of("awslogs", "gcplogs", "splunk");
+
     private static final List<String> OF_FILES = List.of("max-size", "max-file");
 
     /// Defaults of Docker's `local` driver. Docker's `json-file` has no limit, and fills disks.
@@ -88,12 +90,20 @@ public record LogDriverOptions(String driver, Map<String, String> options) {
                         tag == null ? subject.id().substring(0, SHORT_ID) : tag));
     }
 
+    /// Whether a log is rotated as without any options.
+    public static boolean isUsualRotation(LogPlan plan) {
+        return Sizes.parse(ROTATED.getOrDefault("max-size", "")).equals(Optional.of(plan.maxBytes()))
+                && String.valueOf(plan.maxFiles()).equals(ROTATED.get("max-file"));
+    }
+
     private void checkFile() throws ContainersException {
         boolean isLocal = driver.equals("local");
         if (!isLocal && !driver.isEmpty() && !driver.equals("json-file")) {
-            throw invalid(
-                    "logger: no log driver named '%s' is registered; available are json-file, local, none, syslog, journald, gelf and fluentd"
-                            .formatted(driver));
+            // Clients compare the text for a name that Docker does not know either.
+            String others = OF_DOCKER_ALONE.contains(driver)
+                    ? "; available are json-file, local, none, syslog, journald, gelf and fluentd"
+                    : "";
+            throw invalid("logger: no log driver named '%s' is registered%s".formatted(driver, others));
         }
         for (String option : new TreeMap<>(options).keySet()) {
             boolean known = OF_FILES.contains(option) || (isLocal ? ALWAYS_SO : COMMON).contains(option);

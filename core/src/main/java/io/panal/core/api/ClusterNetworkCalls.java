@@ -8,6 +8,7 @@ import io.panal.core.manager.control.Command;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
 import io.panal.core.store.View;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -19,6 +20,9 @@ import tools.jackson.databind.node.ObjectNode;
 public final class ClusterNetworkCalls {
     private static final List<String> FILTERS =
             List.of("dangling", "driver", "id", "label", "name", "scope", "type", "idOrName");
+    private static final String DRIVER_OPTIONS = "com.docker.network.driver.";
+    private static final List<String> OVERLAY_OPTIONS =
+            List.of(DRIVER_OPTIONS + "mtu", DRIVER_OPTIONS + "overlay.vxlanid_list");
     private static final List<String> TYPES = List.of("builtin", "custom");
     private static final List<String> TRUE = List.of("true", "1");
     private static final List<String> FALSE = List.of("false", "0");
@@ -132,11 +136,16 @@ public final class ClusterNetworkCalls {
             throw new ApiRefusal(409, "network with name %s already exists".formatted(spec.name()));
         }
         ServiceRules.checkName(spec.name());
+        List<String> warnings = new ArrayList<>(body.warnings());
+        spec.options().keySet().stream()
+                .filter(option -> option.startsWith(DRIVER_OPTIONS) && !OVERLAY_OPTIONS.contains(option))
+                .forEach(option ->
+                        warnings.add("%s is ignored: the overlay driver has no such option.".formatted(option)));
         var id = new Id<Network>(ask.freshName().get());
         return new Submit(new Command.CreateNetwork(id, spec), done -> {
             ObjectNode node = JsonNodeFactory.instance.objectNode();
             node.put("Id", done.id());
-            node.put("Warning", String.join(" ", body.warnings()));
+            node.put("Warning", String.join(" ", warnings));
             return Answered.json(201, node);
         });
     }

@@ -177,6 +177,10 @@ final class Shape {
         ObjectNode fitted = JsonNodeFactory.instance.objectNode();
         for (Map.Entry<String, JsonNode> entry : tree.properties()) {
             Optional<RecordComponent> component = fields.component(entry.getKey());
+            Refused refused = fields.refused().get(entry.getKey());
+            if (refused != null && !Blanks.isBlank(entry.getValue())) {
+                refuse(refused, entry.getValue());
+            }
             if (component.isPresent()) {
                 fitted.set(Codec.nameOf(component.get()), held(entry.getValue(), component.get(), place));
             } else {
@@ -189,14 +193,11 @@ final class Shape {
 
     /// Decides about a field for which the record has no component (docs/decisions/unknown-fields.md).
     private static void passOver(String name, JsonNode value, RecordFields fields, Place place) {
-        if (Blanks.isBlank(value)) {
+        if (Blanks.isBlank(value) || fields.refused().containsKey(name)) {
             return;
         }
-        Refused refused = fields.refused().get(name);
         Ignored ignored = fields.ignored().get(name);
-        if (refused != null) {
-            refuse(refused, value);
-        } else if (ignored == null) {
+        if (ignored == null) {
             place.warn(
                     place.below(name),
                     fields.holder(name)

@@ -32,6 +32,7 @@ final class SpecTrees {
         }
         checkWords(tree, task, container);
         settleMode(tree);
+        dropDefaultUpdateOfJob(tree);
         child(tree, "EndpointSpec").ifPresent(endpoint -> absent(endpoint, "Mode", "vip"));
         return Bodies.bind(tree, ServiceSpec.class);
     }
@@ -103,6 +104,17 @@ final class SpecTrees {
             absent(job, "MaxConcurrent", 1);
             absent(job, "TotalCompletions", job.path("MaxConcurrent"));
         });
+    }
+
+    /// A job may have no such settings, but `inspect` adds their defaults to every service.
+    private static void dropDefaultUpdateOfJob(ObjectNode tree) {
+        boolean isJob =
+                tree.path("Mode").has("ReplicatedJob") || tree.path("Mode").has("GlobalJob");
+        if (isJob
+                && tree.path("UpdateConfig") instanceof ObjectNode update
+                && Bodies.bind(update, ServiceSpec.UpdateConfig.class).equals(ServiceSpec.DEFAULT_UPDATE)) {
+            tree.remove("UpdateConfig");
+        }
     }
 
     private static Optional<ObjectNode> child(ObjectNode tree, String key) {

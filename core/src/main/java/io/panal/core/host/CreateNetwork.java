@@ -38,7 +38,7 @@ public record CreateNetwork(
     ///
     /// @param options are stored and returned, but have no effect
     @GoName("network.IPAM")
-    public record Ipam(String driver, Map<String, String> options, List<Subnet> config) {}
+    public record Ipam(String driver, Optional<Map<String, String>> options, List<Subnet> config) {}
 
     /// @param auxiliaryAddresses reserved addresses by name
     @GoName("network.IPAMConfig")

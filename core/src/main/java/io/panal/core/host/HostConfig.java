@@ -19,7 +19,6 @@ import java.util.Optional;
 @JsonInclude(Include.NON_DEFAULT)
 @Ignored(fields = "ContainerIDFile", because = "the client writes this file itself")
 @Ignored(fields = "Cgroup", because = "Docker has never used it", option = "HostConfig.Cgroup")
-@Refused(field = "Isolation", option = "--isolation", instead = Resources.OF_WINDOWS, usual = "default")
 public record HostConfig(
         @JsonUnwrapped Resources resources,
         @JsonUnwrapped Rights rights,
@@ -92,6 +91,7 @@ public record HostConfig(
             option = "--userns",
             instead = "user namespaces are not supported",
             usual = {"host", "private"})
+    @Refused(field = "Isolation", option = "--isolation", instead = Resources.OF_WINDOWS, usual = "default")
     public record Namespaces(
             String networkMode,
             @JsonProperty("PidMode") String pidMode,
@@ -99,7 +99,9 @@ public record HostConfig(
             @JsonProperty("UTSMode") String utsMode,
             String cgroupnsMode,
             String cgroupParent,
-            String runtime) {}
+            String runtime,
+            String usernsMode,
+            String isolation) {}
 
     /// The same container with these shared namespaces.
     ///
@@ -112,7 +114,9 @@ public record HostConfig(
                 namespaces.utsMode(),
                 namespaces.cgroupnsMode(),
                 namespaces.cgroupParent(),
-                namespaces.runtime().isEmpty() ? usualRuntime : namespaces.runtime());
+                namespaces.runtime().isEmpty() ? usualRuntime : namespaces.runtime(),
+                namespaces.usernsMode(),
+                namespaces.isolation());
         return new HostConfig(
                 resources,
                 rights,
@@ -137,12 +141,8 @@ public record HostConfig(
     ///
     /// @param tmpfs   options of mount(8) by path in the container
     /// @param shmSize of `/dev/shm`, in bytes
+    /// @param volumeDriver for the volumes in `binds`, and for anonymous ones
     @JsonInclude(Include.NON_DEFAULT)
-    @Refused(
-            field = "VolumeDriver",
-            option = "--volume-driver",
-            instead = "only local volumes are supported",
-            usual = "local")
     @Refused(
             field = "StorageOpt",
             option = "--storage-opt",
@@ -153,7 +153,8 @@ public record HostConfig(
             Map<String, String> tmpfs,
             List<String> volumesFrom,
             boolean readonlyRootfs,
-            long shmSize) {}
+            long shmSize,
+            String volumeDriver) {}
 
     /// How it resolves names.
     ///

@@ -20,7 +20,8 @@ public @interface Refused {
     /// What to do instead, as the rest of a sentence.
     String instead();
 
-    /// Values that change nothing and are therefore accepted.
+    /// Values that change nothing and are therefore accepted. The record has a component for them if `inspect`
+    /// shows them.
     String[] usual() default {};
 
     /// For several of them on one record.

@@ -67,6 +67,29 @@ class ClusterApiTest {
     }
 
     @Test
+    void aMisspeltOptionOfAnOverlayGetsAWarning() {
+        var submit = (ApiResult.Submit) ask("POST", "/networks/create", """
+                {"Name":"n","Driver":"overlay","Options":{"com.docker.network.driver.mtuu":"1400"}}""");
+
+        assertThat(submit.outcome(new Answer.Done("id", 1, List.of()))
+                        .body()
+                        .orElseThrow()
+                        .toString())
+                .contains("com.docker.network.driver.mtuu is ignored");
+    }
+
+    @Test
+    void aJobTakesTheDefaultsThatInspectAdds() {
+        var spec = (ObjectNode) get("/services/web?insertDefaults=true").path("Spec");
+        spec.putObject("Mode").putObject("GlobalJob");
+
+        var submit = (ApiResult.Submit) ask("POST", "/services/create", spec.toString());
+
+        assertThat(((Command.CreateService) submit.command()).spec().updateConfig())
+                .isEmpty();
+    }
+
+    @Test
     void insertDefaultsSaysWhatTheGapsMean() {
         JsonNode spec = get("/services/web?insertDefaults=true").path("Spec");
 

@@ -200,7 +200,6 @@ class ControlTest {
             "EnableIPv6": true, "IPAM": {"Config": [{"Subnet": "fd00::/64", "Gateway": "fd01::1"}]} | InvalidArgument desc = ipam configuration: subnet fd00::/64 does not contain fd01::1
             "Options": {"com.docker.network.driver.mtu": "big"} | InvalidArgument desc = invalid MTU value: big: it must be from 118 to 65535
             "EnableIPv6": true, "Options": {"com.docker.network.driver.mtu": "1329"} | InvalidArgument desc = invalid MTU value: 1329: it must be from 1330 to 65535
-            "Options": {"com.docker.network.driver.mtuu": "1400"} | InvalidArgument desc = unknown option com.docker.network.driver.mtuu: the overlay driver has
             "Options": {"com.docker.network.driver.overlay.vxlanid_list": "0"} | InvalidArgument desc = invalid vxlan id value "0": use one number from 1 to 16777215
             "Options": {"com.docker.network.driver.overlay.vxlanid_list": "4096"} | vxlan id 4096 is in use by network ingress
             "Options": {"encrypted": "", "com.docker.network.driver.mtu": "9001"} | InvalidArgument desc = invalid MTU value: 9001: it must be from 175 to 9000

@@ -64,7 +64,7 @@ public final class ConfigurationDocument {
             List.of("diff_ids", "type"));
 
     /// The kernel's overlay file system stacks no more (`OVL_MAX_STACK`), so such an image could never run.
-    private static final int LAYERS_MAX = 500;
+    public static final int LAYERS_MAX = 500;
 
     private ConfigurationDocument() {}
 

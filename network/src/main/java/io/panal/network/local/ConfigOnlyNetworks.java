@@ -2,6 +2,8 @@ package io.panal.network.local;
 
 import java.time.Instant;
 import java.util.Collection;
+import java.util.List;
+import java.util.Map;
 
 /// Networks that only contain the configuration of others (`--config-only`), and networks based on them
 /// (`--config-from`).
@@ -33,7 +35,7 @@ final class ConfigOnlyNetworks {
                     "network driver options are not supported if the network depends on a configuration network");
         }
         if (!request.subnets().isEmpty()
-                || !request.addressOptions().isEmpty()
+                || !request.addressOptions().orElse(Map.of()).isEmpty()
                 || !request.labels().isEmpty()
                 || kind.ipv6()
                 || kind.withoutIpv4()) {
@@ -74,6 +76,7 @@ final class ConfigOnlyNetworks {
                 request.subnets().stream()
                         .map(told -> new LocalNetwork.Subnet("", "", "", true, told))
                         .toList(),
-                request.addressOptions());
+                request.addressOptions(),
+                List.of());
     }
 }

@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 /// @param options as the user gave them
 /// @param subnets IPv4 before IPv6
 /// @param addressOptions see [NetworkRequest#addressOptions]
+/// @param unusedSubnets see [NetworkRequest#unusedSubnets]
 public record LocalNetwork(
         String id,
         String name,
@@ -28,7 +29,8 @@ public record LocalNetwork(
         Map<String, String> options,
         Map<String, String> labels,
         List<Subnet> subnets,
-        Map<String, String> addressOptions) {
+        Optional<Map<String, String>> addressOptions,
+        List<NetworkRequest.Subnet> unusedSubnets) {
     /// The network for containers without a chosen one.
     public static final String DEFAULT = "bridge";
 
@@ -42,7 +44,8 @@ public record LocalNetwork(
         options = new TreeMap<>(options);
         labels = new TreeMap<>(labels);
         subnets = List.copyOf(subnets);
-        addressOptions = new TreeMap<>(addressOptions);
+        addressOptions = addressOptions.map(TreeMap::new);
+        unusedSubnets = List.copyOf(unusedSubnets);
     }
 
     /// @param cidr such as `10.1.2.0/24`

@@ -337,7 +337,8 @@ public final class LocalNetworks {
                 request.labels(),
                 new Subnets(others, host, defaults.pools())
                         .choose(request, request.kind().ofSwarm() ? NetworkIds.derived(id) : id),
-                request.addressOptions());
+                request.addressOptions(),
+                request.unusedSubnets());
     }
 
     /// Stores the network before creating it, so that the next daemon completes an interrupted creation.

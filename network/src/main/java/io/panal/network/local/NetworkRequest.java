@@ -2,30 +2,38 @@ package io.panal.network.local;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /// A user's request for a network of this host.
 ///
 /// @param options of the driver, such as `com.docker.network.bridge.name`
 /// @param subnets empty to let this host choose
-/// @param addressOptions of the IPAM driver; stored, but without effect
+/// @param addressOptions of the IPAM driver; stored, but without effect; empty if the client sent none
 public record NetworkRequest(
         String name,
         Map<String, String> options,
         Map<String, String> labels,
         Kind kind,
         List<Subnet> subnets,
-        Map<String, String> addressOptions) {
+        Optional<Map<String, String>> addressOptions) {
     public NetworkRequest {
         options = new TreeMap<>(options);
         labels = new TreeMap<>(labels);
         subnets = List.copyOf(subnets);
-        addressOptions = new TreeMap<>(addressOptions);
+        addressOptions = addressOptions.map(TreeMap::new);
     }
 
     public NetworkRequest(
             String name, Map<String, String> options, Map<String, String> labels, Kind kind, List<Subnet> subnets) {
-        this(name, options, labels, kind, subnets, Map.of());
+        this(name, options, labels, kind, subnets, Optional.empty());
+    }
+
+    /// The IPv6 subnets of a network without IPv6. They have no effect, as in Docker.
+    public List<Subnet> unusedSubnets() {
+        return subnets.stream()
+                .filter(asked -> !kind.ipv6() && asked.subnet().contains(":"))
+                .toList();
     }
 
     /// @param internal without access to the outside

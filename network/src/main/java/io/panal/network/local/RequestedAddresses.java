@@ -17,7 +17,9 @@ public record RequestedAddresses(String ipv4, String ipv6, List<String> linkLoca
     /// @throws InvalidNetworkException if the network does not let containers choose addresses
     public void check(LocalNetwork network) throws InvalidNetworkException {
         check(network, ipv4, false);
-        check(network, ipv6, true);
+        if (network.unusedSubnets().isEmpty()) {
+            check(network, ipv6, true);
+        }
     }
 
     private static void check(LocalNetwork network, String asked, boolean ofIpv6) throws InvalidNetworkException {

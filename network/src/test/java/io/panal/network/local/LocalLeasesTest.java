@@ -7,6 +7,7 @@ import io.panal.network.plan.Cidr;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
@@ -24,7 +25,8 @@ class LocalLeasesTest {
                 Map.of(),
                 Map.of(),
                 List.of(new LocalNetwork.Subnet(cidr, range, gateway, true, requested)),
-                Map.of());
+                Optional.empty(),
+                List.of());
     }
 
     private static RequestedAddresses at(String address) {

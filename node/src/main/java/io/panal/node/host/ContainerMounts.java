@@ -53,6 +53,7 @@ final class ContainerMounts {
             throw ContainersException.invalid("the image asks for %d volumes, and may ask for at most %d"
                     .formatted(image.volumes().size(), MOST_IMAGE_VOLUMES));
         }
+        refuseOtherDriver(details, image);
         Map<String, MountPlan> mounts = new LinkedHashMap<>();
         HostConfig.Files files = details.hostConfig().files();
         for (String bind : files.binds()) {
@@ -84,6 +85,24 @@ final class ContainerMounts {
             anonymous(mounts, target);
         }
         return List.copyOf(mounts.values());
+    }
+
+    /// `--volume-driver` matters only if `-v` or the image asks for a volume.
+    private static void refuseOtherDriver(ContainerDetails details, ImageConfiguration image)
+            throws ContainersException {
+        HostConfig.Files files = details.hostConfig().files();
+        boolean hasAnonymous =
+                !details.config().volumes().isEmpty() || !image.volumes().isEmpty();
+        Optional<Volumes.Wish> wish = files.binds().stream()
+                .filter(bind -> !bind.startsWith("/") || !bind.contains(":"))
+                .map(bind -> bind.split(":", 2)[0])
+                .findFirst()
+                .or(() -> hasAnonymous ? Optional.of("volume") : Optional.empty())
+                .map(name -> new Volumes.Wish(name, files.volumeDriver(), Map.of(), ""))
+                .filter(first -> !first.isLocal());
+        if (wish.isPresent()) {
+            throw ContainersException.missing(wish.get().refusal().orElseThrow());
+        }
     }
 
     /// Removes the anonymous volumes that [#of] has created, unless one of these containers uses them.

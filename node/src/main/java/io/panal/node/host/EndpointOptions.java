@@ -20,7 +20,7 @@ public record EndpointOptions(String device, Map<String, String> settings) {
     private static final Pattern DEVICE = Pattern.compile("[A-Za-z][A-Za-z0-9_.-]{0,14}");
     private static final Pattern SETTING = Pattern.compile("net\\.([a-z0-9]+)\\.([a-z]+)\\.IFNAME\\.([a-z0-9_]+)=(.*)");
 
-    /// @throws ContainersException for an unknown or unreadable option
+    /// @throws ContainersException for an unreadable option
     public static EndpointOptions of(Map<String, String> asked) throws ContainersException {
         String device = "";
         Map<String, String> settings = new TreeMap<>();
@@ -45,10 +45,9 @@ public record EndpointOptions(String device, Map<String, String> settings) {
                                 parts.group(4));
                     }
                 }
-                default ->
-                    throw ContainersException.invalid(
-                            "driver option %s is not supported: an endpoint has %sifname and %ssysctls"
-                                    .formatted(option.getKey(), BEGIN, BEGIN));
+                default -> {
+                    // Other options are stored and shown, but have no effect, as in Docker.
+                }
             }
         }
         return new EndpointOptions(device, settings);

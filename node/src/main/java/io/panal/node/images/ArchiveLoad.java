@@ -20,6 +20,7 @@ import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import tools.jackson.core.JacksonException;
@@ -65,6 +66,9 @@ public final class ArchiveLoad {
             if (files.find("index.json").isPresent()) {
                 return load.ofLayout(files.document("index.json"));
             }
+            if (files.find("repositories").isPresent()) {
+                return load.ofLayerChains(json(files.document("repositories")));
+            }
         } catch (JacksonException wrong) {
             throw new IOException("invalid archive: " + wrong.getOriginalMessage(), wrong);
         }
@@ -96,11 +100,33 @@ public final class ArchiveLoad {
             try (ImageImport making = store.begin()) {
                 List<ImageLayer> layers = new ArrayList<>();
                 for (int i = 0; i < paths.size(); i++) {
-                    layers.add(layer(making, paths.get(i), unpacked.path(i).asString("")));
+                    layers.add(layer(
+                            making, paths.get(i), Optional.of(unpacked.path(i).asString(""))));
                 }
                 StoredImage image = making.compose(
                         layers, configuration, names(Digest.of(configuration).toString(), tags));
                 all.add(new Loaded(image, tags));
+            }
+        }
+        return all;
+    }
+
+    /// @param repositories the id of each image's top layer, by name and tag
+    private List<Loaded> ofLayerChains(JsonNode repositories) throws IOException {
+        List<Loaded> all = new ArrayList<>();
+        for (Map.Entry<String, JsonNode> repository : repositories.properties()) {
+            for (Map.Entry<String, JsonNode> tag : repository.getValue().properties()) {
+                List<Reference> tags = tags(List.of(repository.getKey() + ":" + tag.getKey()));
+                LayerChain chain = LayerChain.read(files, tag.getValue().asString(""));
+                try (ImageImport making = store.begin()) {
+                    List<ImageLayer> layers = new ArrayList<>();
+                    for (String path : chain.paths()) {
+                        layers.add(layer(making, path, Optional.empty()));
+                    }
+                    byte[] configuration = chain.configuration(layers);
+                    List<String> names = names(Digest.of(configuration).toString(), tags);
+                    all.add(new Loaded(making.compose(layers, configuration, names), tags));
+                }
             }
         }
         return all;
@@ -142,10 +168,10 @@ public final class ArchiveLoad {
         return names;
     }
 
-    private ImageLayer layer(ImageImport making, String path, String unpacked) throws IOException {
+    private ImageLayer layer(ImageImport making, String path, Optional<String> unpacked) throws IOException {
         ArchiveFiles.Place place = files.require(path);
         try (InputStream in = files.open(place)) {
-            return making.layer(in, place.sizeBytes(), Optional.of(unpacked));
+            return making.layer(in, place.sizeBytes(), unpacked);
         }
     }
 

@@ -112,6 +112,22 @@ class BuildTest {
     }
 
     @Test
+    void theOutputMarksStandardErrorAndEachCachedStep() throws Exception {
+        String dockerfile = "FROM busybox\nENV SEEN=once\nRUN echo $SEEN >&2\nLABEL last=1\n";
+
+        assertThat(build(dockerfile, "-t", "marked").out())
+                .contains("\033[91monce\n\033[0m")
+                .doesNotContain("Using cache");
+
+        assertThat(build(dockerfile, "--cache-from", "marked").out().lines())
+                .filteredOn(" ---> Using cache"::equals)
+                .hasSize(3);
+        assertThat(build(dockerfile, "--cache-from", "absent").out())
+                .contains("Running in")
+                .doesNotContain("Using cache");
+    }
+
+    @Test
     void aStepThatFailsEndsTheBuildWithItsReason() throws Exception {
         assertThat(build("FROM busybox\nRUN echo before && exit 7\n", "--force-rm")
                         .err())

@@ -145,6 +145,30 @@ class SaveTest {
     }
 
     @Test
+    void anArchiveWithAChainOfLayersAndNoManifestIsLoaded() throws Exception {
+        for (String layer : new String[] {"low", "top"}) {
+            Files.writeString(Files.createDirectory(directory.resolve(layer)).resolve("from"), layer);
+            run(directory.resolve(layer), "tar", "cf", "layer.tar", "from");
+        }
+        Files.writeString(directory.resolve("low/json"), "{}");
+        Files.writeString(directory.resolve("top/json"), "{\"parent\":\"low\",\"config\":{\"Cmd\":[\"/none\"]}}");
+        Files.writeString(directory.resolve("repositories"), "{\"chained\":{\"1\":\"top\"}}");
+        run(directory, "tar", "cf", "all.tar", "low", "top", "repositories");
+
+        assertThat(docker("load", "-i", directory.resolve("all.tar").toString()).out())
+                .contains("chained:1");
+
+        assertThat(docker("inspect", "-f", "{{len .RootFS.Layers}} {{.Config.Cmd}}", "chained:1")
+                        .out())
+                .isEqualTo("2 [/none]\n");
+        String container = docker("create", "chained:1").out().strip();
+        docker("cp", container + ":/from", directory.resolve("found").toString());
+        assertThat(directory.resolve("found")).hasContent("top");
+        docker("rm", container);
+        docker("rmi", "chained:1");
+    }
+
+    @Test
     void invalidArchivesAndNamesAreRefused() throws Exception {
         assertThat(docker("save", "-o", directory.resolve("no.tar").toString(), "busybox", "nothere:1")
                         .err())

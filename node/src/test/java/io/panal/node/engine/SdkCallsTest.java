@@ -62,6 +62,56 @@ class SdkCallsTest extends OnOneEngine {
     }
 
     @Test
+    void settingsThatChangeNothingAreTakenAndShown() throws Exception {
+        String body = """
+                {"Image":"busybox","Cmd":["id"],%s"HostConfig":{"Isolation":"default","UsernsMode":"host",
+                "VolumeDriver":"other","LogConfig":{"Type":"json-file"}},
+                "NetworkingConfig":{"EndpointsConfig":{"bridge":{"DriverOpts":{"org.example.colour":"red"}}}}}""";
+
+        assertThat(ask("POST", "/containers/create", body.formatted("\"Volumes\":{\"/data\":{}},")))
+                .contains(" 404 ", "other");
+        assertThat(ask("POST", "/containers/create?name=" + NAME, body.formatted("")))
+                .contains(" 201 ");
+
+        assertThat(ask("GET", "/containers/%s/json".formatted(NAME), ""))
+                .contains("\"Isolation\":\"default\"", "\"UsernsMode\":\"host\"", "\"VolumeDriver\":\"other\"")
+                .contains("{\"Type\":\"json-file\",\"Config\":{}}", "\"org.example.colour\":\"red\"");
+        assertThat(ask("GET", "/containers/%s/archive?path=/etc/resolv.conf".formatted(NAME), ""))
+                .as("before the first start")
+                .contains(" 200 ");
+    }
+
+    @Test
+    void aNetworkWithoutIpv6PassesOverItsIpv6Subnet() throws Exception {
+        String made = ask("POST", "/networks/create", """
+                {"Name":"old","IPAM":{"Config":[{"Subnet":"2001:db8:7::/64"}]}}""");
+
+        assertThat(made).contains(" 201 ", "Subnet 2001:db8:7::/64 is ignored");
+        assertThat(ask("GET", "/networks/old", "")).contains("\"Options\":null", "2001:db8:7::/64");
+        assertThat(host.docker
+                        .run("run", "--rm", "--network=old", "--ip6=2001:db8:7::9", "busybox", "true")
+                        .err())
+                .isEmpty();
+        assertThat(ask("DELETE", "/networks/old", "")).contains(" 204 ");
+    }
+
+    @Test
+    void whatInspectReturnsOfAConfigurationNetworkMakesItsLike() throws Exception {
+        host.docker.run("network", "create", "--config-only", "--subnet=10.67.0.0/24", "model");
+        JsonNode first = json(ask("GET", "/networks/model", ""));
+        ask("DELETE", "/networks/model", "");
+
+        assertThat(ask("POST", "/networks/create", first.toString())).contains(" 201 ");
+        assertThat(json(ask("GET", "/networks/model", "")).path("IPAM")).isEqualTo(first.path("IPAM"));
+        ask("DELETE", "/networks/model", "");
+    }
+
+    @Test
+    void aFailedLoadIsReportedInTheStream() throws Exception {
+        assertThat(ask("POST", "/images/load", "no archive")).contains(" 200 ", "\"errorDetail\"");
+    }
+
+    @Test
     void whatInspectReturnsOfAContainerMakesItsLike() throws Exception {
         host.docker.run("create", "--name", NAME, "--memory=32m", "--cap-add=NET_RAW", "--tmpfs=/t", "busybox", "id");
         JsonNode first = json(ask("GET", "/containers/%s/json".formatted(NAME), ""));

@@ -30,7 +30,6 @@ class EndpointOptionsTest {
             com.docker.network.endpoint.ifname  | a/b                            | invalid interface name: a/b
             com.docker.network.endpoint.ifname  | lo                             | invalid interface name: lo
             com.docker.network.endpoint.sysctls | net.ipv4.conf.eth0.forwarding=1 | invalid endpoint sysctl setting
-            com.docker.network.endpoint.other   | 1                              | driver option com.docker.network.endpoint.other is not supported
             """)
     void invalidOptionsAreRefused(String name, String value, String refusal) {
         assertThatThrownBy(() -> EndpointOptions.of(Map.of(name, value))).hasMessageContaining(refusal);

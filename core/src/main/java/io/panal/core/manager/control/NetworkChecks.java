@@ -16,7 +16,6 @@ import java.util.Optional;
 /// Checks the settings of a new network against the cluster's state.
 final class NetworkChecks {
     private static final String PREDEFINED = "com.docker.swarm.predefined";
-    private static final String OWN_OPTIONS = "com.docker.network.driver.";
     private static final String MTU = "com.docker.network.driver.mtu";
     private static final int SMALLEST_MTU = 68;
     private static final int SMALLEST_MTU_OF_IPV6 = 1280;
@@ -120,11 +119,7 @@ final class NetworkChecks {
             Optional<Answer> refusal = switch (option.getKey()) {
                 case MTU -> mtu(value, spec);
                 case Pools.VXLAN_OPTION -> vxlanId(value, view);
-                case String other
-                when other.startsWith(OWN_OPTIONS) ->
-                    invalid("unknown option %s: the overlay driver has %s and %s"
-                            .formatted(other, MTU, Pools.VXLAN_OPTION));
-                // Options for other drivers are stored and returned, but not checked, as in Docker.
+                // Other options are stored and returned, but not checked, as in Docker.
                 case String _ -> Optional.empty();
             };
             if (refusal.isPresent()) {

@@ -28,6 +28,7 @@ import io.panal.node.engine.images.RegistryCalls;
 import io.panal.node.host.BuildOptions;
 import io.panal.node.host.BuildRuns;
 import io.panal.node.host.ContainerServices;
+import io.panal.node.host.ImageNames;
 import io.panal.node.images.LocalImages;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -125,15 +126,22 @@ public final class BuildCalls {
             var wanted = new RemoteContexts.Wanted(source.remote(), file, true);
             RemoteContexts.fetch(wanted, Build.Entrusted.NOTHING, upload.archive());
         }
+        boolean hasCache = source.cachefrom().isEmpty();
+        for (String name : source.cachefrom()) {
+            hasCache |= new ImageNames(host.containers().images()).find(name).isPresent();
+        }
         if (!source.cachefrom().isEmpty()) {
-            steps.accept("[Warning] --cache-from is ignored: the build uses this host's cache\n");
+            steps.accept(
+                    hasCache
+                            ? "[Warning] the build uses this host's cache, not the layers of --cache-from\n"
+                            : "[Warning] this host has no image of --cache-from: the build uses no cache\n");
         }
         var options = new Build.Options(
                 arguments(source),
                 order.result().labels(),
                 source.target(),
                 Platforms.asked(call).map(Platform::toString).orElse(""),
-                !source.nocache(),
+                hasCache && !source.nocache(),
                 Set.of(),
                 BuildHistory.CLASSIC);
         Build build = new Build(

@@ -2,6 +2,7 @@ package io.panal.node.engine.build;
 
 import io.panal.containers.build.Build;
 import io.panal.containers.lifecycle.OutputReceiver;
+import io.panal.containers.logs.LogStream;
 import io.panal.containers.store.StoredImage;
 import java.nio.charset.StandardCharsets;
 import java.util.TreeMap;
@@ -15,6 +16,11 @@ public final class ClassicSteps implements Build.Telling {
     private static final int MOST_KEPT = 2 << 20;
 
     private static final String CLIPPED = "\n[output clipped: more than 2 MiB before the steps above had ended]\n";
+
+    /// Clients tell a command's standard error from its output only by these two.
+    private static final String RED = "\033[91m";
+
+    private static final String PLAIN = "\033[0m";
 
     private final Consumer<String> lines;
     private final Consumer<StoredImage> stages;
@@ -94,7 +100,10 @@ public final class ClassicSteps implements Build.Telling {
 
         @Override
         public OutputReceiver output() {
-            return (_, bytes) -> print(new String(bytes, StandardCharsets.UTF_8));
+            return (stream, bytes) -> {
+                String text = new String(bytes, StandardCharsets.UTF_8);
+                print(stream == LogStream.STDERR ? RED + text + PLAIN : text);
+            };
         }
 
         @Override

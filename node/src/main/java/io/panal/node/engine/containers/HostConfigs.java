@@ -5,6 +5,7 @@ import io.panal.containers.plan.ContainerPlan;
 import io.panal.containers.plan.ExtraLimits;
 import io.panal.containers.plan.HostPlan;
 import io.panal.containers.plan.IsolationPlan;
+import io.panal.containers.plan.LogDriverOptions;
 import io.panal.containers.plan.LogPlan;
 import io.panal.containers.plan.Runtimes;
 import io.panal.containers.plan.SecurityPlan;
@@ -48,8 +49,6 @@ final class HostConfigs {
             "Cgroup",
             "PidMode",
             "UTSMode",
-            "UsernsMode",
-            "Isolation",
             "CgroupParent",
             "CpusetCpus",
             "CpusetMems");
@@ -83,6 +82,8 @@ final class HostConfigs {
             node.set("Tmpfs", Codec.JSON.tree(details.hostConfig().files().tmpfs()));
         }
         node.put("NetworkMode", details.shownMode());
+        node.put("UsernsMode", details.hostConfig().namespaces().usernsMode());
+        node.put("Isolation", details.hostConfig().namespaces().isolation());
         node.put("AutoRemove", details.isAutoRemoved());
         node.put("ReadonlyRootfs", host.security().readOnly());
         node.put("Privileged", host.security().privileged());
@@ -192,6 +193,9 @@ final class HostConfigs {
             return log;
         }
         ObjectNode options = log.putObject("Config");
+        if (LogDriverOptions.isUsualRotation(plan)) {
+            return log;
+        }
         if (plan.maxBytes() > 0) {
             options.put("max-size", Long.toString(plan.maxBytes()));
         }

@@ -77,6 +77,15 @@ public final class ProgressLines {
         if (out.isEmpty()) {
             throw refusal;
         }
+        report(refusal, code);
+    }
+
+    /// Sends the failure as a line even if it is the first, for requests whose clients look for it only there.
+    public void failInside(HttpRefusal refusal) throws IOException {
+        report(refusal, 0);
+    }
+
+    private void report(HttpRefusal refusal, int code) throws IOException {
         ObjectNode node = JsonBodies.object();
         ObjectNode detail = node.putObject("errorDetail");
         if (code != 0) {

@@ -149,9 +149,9 @@ public final class SaveCalls {
             }
             lines.close();
         } catch (ContainersException failed) {
-            lines.fail(Refusals.of(failed));
+            lines.failInside(Refusals.of(failed));
         } catch (IOException unreadable) {
-            lines.fail(new HttpRefusal(400, String.valueOf(unreadable.getMessage())));
+            lines.failInside(new HttpRefusal(400, String.valueOf(unreadable.getMessage())));
         }
     }
 }

@@ -27,13 +27,12 @@ final class LocalNetworkJson {
         node.withObjectProperty("ConfigFrom").put("Network", network.kind().like());
         node.put("ConfigOnly", network.isConfigOnly());
         ObjectNode addresses = node.withObjectProperty("IPAM");
-        if (!network.isDefault()) {
-            addresses.set("Options", Codec.JSON.tree(network.addressOptions()));
-        }
+        network.addressOptions().ifPresent(options -> addresses.set("Options", Codec.JSON.tree(options)));
         ArrayNode config = addresses.putArray("Config");
         for (LocalNetwork.Subnet subnet : network.subnets()) {
             describe(config.addObject(), subnet.told());
         }
+        network.unusedSubnets().forEach(subnet -> describe(config.addObject(), subnet));
         node.put("Internal", network.kind().internal());
         node.put("Attachable", network.kind().attachable());
         node.set("Containers", users);

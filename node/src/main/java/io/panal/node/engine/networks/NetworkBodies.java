@@ -5,7 +5,6 @@ import io.panal.http.HttpRefusal;
 import io.panal.network.local.LocalNetwork;
 import io.panal.network.local.NetworkRequest;
 import java.util.List;
-import java.util.Map;
 
 /// Reads the body of `POST /networks/create` for a network of this host.
 final class NetworkBodies {
@@ -16,7 +15,7 @@ final class NetworkBodies {
 
     /// @throws HttpRefusal with dockerd's message
     static NetworkRequest own(CreateNetwork body) throws HttpRefusal {
-        refuseOtherDrivers(body.driver());
+        refuseOtherDrivers(body.configOnly() ? "" : body.driver());
         if (body.kind().ingress()) {
             throw new HttpRefusal(403, "Ingress network can only be global scope network");
         }
@@ -42,7 +41,7 @@ final class NetworkBodies {
                         .map(subnet -> new NetworkRequest.Subnet(
                                 subnet.subnet(), subnet.ipRange(), subnet.gateway(), subnet.auxiliaryAddresses()))
                         .toList(),
-                body.ipam().map(CreateNetwork.Ipam::options).orElse(Map.of()));
+                body.ipam().flatMap(CreateNetwork.Ipam::options));
     }
 
     /// Checks the options that networks of this host and of the swarm have in common.
@@ -54,7 +53,7 @@ final class NetworkBodies {
         if (!hasIpv4 && body.driver().equals("overlay")) {
             throw new HttpRefusal(400, "IPv4 must be enabled for an overlay network: leave out --ipv4=false");
         }
-        if (body.configOnly() && (body.kind().ingress() || !body.scope().isEmpty())) {
+        if (body.configOnly() && (body.kind().ingress() || !List.of("", "local").contains(body.scope()))) {
             throw new HttpRefusal(
                     403,
                     "configuration network can only contain network specific fields. Network operator fields like [ ingress | internal | attachable | scope ] are not supported.");

@@ -33,6 +33,7 @@ import io.panal.node.host.EventFeed;
 import io.panal.node.swarm.Swarm;
 import java.io.IOException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -268,7 +269,10 @@ public final class NetworkCalls {
         publish(made, "create");
         ObjectNode node = JsonBodies.object();
         node.put("Id", made.id());
-        node.put("Warning", String.join(" ", read.warnings()));
+        List<String> warnings = new ArrayList<>(read.warnings());
+        made.unusedSubnets()
+                .forEach(unused -> warnings.add("Subnet %s is ignored: add --ipv6.".formatted(unused.subnet())));
+        node.put("Warning", String.join(" ", warnings));
         JsonBodies.json(call, 201, node);
     }
 
