@@ -90,10 +90,16 @@ public final class DaemonProcess implements AutoCloseable {
 
     /// An HTTP answer including its head, with plain line ends.
     String get(String path) {
+        return send("GET", path, "");
+    }
+
+    /// As [#get], for any request.
+    String send(String method, String path, String body) {
         try (SocketChannel channel = SocketChannel.open(UnixDomainSocketAddress.of(socket()))) {
-            channel.write(ByteBuffer.wrap("GET %s HTTP/1.1\r\nHost: x\r\nConnection: close\r\n\r\n"
-                    .formatted(path)
-                    .getBytes(StandardCharsets.US_ASCII)));
+            channel.write(
+                    ByteBuffer.wrap("%s %s HTTP/1.1\r\nHost: x\r\nConnection: close\r\nContent-Length: %d\r\n\r\n%s"
+                            .formatted(method, path, body.length(), body)
+                            .getBytes(StandardCharsets.US_ASCII)));
             return new String(Channels.newInputStream(channel).readAllBytes(), StandardCharsets.UTF_8)
                     .replace("\r", "");
         } catch (IOException failed) {
@@ -104,6 +110,11 @@ public final class DaemonProcess implements AutoCloseable {
     /// Words before a command that shall run in the daemon's network.
     public List<String> inItsNetwork() {
         return List.of("nsenter", "--net=/proc/%d/ns/net".formatted(process.pid()));
+    }
+
+    /// Words before a command that shall see the daemon's network and mounts.
+    List<String> onItsHost() {
+        return List.of("nsenter", "--net", "--mount", "--target", Long.toString(process.pid()));
     }
 
     public void signal(String name) throws IOException, InterruptedException {

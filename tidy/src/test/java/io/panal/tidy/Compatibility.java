@@ -25,6 +25,7 @@ import java.lang.reflect.RecordComponent;
 import java.lang.reflect.Type;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -35,13 +36,18 @@ final class Compatibility {
 
             A test generates this page from the records for requests (`core/host`). To change it, change those.
 
-            - **honoured**: Panal does what the field says, or refuses the request and says why.
+            - **honoured**: Panal does what the field says, or refuses the request and says why. For each such field of a container's creation and
+              update, `HonouredFieldsTest` sees the effect in the container or on its host, as far as the kernel of the test has the feature.
+            - **stored**: `inspect` returns the field, for clients that read it; Panal does not act on it.
             - **ignored**: the field has no effect, as in Docker, or none is needed. If a user may expect one, the client prints a warning.
             - **refused**: the request fails with status 400 and a message that names the field, unless the field is null, empty, zero or false.
 
             Fields that are not on this page are ignored, as in Docker, with a warning where the answer has `Warnings` ([why](decisions/unknown-fields.md)).
             The case of letters in a field's name does not matter. Clients of API 1.24 to 1.52 get the behaviour of their version (`OlderVersions`).
             """;
+
+    private static final Pattern STORED = Pattern.compile(
+            "/containers/create (AttachStd.*|.*\\.(Consistency|IPAddress))|/services/create .*\\.Consistency");
 
     private record Request(String call, Class<?> body) {}
 
@@ -69,6 +75,7 @@ final class Compatibility {
             new Request("POST /services/create", ServiceSpec.class));
 
     private final List<String> lines = new ArrayList<>();
+    private String call = "";
 
     private Compatibility() {}
 
@@ -77,6 +84,7 @@ final class Compatibility {
         HEAD.lines().forEach(page.lines::add);
         for (Request request : REQUESTS) {
             page.lines.addAll(List.of("", "## `" + request.call() + "`", "", "| field | |", "|---|---|"));
+            page.call = request.call().substring("POST ".length());
             page.addFields(request.body(), "");
         }
         page.lines.addAll(List.of("", "## Parameters of images, builds, archives and `docker system df`", ""));
@@ -140,8 +148,15 @@ final class Compatibility {
                 addFields(kind, path + "." + kind.getSimpleName() + ".");
             }
         } else {
-            row(path, "honoured");
+            row(path, fate(path));
         }
+    }
+
+    private String fate(String path) {
+        if (path.endsWith("DeviceRequests.Options")) {
+            return "ignored for GPUs, and refused at the start for other devices, as in Docker";
+        }
+        return STORED.matcher(call + " " + path).matches() ? "stored" : "honoured";
     }
 
     private void row(String field, String fate) {

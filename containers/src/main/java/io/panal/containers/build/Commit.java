@@ -79,8 +79,11 @@ public record Commit(String comment, String author, List<String> changes, List<S
 
     private static void take(ImageDraft draft, ContainerConfig settings) {
         ContainerConfig.Command process = settings.command();
-        if (!process.entrypoint().isEmpty()) {
-            draft.words("Entrypoint", process.entrypoint().equals(List.of("")) ? List.of() : process.entrypoint());
+        List<String> entrypoint = process.entrypoint().orElse(List.of());
+        if (process.entrypoint().isPresent()) {
+            draft.words("Entrypoint", entrypoint.equals(List.of("")) ? List.of() : entrypoint);
+        }
+        if (!entrypoint.isEmpty()) {
             draft.words("Cmd", List.of());
         }
         if (!process.cmd().isEmpty()) {

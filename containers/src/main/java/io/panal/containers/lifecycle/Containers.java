@@ -151,6 +151,11 @@ public final class Containers implements AutoCloseable {
         return containerd.isAnswering();
     }
 
+    /// Where containerd listens; monitoring agents ask it directly.
+    public Path containerdSocket() {
+        return containerd.socket();
+    }
+
     /// Values for what a container's plan leaves open.
     public ContainerDefaults defaults() {
         return settings.defaults();

@@ -19,6 +19,9 @@ import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// Writes files to tar archives and unpacks them. The kernel follows links, so call it where the container's root
@@ -39,6 +42,7 @@ public final class FileArchive {
         Path directory = Files.createTempDirectory("panal-rehearsal-");
         Files.createFile(directory.resolve("file"));
         Files.createSymbolicLink(directory.resolve("link"), Path.of("file"));
+        Files.createLink(directory.resolve("twin"), directory.resolve("file"));
         try {
             FileCapabilities.write(bytes(directory.resolve("file")), new byte[0]);
         } catch (KernelException invalid) {
@@ -46,7 +50,7 @@ public final class FileArchive {
         }
         var bytes = new ByteArrayOutputStream();
         var tar = new TarWriter(bytes);
-        write(tar, directory, "again");
+        writeLinked(tar, directory, "again");
         tar.finish();
         unpack(
                 new TarReader(new ByteArrayInputStream(bytes.toByteArray())),
@@ -100,14 +104,29 @@ public final class FileArchive {
     ///
     /// @param name of the entry; if empty, only the content is written
     public static void write(TarWriter tar, Path tree, String name) throws IOException {
+        write(tar, tree, name, false);
+    }
+
+    /// As [#write], but the further names of a file become hard links: busybox has hundreds.
+    public static void writeLinked(TarWriter tar, Path tree, String name) throws IOException {
+        write(tar, tree, name, true);
+    }
+
+    private static void write(TarWriter tar, Path tree, String name, boolean links) throws IOException {
         String top = FileNames.text(tree);
+        Map<List<Long>, String> firstNames = new HashMap<>();
         FileTrees.walk(bytes(tree), (path, file) -> {
             String below = path.length == 0 ? "" : "/" + FileNames.text(path);
-            String called = name.isEmpty() ? FileNames.text(path) : name + below;
+            String called = name.isEmpty() || name.equals("/") ? name + FileNames.text(path) : name + below;
             if (called.isEmpty()) {
                 return true;
             }
             TarEntry entry = entry(file, top + below, called);
+            FileHandle.Inode inode = file.inode();
+            if (links && file.facts().isRegular() && inode.links() > 1) {
+                String first = firstNames.putIfAbsent(List.of(inode.device(), inode.number()), called);
+                entry = first == null ? entry : entry.hardLinkTo(first);
+            }
             if (entry.kind() != TarEntry.Kind.FILE) {
                 tar.add(entry);
             } else if (file.facts().isRegular()) {

@@ -157,11 +157,13 @@ final class HealthChecks implements AutoCloseable {
             OptionalInt code = execution.await(plan.patience());
             if (code.isEmpty()) {
                 execution.kill(Signals.KILL);
+                boolean _ = reader.join(LAST_WORDS);
+                String said = printed.text().isEmpty() ? "" : ": " + printed.text();
                 return new Health.Probe(
                         start,
                         Instant.now(),
                         -1,
-                        "Health check exceeded timeout (%s)".formatted(inWords(plan.patience())));
+                        "Health check exceeded timeout (%s)%s".formatted(inWords(plan.patience()), said));
             }
             // A child of the command may keep its output open, so this wait is limited.
             boolean _ = reader.join(LAST_WORDS);

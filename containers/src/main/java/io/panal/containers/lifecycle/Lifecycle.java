@@ -5,6 +5,7 @@ import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.ContainersException.Reason;
 import io.panal.containers.plan.ContainersSettings;
+import io.panal.containers.specification.Propagation;
 import io.panal.containers.specification.SharedNamespaces;
 import io.panal.containers.specification.VolumeMounts;
 import io.panal.containers.store.Containerd;
@@ -142,6 +143,7 @@ final class Lifecycle {
     private int create(TrackedContainer container) throws IOException {
         supervisor.connect(container.view());
         VolumeMounts.refuseFrozen(container.plan());
+        Propagation.check(container.plan());
         mountVolumes(container);
         SharedNamespaces.enter(container.plan(), settings, this::pid);
         devices.give(container.plan());

@@ -3,6 +3,7 @@ package io.panal.containers.lifecycle;
 import io.panal.containers.plan.ContainersException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /// Reads names of signals, in the form of kill(1) and Docker.
 public final class Signals {
@@ -15,28 +16,29 @@ public final class Signals {
             "ALRM", "TERM", "STKFLT", "CHLD", "CONT", "STOP", "TSTP", "TTIN", "TTOU", "URG", "XCPU", "XFSZ", "VTALRM",
             "PROF", "WINCH", "IO", "PWR", "SYS");
 
+    private static final Map<String, String> SYNONYMS = Map.of("CLD", "CHLD", "IOT", "ABRT", "POLL", "IO");
     private static final int LAST = 64;
     private static final int FIRST_REALTIME = 34;
 
     private Signals() {}
 
-    /// Reads `SIGTERM`, `term`, `15`, `RTMIN+3`.
+    /// Reads `SIGTERM`, `term`, `15`, `RTMIN+3`, `RTMAX-1`.
     ///
     /// @throws ContainersException INVALID, with Docker's message
     public static int parse(String text) throws ContainersException {
-        if (text.matches("[0-9]{1,3}")) {
+        if (text.matches("[-+]?[0-9]{1,9}") && Integer.parseInt(text) != 0) {
             int number = Integer.parseInt(text);
-            if (number > 0 && number <= LAST) {
-                return number;
+            if (number < 0 || number > LAST) {
+                throw ContainersException.invalid("the linux daemon does not support signal " + number);
             }
-            throw invalid(text);
+            return number;
         }
-        var name = text.toUpperCase(Locale.ROOT);
-        name = name.startsWith("SIG") ? name.substring(3) : name;
-        if (name.matches("RTMIN(\\+[0-9]{1,2})?")) {
-            return FIRST_REALTIME + (name.length() > 6 ? Integer.parseInt(name.substring(6)) : 0);
+        var name = text.toUpperCase(Locale.ROOT).replaceFirst("^SIG", "");
+        if (name.matches("RTMIN(\\+([1-9]|1[0-5]))?|RTMAX(-([1-9]|1[0-4]))?")) {
+            int offset = name.length() > 5 ? Integer.parseInt(name.substring(5)) : 0;
+            return (name.startsWith("RTMIN") ? FIRST_REALTIME : LAST) + offset;
         }
-        int number = NAMES.indexOf(name);
+        int number = NAMES.indexOf(SYNONYMS.getOrDefault(name, name));
         if (number <= 0) {
             throw invalid(text);
         }

@@ -17,6 +17,14 @@ public record ContainerLimits(
         long sharedMemoryBytes,
         List<Ulimit> ulimits,
         Optional<ExtraLimits> further) {
+    /// For `nanoCpus` and `pids`: an update has removed the limit. The runtime takes zero for "no change".
+    public static final long LIFTED = -1;
+
+    /// @param periodMicros zero for the kernel's default
+    public static long nanoCpus(long quotaMicros, long periodMicros) {
+        return Math.round(1e9 * (double) quotaMicros / (double) (periodMicros > 0 ? periodMicros : 100_000));
+    }
+
     /// A limit of setrlimit(2).
     ///
     /// @param name as in `ulimit`, such as `nofile`

@@ -74,12 +74,15 @@ public record IsolationPlan(
     /// @param rates limits for disk access
     /// @param vendorDevices devices that vendors describe; the container gets them at each start
     /// @param runtime a name in [Runtimes]; empty for runc
+    /// @param writableGroups whether it may change its control groups; by default only if it is privileged
     public record Further(
             Map<String, String> annotations,
             List<DiskRate> rates,
             Optional<List<CdiRequest>> vendorDevices,
-            Optional<String> runtime) {
-        public static final Further NONE = new Further(Map.of(), List.of(), Optional.empty(), Optional.empty());
+            Optional<String> runtime,
+            Optional<Boolean> writableGroups) {
+        public static final Further NONE =
+                new Further(Map.of(), List.of(), Optional.empty(), Optional.empty(), Optional.empty());
 
         public Further {
             annotations = new TreeMap<>(annotations);

@@ -33,18 +33,37 @@ public sealed interface MountPlan {
             case Bind bind -> bind.readOnly();
             case Volume volume -> volume.readOnly();
             case Image _ -> true;
-            case Memory _ -> false;
+            case Memory memory -> memory.options().contains("ro");
         };
     }
 
     /// A file or directory of the host. It must exist.
     ///
-    /// @param propagation as mount(8) names it; empty for `rprivate`
+    /// @param propagation the user's choice, as mount(8) names it; empty for none
     /// @param below how to treat file systems that are mounted below the source; empty for [Below#SAME]
-    record Bind(String source, String target, boolean readOnly, String propagation, Optional<Below> below)
+    /// @param overlapsDaemon whether the source contains the daemon's data root, or lies in it
+    record Bind(
+            String source,
+            String target,
+            boolean readOnly,
+            String propagation,
+            Optional<Below> below,
+            Optional<Boolean> overlapsDaemon)
             implements MountPlan {
         public Bind(String source, String target, boolean readOnly, String propagation) {
-            this(source, target, readOnly, propagation, Optional.empty());
+            this(source, target, readOnly, propagation, Optional.empty(), Optional.empty());
+        }
+
+        /// The propagation in force. A private copy of the daemon's own mounts would keep them busy for
+        /// ever, so
+        /// such a mount follows the host.
+        public String mode() {
+            String usual = overlapsDaemon.orElse(false) ? "rslave" : "rprivate";
+            return propagation.isEmpty() ? usual : propagation;
+        }
+
+        public Bind madeReadOnly() {
+            return new Bind(source, target, true, propagation, below, overlapsDaemon);
         }
     }
 

@@ -59,10 +59,4 @@ public record ProcessPlan(
                 stdin,
                 terminalSize);
     }
-
-    /// Reads a command as the Engine API has it: an empty list asks for the image's own command, a list with one
-    /// empty word for none (`docker run --entrypoint ""`).
-    public static Optional<List<String>> command(List<String> words) {
-        return words.isEmpty() ? Optional.empty() : Optional.of(words.equals(List.of("")) ? List.of() : words);
-    }
 }

@@ -26,7 +26,8 @@ public record SecurityPlan(
         List<String> capabilitiesDropped,
         List<String> groups,
         Map<String, String> sysctls) {
-    /// Paths that a container cannot see unless it is privileged: the list of Docker Engine 29.10.
+    /// Paths that a container cannot see unless it is privileged: those of Docker Engine 29.10, in the order of
+    /// 28.5.
     public static final List<String> MASKED = masked();
 
     /// Paths that a container cannot write to unless it is privileged.
@@ -36,18 +37,18 @@ public record SecurityPlan(
     /// Statistics of interrupts and throttling are hidden because they reveal what other containers do.
     private static List<String> masked() {
         var paths = Stream.of(
-                "/proc/acpi",
                 "/proc/asound",
+                "/proc/acpi",
                 "/proc/interrupts",
                 "/proc/kcore",
                 "/proc/keys",
                 "/proc/latency_stats",
-                "/proc/sched_debug",
-                "/proc/scsi",
                 "/proc/timer_list",
                 "/proc/timer_stats",
-                "/sys/devices/virtual/powercap",
-                "/sys/firmware");
+                "/proc/sched_debug",
+                "/proc/scsi",
+                "/sys/firmware",
+                "/sys/devices/virtual/powercap");
         var processors = new File("/sys/devices/system/cpu").listFiles((_, name) -> name.matches("cpu[0-9]+"));
         var throttles = Stream.of(processors == null ? new File[0] : processors)
                 .map(processor -> new File(processor, "thermal_throttle"))

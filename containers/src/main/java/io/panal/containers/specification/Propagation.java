@@ -1,5 +1,7 @@
 package io.panal.containers.specification;
 
+import io.panal.containers.plan.ContainerPlan;
+import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.MountPlan;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -12,7 +14,7 @@ import java.util.stream.Stream;
 /// accepts the option even where this is impossible.
 ///
 /// Source: the kernel's `Documentation/filesystems/sharedsubtree.rst`, and proc(5) on `mountinfo`.
-final class Propagation {
+public final class Propagation {
     private static final Path TABLE = Path.of("/proc/self/mountinfo");
 
     private Propagation() {}
@@ -34,10 +36,29 @@ final class Propagation {
         }
     }
 
+    /// Whether mounts of the container shall appear on the host.
+    static boolean reachesHost(ContainerPlan plan) {
+        return plan.mounts().stream()
+                .anyMatch(mount ->
+                        mount instanceof MountPlan.Bind bind && bind.mode().endsWith("shared"));
+    }
+
+    /// Runs before each start, because the host's mounts change.
+    ///
+    /// @throws ContainersException if the host cannot do what a user has chosen
+    public static void check(ContainerPlan plan) throws IOException {
+        for (MountPlan mount : plan.mounts()) {
+            Optional<String> mistake = mount instanceof MountPlan.Bind bind ? mistake(bind) : Optional.empty();
+            if (mistake.isPresent()) {
+                throw ContainersException.failed(mistake.get());
+            }
+        }
+    }
+
     /// The error in dockerd's words; empty if there is none.
-    static Optional<String> mistake(MountPlan.Bind bind) throws IOException {
+    private static Optional<String> mistake(MountPlan.Bind bind) throws IOException {
         boolean isGiven = bind.propagation().endsWith("shared");
-        if (!isGiven && !bind.propagation().endsWith("slave")) {
+        if ((!isGiven && !bind.propagation().endsWith("slave")) || !Files.exists(Path.of(bind.source()))) {
             return Optional.empty();
         }
         Path source = Path.of(bind.source()).toRealPath();

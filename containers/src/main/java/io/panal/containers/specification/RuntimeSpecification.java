@@ -109,7 +109,8 @@ public record RuntimeSpecification(
                 "devpts",
                 List.of("nosuid", "noexec", "newinstance", "ptmxmode=0666", "mode=0620", "gid=5"));
         mount(mounts, "/sys", "sysfs", "sysfs", List.of("nosuid", "noexec", "nodev", access));
-        mount(mounts, "/sys/fs/cgroup", "cgroup", "cgroup", List.of(access, "nosuid", "noexec", "nodev"));
+        var groups = further().writableGroups().orElse(security().privileged()) ? "rw" : "ro";
+        mount(mounts, "/sys/fs/cgroup", "cgroup", "cgroup", List.of(groups, "nosuid", "noexec", "nodev"));
         sharedMemory(mounts);
         for (var file : HostFiles.NAMES) {
             mount(
@@ -161,7 +162,7 @@ public record RuntimeSpecification(
                 if (bind.readOnly() && below == MountPlan.Below.SAME && KernelVersion.hasDeepReadOnly()) {
                     options.add("rro");
                 }
-                options.add(bind.propagation().isEmpty() ? "rprivate" : bind.propagation());
+                options.add(bind.mode());
                 mount(mounts, bind.target(), "bind", bind.source(), options);
             }
             case MountPlan.Volume volume -> {
@@ -200,6 +201,10 @@ public record RuntimeSpecification(
 
     private void linux(ObjectNode linux) throws IOException {
         linux.put("cgroupsPath", cgroup);
+        if (Propagation.reachesHost(plan)) {
+            // Otherwise runc makes all mounts slaves of the host's before it binds them.
+            linux.put("rootfsPropagation", "shared");
+        }
         var namespaces = linux.putArray("namespaces");
         for (var kind : List.of("pid", "ipc", "uts", "mount")) {
             if (!isolation().isOfHost(kind)) {
@@ -324,6 +329,8 @@ public record RuntimeSpecification(
         }
         if (limits.nanoCpus() > 0) {
             cpu.put("quota", Math.round((double) limits.nanoCpus() * period / NANOS_PER_CORE));
+        } else if (limits.nanoCpus() == ContainerLimits.LIFTED) {
+            cpu.put("quota", -1);
         }
         if (fine.cpuShares() > 0) {
             cpu.put("shares", fine.cpuShares());
@@ -334,7 +341,7 @@ public record RuntimeSpecification(
         if (!fine.memoryNodes().isEmpty()) {
             cpu.put("mems", fine.memoryNodes());
         }
-        if (limits.pids() > 0) {
+        if (limits.pids() != 0) {
             resources.putObject("pids").put("limit", limits.pids());
         }
         fine.diskWeight()
@@ -370,10 +377,6 @@ public record RuntimeSpecification(
             if (mount instanceof MountPlan.Bind bind && !Files.exists(Path.of(bind.source()))) {
                 return Optional.of(
                         "invalid mount config for type \"bind\": bind source path does not exist: " + bind.source());
-            }
-            var unfit = mount instanceof MountPlan.Bind bind ? Propagation.mistake(bind) : Optional.<String>empty();
-            if (unfit.isPresent()) {
-                return unfit;
             }
         }
         return Optional.empty();

@@ -58,7 +58,7 @@ public final class SharedNamespaces {
             int pid = processes
                     .of(shared.getValue())
                     .orElseThrow(() -> new ContainersException(
-                            ContainersException.Reason.CONFLICT,
+                            ContainersException.Reason.FAILED,
                             "failed to join %s namespace: container %s is not running"
                                     .formatted(kind.toUpperCase(Locale.ROOT), shared.getValue())));
             Path place = place(directory, kind);

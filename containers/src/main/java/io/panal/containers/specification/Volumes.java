@@ -73,6 +73,11 @@ public final class Volumes {
         return docker.found(Path.of(source));
     }
 
+    /// The daemon's data root.
+    public Path dataRoot() {
+        return docker.own();
+    }
+
     /// A name for an anonymous volume: 64 hexadecimal digits.
     public static String freshName() {
         byte[] bytes = new byte[32];

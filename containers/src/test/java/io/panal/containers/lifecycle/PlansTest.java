@@ -110,13 +110,13 @@ class PlansTest {
     }
 
     @ParameterizedTest(name = "{0} is {1}")
-    @CsvSource({"TERM,15", "SIGKILL,9", "sigint,2", "10,10", "RTMIN+3,37", "SYS,31"})
+    @CsvSource({"TERM,15", "SIGKILL,9", "sigint,2", "10,10", "RTMIN+3,37", "SYS,31", "RTMAX-1,63", "IOT,6"})
     void signalsHaveNames(String text, int number) throws Exception {
         assertThat(Signals.parse(text)).isEqualTo(number);
     }
 
     @ParameterizedTest
-    @CsvSource({"0", "65", "BEE", "SIG", "-1"})
+    @CsvSource({"0", "BEE", "SIG", "RTMIN+16"})
     void whatIsNoSignalIsRefused(String text) {
         assertThatThrownBy(() -> Signals.parse(text)).hasMessage("invalid signal: " + text);
     }

@@ -192,6 +192,10 @@ public final class TaskRequests {
 
     private static CreateContainer bound(ObjectNode request) {
         request.putObject("NetworkingConfig");
+        if (request.path("Entrypoint").isEmpty()) {
+            // In a spec, an empty list means the image's own.
+            request.remove("Entrypoint");
+        }
         return Codec.JSON.bind(request, CreateContainer.class);
     }
 }

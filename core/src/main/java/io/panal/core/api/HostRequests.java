@@ -3,6 +3,7 @@ package io.panal.core.api;
 import io.panal.core.codec.Codec;
 import io.panal.core.host.CreateContainer;
 import io.panal.core.host.CreateNetwork;
+import io.panal.core.host.UpdateContainer;
 import java.util.ArrayList;
 import java.util.List;
 import tools.jackson.databind.JsonNode;
@@ -47,6 +48,16 @@ public final class HostRequests {
         warnings.addAll(OlderVersions.warnings(fitted, minor));
         OlderVersions.adapt(fitted, minor);
         return new Read<>(Codec.JSON.bind(fitted, CreateContainer.class), warnings);
+    }
+
+    /// Reads the body of `POST /containers/X/update`.
+    ///
+    /// @param minor of the API's version 1
+    /// @throws ApiRefusal see [#read]
+    public static Read<UpdateContainer> update(String text, int minor) {
+        Shape.Fitted read = fit(text, UpdateContainer.class);
+        OlderVersions.adaptUpdate(read.tree(), minor);
+        return new Read<>(Codec.JSON.bind(read.tree(), UpdateContainer.class), read.warnings());
     }
 
     /// Reads the body of `POST /networks/create` for a network of this host.

@@ -42,6 +42,8 @@ final class OlderVersions {
         }
         if (minor < 44) {
             adaptNetworks(body);
+        } else {
+            refuseTwoMacs(body);
         }
         if (minor < 48) {
             // All gateways had the same priority.
@@ -70,6 +72,14 @@ final class OlderVersions {
         return warnings;
     }
 
+    /// @param body of `POST /containers/X/update`
+    static void adaptUpdate(ObjectNode body, int minor) {
+        if (minor < 40) {
+            // These clients send a zero that their users have not asked for.
+            body.remove("PidsLimit");
+        }
+    }
+
     /// @param body of `POST /networks/create`
     static void adaptNetwork(ObjectNode body, int minor) {
         if (minor < 48) {
@@ -89,6 +99,17 @@ final class OlderVersions {
         if (body.path("MacAddress").asString("").isEmpty()) {
             endpoints.forEach(endpoint -> ((ObjectNode) endpoint).remove("MacAddress"));
         }
+    }
+
+    private static void refuseTwoMacs(ObjectNode body) {
+        String network = body.path("HostConfig").path("NetworkMode").asString("");
+        JsonNode endpoint =
+                body.path("NetworkingConfig").path("EndpointsConfig").path(network);
+        String own = endpoint.path("MacAddress").asString("");
+        String wide = body.path("MacAddress").asString("");
+        require(
+                own.isEmpty() || wide.isEmpty() || own.equalsIgnoreCase(wide),
+                "the container-wide MAC address must match the endpoint-specific MAC address for the main network, or be left empty");
     }
 
     private static void adaptMount(ObjectNode mount, int minor) {

@@ -34,13 +34,14 @@ public record ContainerConfig(
         String macAddress,
         Optional<ContainerSpec.HealthConfig> healthcheck) {
 
-    /// Empty fields use the image's values. A list with one empty word counts as an empty list.
+    /// Empty fields use the image's values.
     ///
+    /// @param entrypoint an empty list removes the image's; one empty word removes the image's command too
     /// @param stopTimeout in seconds; negative means no limit
     @JsonInclude(Include.NON_DEFAULT)
     public record Command(
             @JsonFormat(with = Feature.ACCEPT_SINGLE_VALUE_AS_ARRAY)
-            List<String> entrypoint,
+            Optional<List<String>> entrypoint,
 
             @JsonFormat(with = Feature.ACCEPT_SINGLE_VALUE_AS_ARRAY)
             List<String> cmd,

@@ -225,17 +225,17 @@ public record HostConfig(
                 consoleSize);
     }
 
-    /// The same container with these ports of the host.
-    public HostConfig publishing(Map<String, List<PortBinding>> bindings) {
+    /// The same container with these links.
+    public HostConfig linking(List<String> links) {
         return new HostConfig(
                 resources,
                 rights,
                 namespaces,
                 files,
-                names,
+                new Names(names.dns(), names.dnsOptions(), names.dnsSearch(), names.extraHosts(), links),
                 diskRates,
                 logConfig,
-                bindings,
+                portBindings,
                 publishAllPorts,
                 restartPolicy,
                 autoRemove,

@@ -121,6 +121,6 @@ class TaskRequestsTest {
         assertThat(request.config().labels()).isEmpty();
         assertThat(request.config().command())
                 .isEqualTo(new ContainerConfig.Command(
-                        List.of(), List.of("b"), List.of("A=1", "B=2"), "", "5", "", Optional.empty()));
+                        Optional.empty(), List.of("b"), List.of("A=1", "B=2"), "", "5", "", Optional.empty()));
     }
 }

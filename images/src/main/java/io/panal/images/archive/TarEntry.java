@@ -87,6 +87,11 @@ public record TarEntry(
         return new TarEntry(name, kind, mode, owner, modified, sizeBytes, other, device, capabilities);
     }
 
+    /// The same name as a hard link to an earlier entry.
+    public TarEntry hardLinkTo(String earlier) {
+        return new TarEntry(name, Kind.HARD_LINK, mode, owner, modified, 0, earlier, device, capabilities);
+    }
+
     /// The same file with other permissions.
     public TarEntry permitting(int other) {
         return new TarEntry(name, kind, other, owner, modified, sizeBytes, link, device, capabilities);

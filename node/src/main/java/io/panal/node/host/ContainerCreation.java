@@ -27,9 +27,12 @@ import io.panal.core.host.EndpointConfig;
 import io.panal.core.host.HostConfig;
 import io.panal.core.host.Resources;
 import io.panal.core.model.ContainerSpec;
+import io.panal.images.reference.InvalidReferenceException;
+import io.panal.images.reference.Reference;
 import io.panal.network.dataplane.HostGateway;
 import io.panal.network.local.LocalNetwork;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -126,21 +129,16 @@ public final class ContainerCreation {
         if (body.config().image().isEmpty()) {
             throw ContainersException.invalid("config cannot be empty in order to create a container");
         }
-        UnsupportedCombinations.refuse(body);
+        RequestRules.check(body, prepared.owner(), networks.local());
         refuseRuntime(body.hostConfig().namespaces().runtime());
         ControlGroups.DiskWeights weights = weights(body.hostConfig());
         Optional<StoredImage> stored = containers.images().find(prepared.image());
-        StoredImage image = stored.isPresent() ? stored.get() : names.require(prepared.image());
+        StoredImage image = stored.isPresent() ? stored.get() : image(prepared.image());
         if (image.configuration().labels().size() > MOST_IMAGE_LABELS) {
             throw ContainersException.invalid("the image has %d labels, and may have at most %d"
                     .formatted(image.configuration().labels().size(), MOST_IMAGE_LABELS));
         }
-        ContainerDetails asked = details(body, prepared.owner(), weights);
-        RestartPolicies.check(asked.restartPolicy(), asked.isAutoRemoved());
-        ContainerDetails details = asked.publishing(
-                HostPortChoice.chosen(asked, image.configuration().ports(), containers::list));
-        HostPortChoice.refuseUnreadablePorts(details);
-        new DefaultLinks(lookup, networks).check(details);
+        ContainerDetails details = details(body, prepared.owner(), weights);
         var mounts = new ContainerMounts(volumes, lookup, names);
         try {
             ContainerPlan plan = new ContainerPlan(
@@ -149,7 +147,7 @@ public final class ContainerCreation {
                     stored.isPresent()
                             ? prepared.image()
                             : image.names().stream().findFirst().orElse(image.digest()),
-                    process(body.config(), details.hostConfig()),
+                    process(body.config(), details.hostConfig(), image),
                     host(prepared, details, image),
                     mounts.of(details, prepared.mounts(), image.configuration()),
                     body.config().labels(),
@@ -161,6 +159,18 @@ public final class ContainerCreation {
             mounts.discard(containers.list());
             throw refused;
         }
+    }
+
+    /// A text that cannot be an image's name is invalid, not missing: no client shall try to pull it.
+    private StoredImage image(String text) throws ContainersException {
+        try {
+            if (!text.matches("(sha256:)?[0-9a-f]+")) {
+                Reference _ = Reference.parse(text);
+            }
+        } catch (InvalidReferenceException wrong) {
+            throw ContainersException.invalid(String.valueOf(wrong.getMessage()));
+        }
+        return names.require(text);
     }
 
     /// Asks the kernel only if the request has weights.
@@ -181,6 +191,7 @@ public final class ContainerCreation {
                         byId(spaces.pidMode()),
                         byId(spaces.ipcMode()),
                         containers.defaults().runtimes().usual());
+        host = host.linking(new DefaultLinks(lookup, networks).byIds(host));
         var named = new ContainerDetails(new ContainerOrigin(owner, body.config(), host, Map.of()));
         if (!named.isOnBridges()) {
             return named;
@@ -241,13 +252,15 @@ public final class ContainerCreation {
                 environment);
     }
 
-    private static ProcessPlan process(ContainerConfig config, HostConfig host) {
+    private static ProcessPlan process(ContainerConfig config, HostConfig host, StoredImage image) {
         ContainerConfig.Command process = config.command();
+        boolean keepsCommand = process.cmd().isEmpty() && process.entrypoint().equals(Optional.of(List.of()));
+        List<String> command = keepsCommand ? image.configuration().process().command() : process.cmd();
         return new ProcessPlan(
-                ProcessPlan.command(process.entrypoint()),
-                ProcessPlan.command(process.cmd()),
+                process.entrypoint().map(words -> words.equals(List.of("")) ? List.of() : words),
+                Optional.of(command).filter(words -> !words.isEmpty()),
                 process.env(),
-                text(process.workingDir()),
+                text(process.workingDir()).map(path -> Path.of(path).normalize().toString()),
                 text(process.user()),
                 text(process.stopSignal()),
                 config.streams().tty(),
@@ -411,7 +424,7 @@ public final class ContainerCreation {
         }
         long quota = wanted.cpuQuota();
         if (nanoCpus == 0 && quota > 0) {
-            nanoCpus = quota * 1_000_000_000L / (wanted.cpuPeriod() > 0 ? wanted.cpuPeriod() : 100_000);
+            nanoCpus = ContainerLimits.nanoCpus(quota, wanted.cpuPeriod());
         }
         return new ContainerLimits(
                 nanoCpus,

@@ -47,7 +47,8 @@ public record ContainerDetails(ContainerOrigin origin) {
     }
 
     private ContainerDetails changed(HostConfig hostConfig, Map<String, EndpointConfig> networks) {
-        return new ContainerDetails(new ContainerOrigin(origin.owner(), config(), hostConfig, networks));
+        return new ContainerDetails(
+                new ContainerOrigin(origin.owner(), config(), hostConfig, networks, origin.chosenPorts()));
     }
 
     /// The network that the network mode names.
@@ -94,7 +95,18 @@ public record ContainerDetails(ContainerOrigin origin) {
 
     /// Sets the host's ports, by the container's ports.
     ContainerDetails publishing(Map<String, List<HostConfig.PortBinding>> bindings) {
-        return changed(hostConfig().publishing(bindings), networks());
+        return new ContainerDetails(
+                new ContainerOrigin(origin.owner(), config(), hostConfig(), networks(), Optional.of(bindings)));
+    }
+
+    /// The published ports with the numbers of the last start. Before the first one, some may have no number.
+    public Map<String, List<HostConfig.PortBinding>> ports() {
+        return origin.chosenPorts().orElse(hostConfig().portBindings());
+    }
+
+    /// Replaces the links on the default network.
+    ContainerDetails linking(List<String> links) {
+        return changed(hostConfig().linking(links), networks());
     }
 
     /// Applies `docker update`; an empty policy and a quota of zero change nothing.

@@ -18,17 +18,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// The mounts of a container: `-v`, `--mount`, `--tmpfs`, and the volumes that its image asks for.
 ///
 /// An instance serves one request.
 final class ContainerMounts {
-    /// Options that may follow the target of a bind mount.
-    private static final Pattern OPTION =
-            Pattern.compile("ro|rw|z|Z|nocopy|r?(private|shared|slave)|consistent|cached|delegated");
-
     private static final ContainerSpec.Mount.BindOptions USUAL =
             new ContainerSpec.Mount.BindOptions("", false, false, false, false);
 
@@ -57,15 +52,7 @@ final class ContainerMounts {
         Map<String, MountPlan> mounts = new LinkedHashMap<>();
         HostConfig.Files files = details.hostConfig().files();
         for (String bind : files.binds()) {
-            MountPlan mount = bind(bind);
-            Optional<String> mistake = mistake(mount);
-            if (mistake.isPresent()) {
-                String type = mount instanceof MountPlan.Bind ? "bind" : "volume";
-                throw ContainersException.invalid(
-                        "invalid volume specification: '%s': invalid mount config for type \"%s\": %s"
-                                .formatted(bind, type, mistake.get()));
-            }
-            add(mounts, mount);
+            add(mounts, mount(MountRules.parse(bind)));
         }
         for (ContainerSpec.Mount mount : files.mounts()) {
             add(mounts, mount(mount));
@@ -119,12 +106,8 @@ final class ContainerMounts {
     ///
     /// @param from its name or id, optionally followed by `:ro` to mount them read-only, or by `:rw`
     private List<MountPlan> others(String from) throws ContainersException {
-        String[] parts = from.split(":", 2);
-        if (parts.length == 2 && !List.of("ro", "rw", "z", "Z").contains(parts[1])) {
-            throw ContainersException.invalid("invalid mode for volumes-from: " + parts[1]);
-        }
-        boolean readOnly = parts.length == 2 && parts[1].equals("ro");
-        return lookup.beside(parts[0]).plan().mounts().stream()
+        boolean readOnly = MountRules.isReadOnlyFrom(from);
+        return lookup.beside(from.split(":", 2)[0]).plan().mounts().stream()
                 .<MountPlan>flatMap(mount -> switch (mount) {
                     case MountPlan.Volume own ->
                         Stream.of(new MountPlan.Volume(
@@ -134,13 +117,7 @@ final class ContainerMounts {
                                 own.copy(),
                                 own.subpath(),
                                 own.anonymous()));
-                    case MountPlan.Bind own ->
-                        Stream.of(new MountPlan.Bind(
-                                own.source(),
-                                own.target(),
-                                readOnly || own.readOnly(),
-                                own.propagation(),
-                                own.below()));
+                    case MountPlan.Bind own -> Stream.of(readOnly ? own.madeReadOnly() : own);
                     case MountPlan.Image own -> Stream.of(own);
                     case MountPlan.Memory _ -> Stream.empty();
                 })
@@ -152,24 +129,8 @@ final class ContainerMounts {
         return new MountPlan.Memory(target, 0, 0, options.isEmpty() ? List.of() : List.of(options.split(",")));
     }
 
-    private static Optional<String> mistake(MountPlan mount) {
-        String target = mount.target();
-        if (!target.startsWith("/")) {
-            return Optional.of("invalid mount path: '%s' mount path must be absolute".formatted(target));
-        }
-        if (target.indexOf(0) >= 0 || target.length() >= 4096) {
-            return Optional.of("invalid mount path: it contains a zero byte, or has more than 4095 characters");
-        }
-        return place(target).equals("/")
-                ? Optional.of("invalid specification: destination can't be '/'")
-                : Optional.empty();
-    }
-
     private static void add(Map<String, MountPlan> mounts, MountPlan mount) throws ContainersException {
-        Optional<String> mistake = mistake(mount);
-        if (mistake.isPresent()) {
-            throw ContainersException.invalid(mistake.get());
-        }
+        MountRules.checkTarget(mount.target());
         if (mounts.putIfAbsent(place(mount.target()), mount) != null) {
             throw ContainersException.invalid("Duplicate mount point: " + mount.target());
         }
@@ -195,39 +156,10 @@ final class ContainerMounts {
         return new MountPlan.Volume(volume.data().toString(), target, false, true, Optional.empty(), true);
     }
 
-    /// Reads `source:target[:options]`; a source that is not a path is a volume's name.
-    private MountPlan bind(String text) throws IOException {
-        String[] parts = text.split(":", 3);
-        if (parts.length == 1) {
-            return fresh(parts[0]);
-        }
-        List<String> options = parts.length == 3 ? List.of(parts[2].split(",")) : List.of();
-        if (!options.stream().allMatch(option -> OPTION.matcher(option).matches())) {
-            throw ContainersException.invalid("invalid mode: " + parts[2]);
-        }
-        boolean readOnly = options.contains("ro");
-        if (parts[0].startsWith("/")) {
-            // With `-v`, dockerd creates a missing directory.
-            Path source = volumes.found(parts[0]);
-            Files.createDirectories(existing(source));
-            return new MountPlan.Bind(source.toString(), parts[1], readOnly, propagation(options));
-        }
-        var wish = Volumes.Wish.of(parts[0]);
-        String data = volumes.ensure(wish, Map.of()).data().toString();
-        return new MountPlan.Volume(data, parts[1], readOnly, !options.contains("nocopy"), Optional.empty(), false);
-    }
-
     /// Returns the path if it is missing, otherwise the root: creating that has no effect, even if the path is a
     /// file.
     private static Path existing(Path path) {
         return Files.exists(path) ? Path.of("/") : path;
-    }
-
-    private static String propagation(List<String> options) {
-        return options.stream()
-                .filter(option -> option.endsWith("private") || option.endsWith("shared") || option.endsWith("slave"))
-                .findFirst()
-                .orElse("");
     }
 
     private static MountPlan.Below below(ContainerSpec.Mount.BindOptions options) throws ContainersException {
@@ -245,12 +177,6 @@ final class ContainerMounts {
         String subpath = mount.imageOptions()
                 .map(ContainerSpec.Mount.ImageOptions::subpath)
                 .orElse("");
-        if (mount.source().isEmpty()) {
-            throw wrong(mount, "field Source must not be empty");
-        }
-        if (!subpath.isEmpty() && !isWithin(Path.of(subpath))) {
-            throw wrong(mount, "subpath must be a relative path within the volume");
-        }
         StoredImage image = images.require(mount.source());
         return new MountPlan.Image(
                 mount.source(),
@@ -260,48 +186,36 @@ final class ContainerMounts {
                 subpath.isEmpty() ? Optional.empty() : Optional.of(subpath));
     }
 
-    private static boolean isWithin(Path subpath) {
-        return !subpath.isAbsolute() && !subpath.normalize().startsWith("..");
-    }
-
-    private static ContainersException wrong(ContainerSpec.Mount mount, String why) {
-        return ContainersException.invalid("invalid mount config for type \"%s\": %s".formatted(mount.type(), why));
-    }
-
+    /// @param mount has passed [MountRules]
     private MountPlan mount(ContainerSpec.Mount mount) throws IOException {
-        if (mount.imageOptions().isPresent() && !mount.type().equals("image")) {
-            throw wrong(mount, "field ImageOptions must not be specified");
-        }
         return switch (mount.type()) {
             case "bind" -> bind(mount, mount.bindOptions().orElse(USUAL));
             case "volume" -> volume(mount);
             case "image" -> image(mount);
-            case "tmpfs" -> {
-                if (!mount.source().isEmpty()) {
-                    throw wrong(mount, "field Source must not be specified");
-                }
-                var options = mount.tmpfsOptions().orElse(new ContainerSpec.Mount.TmpfsOptions(0, 0, List.of()));
-                yield new MountPlan.Memory(
-                        mount.target(),
-                        options.sizeBytes(),
-                        options.mode(),
-                        options.options().stream()
-                                .map(pair -> String.join("=", pair))
-                                .toList());
-            }
-            default -> throw wrong(mount, "mount type unknown");
+            case "tmpfs" -> memory(mount);
+            default -> throw new IllegalStateException("unchecked type of mount: " + mount.type());
         };
     }
 
-    private MountPlan bind(ContainerSpec.Mount mount, ContainerSpec.Mount.BindOptions options) throws IOException {
-        if (!mount.source().startsWith("/")) {
-            throw wrong(
-                    mount,
-                    mount.source().isEmpty()
-                            ? "field Source must not be empty"
-                            : "invalid mount path: '%s' mount path must be absolute".formatted(mount.source()));
+    private static MountPlan memory(ContainerSpec.Mount mount) {
+        var options = mount.tmpfsOptions().orElse(new ContainerSpec.Mount.TmpfsOptions(0, 0, List.of()));
+        List<String> words = new ArrayList<>();
+        options.options().forEach(pair -> words.add(String.join("=", pair)));
+        if (mount.readOnly()) {
+            words.add("ro");
         }
+        return new MountPlan.Memory(mount.target(), options.sizeBytes(), options.mode(), words);
+    }
+
+    private MountPlan bind(ContainerSpec.Mount mount, ContainerSpec.Mount.BindOptions options) throws IOException {
         Path source = volumes.found(mount.source());
+        Path root = volumes.dataRoot();
+        boolean overlaps = source.normalize().startsWith(root) || root.startsWith(source.normalize());
+        if (overlaps && !List.of("", "rslave", "rshared").contains(options.propagation())) {
+            throw ContainersException.invalid(
+                    "invalid mount config: must use either propagation mode \"rslave\" or \"rshared\" when mount source is within the daemon root, daemon root: \"%s\", bind mount source: \"%s\", propagation: \"%s\""
+                            .formatted(root, mount.source(), options.propagation()));
+        }
         if (options.createMountpoint()) {
             Files.createDirectories(existing(source));
         }
@@ -314,7 +228,8 @@ final class ContainerMounts {
                 mount.target(),
                 mount.readOnly(),
                 options.propagation(),
-                Optional.of(below(options)));
+                Optional.of(below(options)),
+                Optional.of(overlaps));
     }
 
     private MountPlan volume(ContainerSpec.Mount mount) throws IOException {

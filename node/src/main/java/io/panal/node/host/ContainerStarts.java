@@ -7,6 +7,7 @@ import io.panal.containers.lifecycle.Supervisor;
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.NamesPlan;
+import io.panal.core.host.HostConfig;
 import io.panal.network.dataplane.PortTakenException;
 import io.panal.network.local.InvalidNetworkException;
 import java.io.IOException;
@@ -26,6 +27,7 @@ public final class ContainerStarts implements Supervisor {
     private final ContainerWatch watch;
     private final ContainerVolumes volumes;
     private final DefaultLinks links;
+    private final HostPortChoice ports = new HostPortChoice();
 
     public ContainerStarts(ContainerServices host) {
         this.containers = host.containers();
@@ -138,16 +140,59 @@ public final class ContainerStarts implements Supervisor {
     private void connectEndpoints(Container container) throws IOException {
         List<EndpointSettings> endpoints;
         try {
-            endpoints = attach(container);
+            endpoints = attach(withPorts(container));
         } catch (InvalidNetworkException refused) {
             throw refused.within(UNCONNECTED);
         } catch (ContainersException refused) {
             throw refused.within(UNCONNECTED);
+        } finally {
+            ports.forget(container.id());
         }
         for (EndpointSettings endpoint : endpoints) {
             networks.joined(endpoint.network())
                     .ifPresent(network -> watch.publishNetwork(network, "connect", container.id()));
         }
+    }
+
+    /// Chooses and stores the host's ports that the request leaves open.
+    private Container withPorts(Container container) throws IOException {
+        ContainerDetails details = ContainerDetails.of(container);
+        HostConfig asked = details.hostConfig();
+        boolean holdsThem = details.origin().chosenPorts().isPresent()
+                && !networks.endpoints(container).isEmpty();
+        if (holdsThem || !details.isOnBridges() || (asked.portBindings().isEmpty() && !asked.publishAllPorts())) {
+            return container;
+        }
+        String image = containers
+                .images()
+                .nameOf(container.image())
+                .orElse(container.plan().image());
+        List<String> exposed = containers
+                .images()
+                .findWhole(image)
+                .map(stored -> stored.configuration().ports())
+                .orElse(List.of());
+        var chosen = ports.choose(container, exposed);
+        if (chosen.equals(details.ports())) {
+            return container;
+        }
+        containers.describe(container.id(), details.publishing(chosen).origin());
+        return containers.find(container.id()).orElse(container);
+    }
+
+    /// Removes a link on the default network.
+    ///
+    /// @param name `container/alias`
+    public void unlink(String name) throws IOException {
+        var lookup = new ContainerLookup(containers);
+        String id = lookup.require(LinkNames.owner(name)).id();
+        boolean _ = containers.betweenSteps(id, () -> {
+            ContainerDetails details = ContainerDetails.of(lookup.require(id));
+            containers.describe(
+                    id, details.linking(LinkNames.without(details, name)).origin());
+            return true;
+        });
+        refresh(id);
     }
 
     /// Publishes a running container's new name on its networks.

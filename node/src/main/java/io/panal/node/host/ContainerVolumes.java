@@ -70,6 +70,10 @@ public final class ContainerVolumes {
         return volumes.found(source);
     }
 
+    Path dataRoot() {
+        return volumes.dataRoot();
+    }
+
     /// Whether a volume is anonymous.
     public static boolean isUnnamed(String volume) {
         return UNNAMED.matcher(volume).matches();

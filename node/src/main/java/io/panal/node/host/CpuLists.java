@@ -23,8 +23,13 @@ final class CpuLists {
             return list;
         }
         if (!LIST.matcher(list).matches()) {
-            throw ContainersException.invalid(
-                    "Invalid value %s for %s: invalid format: %s".formatted(list, kind, list));
+            throw unreadable(list, kind);
+        }
+        for (String range : list.split(",", -1)) {
+            String[] ends = range.split("-", 2);
+            if (Integer.parseInt(ends[0]) > Integer.parseInt(ends[ends.length - 1])) {
+                throw unreadable(list, kind);
+            }
         }
         boolean ofCores = kind.endsWith("cpus");
         String here = online(ofCores ? "cpu" : "node");
@@ -35,6 +40,10 @@ final class CpuLists {
                     .formatted(ofCores ? "CPUs" : "memory nodes", list, here));
         }
         return list;
+    }
+
+    private static ContainersException unreadable(String list, String kind) {
+        return ContainersException.invalid("Invalid value %s for %s: invalid format: %s".formatted(list, kind, list));
     }
 
     /// A kernel without support for memory nodes has one.
@@ -53,9 +62,7 @@ final class CpuLists {
             String[] ends = range.split("-", 2);
             int first = Integer.parseInt(ends[0]);
             int last = Integer.parseInt(ends[ends.length - 1]);
-            if (first <= last) {
-                numbers.set(first, last + 1);
-            }
+            numbers.set(first, last + 1);
         }
         return numbers;
     }

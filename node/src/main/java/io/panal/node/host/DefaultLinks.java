@@ -2,8 +2,10 @@ package io.panal.node.host;
 
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainersException;
+import io.panal.core.host.HostConfig;
 import io.panal.network.dataplane.Sandbox;
 import io.panal.network.local.LocalNetwork;
+import io.panal.node.host.LinkNames.Link;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +15,6 @@ import java.util.Optional;
 ///
 /// On users' networks a link is an additional name, see [EndpointSettings#links].
 final class DefaultLinks {
-    private static final int SHORT_ID = 12;
 
     private final ContainerLookup lookup;
     private final ContainerNetworks networks;
@@ -23,43 +24,31 @@ final class DefaultLinks {
         this.networks = networks;
     }
 
-    /// @param target name or id of the other container
-    private record Link(String target, String alias) {
-        /// Reads `TARGET:ALIAS`, where the alias may be a path of names, or `TARGET`.
-        static Link parse(String text) {
-            String[] parts = text.split(":", 2);
-            return new Link(parts[0], parts[parts.length - 1].replaceFirst("^.*/", ""));
-        }
-
-        boolean means(Container container) {
-            return target.replaceFirst("^/", "").equals(container.plan().name())
-                    || (target.length() >= SHORT_ID && container.id().startsWith(target));
-        }
-    }
-
-    private static List<Link> of(ContainerDetails details) {
-        boolean isOnDefault =
-                details.networkMode().equals("default") || details.networkMode().equals(LocalNetwork.DEFAULT);
-        return isOnDefault
-                ? details.hostConfig().names().links().stream().map(Link::parse).toList()
-                : List.of();
-    }
-
-    /// @throws ContainersException if a linked container does not exist
-    void check(ContainerDetails details) throws ContainersException {
-        for (Link link : of(details)) {
+    /// Replaces the names in a request's links by ids, so that a link survives a rename.
+    ///
+    /// @throws ContainersException if a linked container does not exist, or has no address of its own
+    List<String> byIds(HostConfig host) throws ContainersException {
+        List<String> links = new ArrayList<>();
+        for (Link link : Link.of(host)) {
+            Container other;
             try {
-                Container _ = lookup.beside(link.target());
+                other = lookup.beside(link.target());
             } catch (ContainersException missing) {
                 throw missing.within("could not get container for " + link.target());
             }
+            if (ContainerDetails.of(other).networkMode().equals("host")) {
+                throw ContainersException.invalid(
+                        "conflicting options: host type networking can't be used with links. This would result in undefined behavior");
+            }
+            links.add(new Link(other.id(), link.alias()).text());
         }
+        return links.isEmpty() ? host.names().links() : links;
     }
 
     /// @throws ContainersException unless all linked containers run on the default network
     void require(Container container) throws ContainersException {
-        for (Link link : of(ContainerDetails.of(container))) {
-            Container other = lookup.beside(link.target());
+        for (LinkNames.Linked link : new LinkNames(lookup).of(container)) {
+            Container other = link.other();
             String name = other.plan().name();
             if (!other.state().isRunning()) {
                 throw ContainersException.invalid("Cannot link to a non running container: /%s AS /%s/%s"
@@ -73,10 +62,10 @@ final class DefaultLinks {
     }
 
     /// Returns lines `address name...` in dockerd's format; none for a container that has ended meanwhile.
-    List<String> lines(Container container) throws ContainersException {
+    List<String> lines(Container container) {
         List<String> lines = new ArrayList<>();
-        for (Link link : of(ContainerDetails.of(container))) {
-            Container other = lookup.beside(link.target());
+        for (LinkNames.Linked link : new LinkNames(lookup).of(container)) {
+            Container other = link.other();
             String name = other.plan().name();
             String own = link.alias().equals(name) ? "" : " " + name;
             address(other)
@@ -106,7 +95,8 @@ final class DefaultLinks {
     List<Container> leadingTo(Container container) {
         return lookup.all().stream()
                 .filter(each -> each.state().isRunning())
-                .filter(each -> of(ContainerDetails.of(each)).stream().anyMatch(link -> link.means(container)))
+                .filter(each -> Link.of(ContainerDetails.of(each).hostConfig()).stream()
+                        .anyMatch(link -> link.target().equals(container.id())))
                 .toList();
     }
 }

@@ -9,67 +9,115 @@ import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
-/// Reads the published ports of a request, and chooses host ports where the user left them open: `-p 80`, `-P`.
+/// Reads the published ports of a request, and chooses host ports at each start where the user left them open:
+/// `-p 80`, `-p 8000-8010:80`, `-P`.
 final class HostPortChoice {
     private static final PortBinding ANY = new PortBinding("", "");
+    private static final String NUMBER = "[0-9]{1,5}";
+    private static final int LAST_PORT = 65535;
 
-    private HostPortChoice() {}
+    /// The ports of the containers that are starting, by their ids. The kernel still shows them as free.
+    private final Map<String, Set<Integer>> starting = new HashMap<>();
 
-    /// Returns the requested bindings, each with a host port.
+    /// Returns the requested bindings, each with a host port. No other container gets these ports before
+    /// [#forget].
     ///
     /// @param ofImage exposed ports, `port/protocol`
-    /// @param others containers whose ports are reserved even before they run: compose creates all before it
-    ///   starts one
-    static Map<String, List<PortBinding>> chosen(
-            ContainerDetails details, List<String> ofImage, Supplier<List<Container>> others) throws IOException {
-        Set<Integer> taken = new HashSet<>();
-        // Only a range needs them, and reading thousands of containers would slow each creation down.
-        boolean hasRange = details.hostConfig().portBindings().values().stream()
-                .flatMap(List::stream)
-                .anyMatch(binding -> binding.hostPort().contains("-"));
-        List<Container> rivals = hasRange ? others.get() : List.of();
-        rivals.forEach(other -> ContainerDetails.of(other).hostConfig().portBindings().values().stream()
-                .flatMap(List::stream)
-                .map(PortBinding::hostPort)
-                .filter(port -> port.matches("[0-9]{1,5}"))
-                .forEach(port -> taken.add(Integer.valueOf(port))));
+    synchronized Map<String, List<PortBinding>> choose(Container container, List<String> ofImage) throws IOException {
+        ContainerDetails details = ContainerDetails.of(container);
         Map<String, List<PortBinding>> asked =
                 new LinkedHashMap<>(details.hostConfig().portBindings());
         if (details.hostConfig().publishAllPorts()) {
             details.config().exposedPorts().keySet().forEach(port -> asked.putIfAbsent(port, List.of()));
             ofImage.forEach(port -> asked.putIfAbsent(port, List.of()));
+            check(asked);
         }
+        Set<Integer> own = new HashSet<>();
+        starting.put(container.id(), own);
+        asked.values().forEach(bindings -> own.addAll(numbers(bindings)));
         Map<String, List<PortBinding>> chosen = new LinkedHashMap<>();
         for (var entry : asked.entrySet()) {
+            List<Integer> former = numbers(details.ports().getOrDefault(entry.getKey(), List.of()));
             List<PortBinding> bindings = new ArrayList<>();
             for (PortBinding binding : entry.getValue().isEmpty() ? List.of(ANY) : entry.getValue()) {
-                bindings.add(new PortBinding(binding.hostIp(), port(binding.hostPort(), entry.getKey(), taken)));
+                int port = port(binding.hostPort(), protocol(entry.getKey()), former);
+                own.add(port);
+                bindings.add(new PortBinding(binding.hostIp(), String.valueOf(port)));
             }
             chosen.put(entry.getKey(), bindings);
         }
         return chosen;
     }
 
+    /// The container now holds its ports, or has failed to.
+    synchronized void forget(String id) {
+        starting.remove(id);
+    }
+
+    private static List<Integer> numbers(List<PortBinding> bindings) {
+        return bindings.stream()
+                .map(PortBinding::hostPort)
+                .filter(HostPortChoice::isFixed)
+                .map(Integer::valueOf)
+                .toList();
+    }
+
+    private static boolean isFixed(String published) {
+        return published.matches(NUMBER) && Integer.parseInt(published) > 0;
+    }
+
+    private static String protocol(String port) {
+        return port.contains("/") ? port.substring(port.indexOf('/') + 1) : "tcp";
+    }
+
+    private boolean isPromised(int port) {
+        return starting.values().stream().anyMatch(ports -> ports.contains(port));
+    }
+
     /// @param published empty, 0, a number or a range
-    /// @param port `number/protocol`
-    private static String port(String published, String port, Set<Integer> taken) throws IOException {
-        if (published.isEmpty() || published.equals("0")) {
-            return String.valueOf(freePort(port));
+    /// @param former the ports of the last start, which clients may have noted
+    private int port(String published, String protocol, List<Integer> former) throws IOException {
+        if (isFixed(published)) {
+            return Integer.parseInt(published);
         }
-        if (!published.matches("[0-9]{1,5}-[0-9]{1,5}")) {
-            return published;
+        IntPredicate isFree = port -> !isPromised(port) && FreePort.isFree(port, protocol);
+        if (!published.contains("-")) {
+            Optional<Integer> again = former.stream().filter(isFree::test).findFirst();
+            return again.isPresent() ? again.get() : anyPort(protocol);
         }
-        int chosen = among(published, port, taken);
-        taken.add(chosen);
-        return String.valueOf(chosen);
+        String[] ends = published.split("-", 2);
+        int first = Integer.parseInt(ends[0]);
+        int last = Integer.parseInt(ends[1]);
+        IntStream again = former.stream().mapToInt(port -> port).filter(port -> first <= port && port <= last);
+        return IntStream.concat(again, IntStream.rangeClosed(first, last))
+                .filter(isFree)
+                .findFirst()
+                .orElseThrow(() -> ContainersException.failed(
+                        "failed to bind host port range %s: all ports are allocated".formatted(published)));
+    }
+
+    private int anyPort(String protocol) throws IOException {
+        try {
+            for (int attempt = 0; attempt < LAST_PORT; attempt++) {
+                int port = FreePort.of(protocol);
+                if (!isPromised(port)) {
+                    return port;
+                }
+            }
+        } catch (IOException none) {
+            throw ContainersException.failed("no port of the host is free: " + none.getMessage());
+        }
+        throw ContainersException.failed("no port of the host is free: other containers are taking the last ones");
     }
 
     /// The binding's IPv4 address of this host; empty for all.
@@ -89,59 +137,42 @@ final class HostPortChoice {
                 "cannot publish on %s alone: name an IPv4 address, or none for all addresses".formatted(text));
     }
 
-    /// Returns the first free port of a range such as `8000-8010`.
-    ///
-    /// @param port `number/protocol`
-    private static int among(String range, String port, Set<Integer> taken) throws ContainersException {
-        String[] ends = range.split("-", 2);
-        String protocol = port.substring(port.indexOf('/') + 1);
-        List<Integer> free = IntStream.rangeClosed(Integer.parseInt(ends[0]), Integer.parseInt(ends[1]))
-                .filter(each -> FreePort.isFree(each, protocol))
-                .boxed()
-                .toList();
-        return free.stream()
-                .filter(each -> !taken.contains(each))
-                .findFirst()
-                // This port is reserved only by a container that does not run, and perhaps never will again.
-                .or(() -> free.stream().findFirst())
-                .orElseThrow(() -> ContainersException.failed("no port of %s is free on this host".formatted(range)));
-    }
-
-    /// @param port `number/protocol`
-    private static int freePort(String port) throws IOException {
-        try {
-            return FreePort.of(port.substring(port.indexOf('/') + 1));
-        } catch (IOException none) {
-            throw ContainersException.failed("no port of the host is free: " + none.getMessage());
-        }
-    }
-
-    /// Parses the ports only to find mistakes.
-    static void refuseUnreadablePorts(ContainerDetails details) throws ContainersException {
-        for (TaskNetwork.HostPort port : ports(details)) {
-            if (port.publishedPort() > 65535 || port.targetPort() > 65535 || port.targetPort() < 1) {
-                throw ContainersException.invalid(
-                        "invalid port specification: %d:%d".formatted(port.publishedPort(), port.targetPort()));
+    /// Finds the mistakes in a request's bindings.
+    static void check(Map<String, List<PortBinding>> bindings) throws ContainersException {
+        for (var entry : bindings.entrySet()) {
+            String target = entry.getKey().split("/", 2)[0];
+            refuse(!isFixed(target) || Integer.parseInt(target) > LAST_PORT, target);
+            for (PortBinding binding : entry.getValue()) {
+                refuse(!binding.hostPort().isEmpty() && !isRange(binding.hostPort()), binding.hostPort());
+                String _ = address(binding);
             }
         }
     }
 
-    /// The ports whose binding names a host port.
+    /// One number is a range too.
+    private static boolean isRange(String text) {
+        if (!text.matches(NUMBER + "(-" + NUMBER + ")?")) {
+            return false;
+        }
+        String[] ends = text.split("-", 2);
+        int last = Integer.parseInt(ends[ends.length - 1]);
+        return Integer.parseInt(ends[0]) <= last && last <= LAST_PORT;
+    }
+
+    private static void refuse(boolean wrong, String port) throws ContainersException {
+        if (wrong) {
+            throw ContainersException.invalid("invalid port specification: \"%s\"".formatted(port));
+        }
+    }
+
+    /// The ports of a container for which [#choose] has run.
     static List<TaskNetwork.HostPort> ports(ContainerDetails details) throws ContainersException {
         List<TaskNetwork.HostPort> ports = new ArrayList<>();
-        for (var entry : details.hostConfig().portBindings().entrySet()) {
-            String[] parts = entry.getKey().split("/", 2);
+        for (var entry : details.ports().entrySet()) {
+            int target = Integer.parseInt(entry.getKey().split("/", 2)[0]);
             for (PortBinding binding : entry.getValue()) {
-                String published = binding.hostPort();
-                if (!published.matches("[0-9]{1,5}") || !parts[0].matches("[0-9]{1,5}")) {
-                    throw ContainersException.invalid(
-                            "publish a port of the host with -p HOST:CONTAINER; %s has none".formatted(entry.getKey()));
-                }
                 ports.add(new TaskNetwork.HostPort(
-                        parts.length > 1 ? parts[1] : "tcp",
-                        Integer.parseInt(published),
-                        Integer.parseInt(parts[0]),
-                        address(binding)));
+                        protocol(entry.getKey()), Integer.parseInt(binding.hostPort()), target, address(binding)));
             }
         }
         return ports;

@@ -44,13 +44,13 @@ final class IsolationOptions {
                     HostDevices.nodes(host.rights().devices()),
                     HostDevices.rules(host.rights().deviceCgroupRules()),
                     score,
-                    further(host));
+                    further(host, options));
         } catch (ContainersException wrong) {
             throw ContainersException.invalid(wrong.text());
         }
     }
 
-    private static Optional<IsolationPlan.Further> further(HostConfig host) {
+    private static Optional<IsolationPlan.Further> further(HostConfig host, SecurityOptions options) {
         HostConfig.DiskRates rates = host.diskRates();
         List<IsolationPlan.DiskRate> limits = new ArrayList<>();
         rates.blkioWeightDevice()
@@ -63,9 +63,8 @@ final class IsolationOptions {
         Optional<List<CdiRequest>> devices = HostDevices.ofVendors(host.rights().deviceRequests());
         Optional<String> runtime = Optional.of(host.namespaces().runtime())
                 .filter(name -> !List.of("", Runtimes.RUNC).contains(name));
-        return limits.isEmpty() && host.annotations().isEmpty() && devices.isEmpty() && runtime.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new IsolationPlan.Further(host.annotations(), limits, devices, runtime));
+        var further = new IsolationPlan.Further(host.annotations(), limits, devices, runtime, options.writableGroups());
+        return Optional.of(further).filter(own -> !own.equals(IsolationPlan.Further.NONE));
     }
 
     private static void limit(List<IsolationPlan.DiskRate> limits, String limit, List<HostConfig.DiskRate> wanted) {

@@ -8,28 +8,26 @@ public final class RestartPolicies {
     private RestartPolicies() {}
 
     /// @throws ContainersException with dockerd's message
-    public static void check(RestartPolicy policy, boolean isAutoRemoved) throws ContainersException {
-        String name = policy.name();
+    public static void check(RestartPolicy policy) throws ContainersException {
         int most = policy.maximumRetryCount();
-        switch (name) {
-            case "", "no", "always", "unless-stopped" -> {
-                if (most != 0) {
-                    throw ContainersException.invalid(
-                            "maximum retry count cannot be used with restart policy '%s'".formatted(name));
-                }
-            }
-            case "on-failure" -> {
-                if (most < 0) {
-                    throw ContainersException.invalid("maximum retry count cannot be negative");
-                }
-            }
+        String mistake = switch (policy.name()) {
+            case "" -> "";
+            case "no", "always", "unless-stopped" ->
+                most == 0
+                        ? ""
+                        : "maximum retry count can only be used with 'on-failure'"
+                                + (most < 0 ? " and cannot be negative" : "");
+            case "on-failure" -> most < 0 ? "maximum retry count cannot be negative" : "";
             default ->
-                throw ContainersException.invalid(
-                        "invalid restart policy: unknown policy '%s'; use one of 'no', 'always', 'on-failure', or 'unless-stopped'"
-                                .formatted(name));
+                "unknown policy '%s'; use one of 'no', 'always', 'on-failure', or 'unless-stopped'"
+                        .formatted(policy.name());
+        };
+        if (!mistake.isEmpty()) {
+            throw ContainersException.invalid("invalid restart policy: " + mistake);
         }
-        if (isAutoRemoved && !name.isEmpty() && !name.equals("no")) {
-            throw ContainersException.invalid("can't create 'AutoRemove' container with restart policy");
-        }
+    }
+
+    public static boolean restarts(RestartPolicy policy) {
+        return !policy.name().isEmpty() && !policy.name().equals("no");
     }
 }

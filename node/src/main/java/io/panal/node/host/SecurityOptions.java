@@ -14,13 +14,19 @@ import java.util.Optional;
 /// @param filtered        whether system calls are filtered
 /// @param seccomp         profile of the filter, if it is not the default one
 /// @param appArmor        name of a profile, if it is not the default one
-record SecurityOptions(boolean noNewPrivileges, boolean filtered, Optional<String> seccomp, Optional<String> appArmor) {
+/// @param writableGroups  whether it may change its control groups; by default only a privileged container may
+record SecurityOptions(
+        boolean noNewPrivileges,
+        boolean filtered,
+        Optional<String> seccomp,
+        Optional<String> appArmor,
+        Optional<Boolean> writableGroups) {
     /// Docker's name for its default profile; compose files that use it get ours.
     private static final String DOCKERS_PROFILE = "docker-default";
 
     /// @throws ContainersException with dockerd's message if it has one
     static SecurityOptions of(List<String> options) throws ContainersException {
-        var read = new SecurityOptions(false, true, Optional.empty(), Optional.empty());
+        var read = new SecurityOptions(false, true, Optional.empty(), Optional.empty(), Optional.empty());
         for (String option : options) {
             read = read.and(option);
         }
@@ -28,29 +34,36 @@ record SecurityOptions(boolean noNewPrivileges, boolean filtered, Optional<Strin
     }
 
     private SecurityOptions and(String option) throws ContainersException {
-        if (option.equals("no-new-privileges")) {
-            return new SecurityOptions(true, filtered, seccomp, appArmor);
+        if (option.equals("no-new-privileges") || option.equals("writable-cgroups")) {
+            return and(option + "=true");
+        }
+        if (option.equals("disable")) {
+            return and("label=disable");
         }
         // Like Docker, looks for the equals sign first: a profile contains many colons.
         String[] parts = option.split(option.contains("=") ? "=" : ":", 2);
         if (parts.length == 1) {
-            throw ContainersException.invalid("invalid --security-opt 1: \"%s\"".formatted(option));
+            throw ContainersException.failed("invalid --security-opt 1: \"%s\"".formatted(option));
         }
         String value = parts[1];
         return switch (parts[0]) {
-            case "no-new-privileges" -> new SecurityOptions(isYes(option, value), filtered, seccomp, appArmor);
+            case "no-new-privileges" ->
+                new SecurityOptions(isYes(option, value), filtered, seccomp, appArmor, writableGroups);
             case "seccomp" ->
                 switch (value) {
-                    case "unconfined" -> new SecurityOptions(noNewPrivileges, false, Optional.empty(), appArmor);
-                    case "builtin", "" -> new SecurityOptions(noNewPrivileges, true, Optional.empty(), appArmor);
-                    default -> new SecurityOptions(noNewPrivileges, true, Optional.of(value), appArmor);
+                    case "unconfined" ->
+                        new SecurityOptions(noNewPrivileges, false, Optional.empty(), appArmor, writableGroups);
+                    case "builtin", "" ->
+                        new SecurityOptions(noNewPrivileges, true, Optional.empty(), appArmor, writableGroups);
+                    default -> new SecurityOptions(noNewPrivileges, true, Optional.of(value), appArmor, writableGroups);
                 };
             case "apparmor" ->
                 new SecurityOptions(
                         noNewPrivileges,
                         filtered,
                         seccomp,
-                        Optional.of(value).filter(name -> !name.isEmpty() && !name.equals(DOCKERS_PROFILE)));
+                        Optional.of(value).filter(name -> !name.isEmpty() && !name.equals(DOCKERS_PROFILE)),
+                        writableGroups);
             case "label" -> {
                 if (!value.equals("disable") && hasLabels()) {
                     throw ContainersException.invalid(
@@ -59,13 +72,8 @@ record SecurityOptions(boolean noNewPrivileges, boolean filtered, Optional<Strin
                 }
                 yield this;
             }
-            case "writable-cgroups" -> {
-                if (isYes(option, value)) {
-                    throw ContainersException.invalid(
-                            "--security-opt %s is not supported: run the container without it".formatted(option));
-                }
-                yield this;
-            }
+            case "writable-cgroups" ->
+                new SecurityOptions(noNewPrivileges, filtered, seccomp, appArmor, Optional.of(isYes(option, value)));
             default -> throw unknown(option);
         };
     }
@@ -81,7 +89,7 @@ record SecurityOptions(boolean noNewPrivileges, boolean filtered, Optional<Strin
     }
 
     private static ContainersException unknown(String option) {
-        return ContainersException.invalid("invalid --security-opt 2: \"%s\"".formatted(option));
+        return ContainersException.failed("invalid --security-opt 2: \"%s\"".formatted(option));
     }
 
     private static boolean isYes(String option, String value) throws ContainersException {

@@ -42,7 +42,7 @@ public final class UnsupportedCombinations {
             var _ = EndpointOptions.of(endpoint.driverOpts());
         }
         for (String alone : List.of("host", "none")) {
-            if (endpoints.containsKey(alone) && hasAddress(endpoints.get(alone))) {
+            if (endpoints.containsKey(alone) && hasLinkLocal(endpoints.get(alone))) {
                 throw ContainersException.invalid(
                         "user specified IP address is supported on user defined networks only");
             }
@@ -75,10 +75,9 @@ public final class UnsupportedCombinations {
         }
     }
 
-    private static boolean hasAddress(EndpointConfig endpoint) {
+    private static boolean hasLinkLocal(EndpointConfig endpoint) {
         return endpoint.ipamConfig()
-                .filter(wish -> !(wish.ipv4Address() + wish.ipv6Address()).isEmpty()
-                        || !wish.linkLocalIps().isEmpty())
+                .filter(wish -> !wish.linkLocalIps().isEmpty())
                 .isPresent();
     }
 
@@ -93,7 +92,7 @@ public final class UnsupportedCombinations {
     public static void refuseMac(String mac) throws ContainersException {
         if (!mac.isEmpty() && !MAC.matcher(mac).matches()) {
             throw ContainersException.invalid(
-                    "invalid MAC address: %s: it must be six bytes, such as 02:42:0a:00:00:02".formatted(mac));
+                    "invalid MAC address %s: it must be six bytes, such as 02:42:0a:00:00:02".formatted(mac));
         }
     }
 
@@ -122,6 +121,9 @@ public final class UnsupportedCombinations {
         }
         if (isUnified && host.oomKillDisable().orElse(false)) {
             warnings.add("control groups of version 2 have no --oom-kill-disable: it is ignored.");
+        } else if (host.oomKillDisable().orElse(false) && host.resources().memory() == 0) {
+            warnings.add(
+                    "OOM killer is disabled for the container, but no memory limit is set, this can result in the system running out of resources.");
         }
         if (host.namespaces().networkMode().equals("host")
                 && !host.portBindings().isEmpty()) {

@@ -41,6 +41,20 @@ class CopyTest extends OnOneEngine {
     }
 
     @Test
+    void aFileWithTwoNamesIsCopiedOnceAndTheRootKeepsItsName() throws Exception {
+        docker("run", "--name", "twins", "busybox", "sh", "-c", "mkdir /two; echo a >/two/a; ln /two/a /two/b");
+
+        assertThat(docker("cp", "-q", "twins:/", directory.resolve("all").toString()))
+                .isEmpty();
+
+        assertThat(Files.isSameFile(directory.resolve("all/two/a"), directory.resolve("all/two/b")))
+                .isTrue();
+        assertThat(SdkCallsTest.ask("GET", "/containers/twins/archive?path=/", ""))
+                .contains("\0/two/\0");
+        docker("rm", "twins");
+    }
+
+    @Test
     void filesCopiedBeforeTheStartDoNotHideMounts() throws Exception {
         Path file = Files.writeString(directory.resolve("app.conf"), "of the host\n");
         docker(

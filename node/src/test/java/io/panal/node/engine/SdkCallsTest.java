@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -183,6 +184,26 @@ class SdkCallsTest extends OnOneEngine {
                 .doesNotContain("committed");
         assertThat(host.docker.run("images", "--filter", "since=nosuch").err()).contains("No such image: nosuch");
         host.docker.run("rmi", "committed");
+    }
+
+    /// compose sends the empty list for `entrypoint: []`.
+    @Test
+    void anEmptyEntrypointRemovesTheImagesAndKeepsItsCommand() throws Exception {
+        run("true");
+        host.docker.run("commit", "-c", "ENTRYPOINT [\"echo\"]", "-c", "CMD [\"echo\", \"hi\"]", NAME, "entered");
+        for (var each :
+                Map.of("[]", "hi\n", "null", "echo hi\n", "\"echo\"", "\n").entrySet()) {
+            ask("DELETE", "/containers/%s?force=1".formatted(NAME), "");
+            ask(
+                    "POST",
+                    "/containers/create?name=" + NAME,
+                    "{\"Image\":\"entered\",\"Entrypoint\":%s}".formatted(each.getKey()));
+
+            assertThat(host.docker.run("start", "-a", NAME).out())
+                    .as(each.getKey())
+                    .isEqualTo(each.getValue());
+        }
+        host.docker.run("rmi", "-f", "entered");
     }
 
     /// Clients before API 1.44 set the MAC address of the container, not of its network.

@@ -36,6 +36,7 @@ class VersionsTest extends OnOneEngine {
             /images/busybox/json        | /Config/Env                         |    |
             /info                       | /RegistryConfig/AllowNondistributableArtifactsCIDRs | | 46
             /info                       | /RuncCommit/Expected                |    | 48
+            /info                       | /Containerd/Address                 | 46 |
             /info                       | /FirewallBackend/Driver             | 49 |
             /info                       | /BridgeNfIptables                   |    | 49
             /containers/versioned/json  | /ImageManifestDescriptor/platform/os | 48 |

@@ -38,11 +38,11 @@ class SecurityOptionsTest {
         assertThat(SecurityOptions.of(List.of("seccomp=" + profile)).seccomp()).contains(profile);
         assertThat(SecurityOptions.of(List.of("seccomp=unconfined")).filtered()).isFalse();
         assertThat(SecurityOptions.of(List.of("seccomp=builtin")))
-                .isEqualTo(new SecurityOptions(false, true, Optional.empty(), Optional.empty()));
+                .isEqualTo(new SecurityOptions(false, true, Optional.empty(), Optional.empty(), Optional.empty()));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"foo", "foo=bar", "systempaths=foo", "no-new-privileges=maybe", "writable-cgroups=true"})
+    @ValueSource(strings = {"foo", "foo=bar", "systempaths=foo", "no-new-privileges=maybe", "writable-cgroups=maybe"})
     void anUnsupportedOptionIsRefusedWithItsText(String option) {
         assertThatThrownBy(() -> SecurityOptions.of(List.of(option))).hasMessageContaining(option);
     }

@@ -28,7 +28,7 @@ class UnsupportedCombinationsTest {
 
         assertThatCode(() -> UnsupportedCombinations.refuse(body(again))).doesNotThrowAnyException();
         assertThatThrownBy(() -> UnsupportedCombinations.refuse(body("{'MacAddress':'01:00:00:00:00:07'}")))
-                .hasMessageContaining("invalid MAC address: 01:00:00:00:00:07");
+                .hasMessageContaining("invalid MAC address 01:00:00:00:00:07");
     }
 
     @Test

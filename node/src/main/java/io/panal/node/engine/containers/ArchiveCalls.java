@@ -136,12 +136,14 @@ public final class ArchiveCalls {
         publish(container, "archive-path");
         boolean content = call.query().text("path").endsWith("/.");
         Path plain = FileNames.path(path(call)).normalize();
-        String name = content || plain.getFileName() == null ? "." : nameOf(plain);
+        boolean isDot =
+                plain.getFileName() == null && !call.query().text("path").matches("/+");
+        String name = content || isDot ? "." : nameOf(plain);
         call.exchange().answerHeader(STAT, stat);
         try (OutputStream out = new BufferedOutputStream(call.exchange().stream(200, TAR), 1 << 16)) {
             TarWriter tar = new TarWriter(out);
             boolean _ = host.containers().files(container.id(), () -> {
-                FileArchive.write(tar, found(call), name);
+                FileArchive.writeLinked(tar, found(call), name);
                 return true;
             });
             tar.finish();
@@ -197,7 +199,7 @@ public final class ArchiveCalls {
                 new BufferedOutputStream(call.exchange().stream(200, "application/octet-stream"), 1 << 16)) {
             TarWriter tar = new TarWriter(out);
             boolean _ = host.containers().ownFiles(container.id(), () -> {
-                FileArchive.write(tar, Path.of("/"), "");
+                FileArchive.writeLinked(tar, Path.of("/"), "");
                 return true;
             });
             tar.finish();

@@ -52,13 +52,14 @@ public final class AttachCalls {
     }
 
     private void attach(Call call) throws IOException {
+        byte[] asked = DetachKeys.parse(call.query().text("detachKeys"));
         Container container = lookup.require(call.name("name"));
         if (container.state() instanceof ContainerState.Running running && running.paused()) {
             throw new HttpRefusal(
-                    409, "Container %s is paused. Unpause the container before attach".formatted(container.id()));
+                    409, "container %s is paused, unpause the container before attach".formatted(call.name("name")));
         }
         boolean terminal = container.plan().process().terminal();
-        byte[] keys = terminal ? DetachKeys.parse(call.query().text("detachKeys")) : new byte[0];
+        byte[] keys = terminal ? asked : new byte[0];
         String media = LogFrames.mediaType(terminal, call.version().isAtLeast(42));
         try (Attachment attachment = containers.attach(container.id());
                 var _ = deliveries.begin(container.id(), attachment)) {
@@ -117,11 +118,11 @@ public final class AttachCalls {
     }
 
     private void logs(Call call) throws IOException {
+        LogOptions options = LogOptions.of(call.query());
         Container container = lookup.require(call.name("name"));
         if (!container.plan().host().log().kept()) {
             throw new HttpRefusal(501, "configured logging driver does not support reading");
         }
-        LogOptions options = LogOptions.of(call.query());
         if (!options.query().follow()) {
             call.exchange().outlastInput();
         }
@@ -143,14 +144,14 @@ public final class AttachCalls {
 
     /// Sends the response's head at once: `docker run` starts the container only after it has received it.
     private void await(Call call) throws IOException {
-        Container container = lookup.require(call.name("name"));
-        String asked = call.query().text("condition");
+        String asked = call.version().isAtLeast(30) ? call.query().text("condition") : "";
         WaitCondition condition = switch (asked) {
             case "", "not-running" -> WaitCondition.NOT_RUNNING;
             case "next-exit" -> WaitCondition.NEXT_EXIT;
             case "removed" -> WaitCondition.REMOVED;
             default -> throw new HttpRefusal(400, "invalid condition: \"%s\"".formatted(asked));
         };
+        Container container = lookup.require(call.name("name"));
         // `docker run` attaches before it waits for the next exit, and `docker attach` waits before it attaches; a
         // plain `docker wait` need not wait for the slow readers that it finds.
         Set<Deliveries.Delivery> others = condition == WaitCondition.NOT_RUNNING ? deliveries.present() : Set.of();

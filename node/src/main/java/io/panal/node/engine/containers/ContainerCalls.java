@@ -18,6 +18,7 @@ import io.panal.node.host.ContainerNetworks;
 import io.panal.node.host.ContainerServices;
 import io.panal.node.host.ContainerStarts;
 import io.panal.node.host.ContainerWatch;
+import io.panal.node.host.LinkNames;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -31,8 +32,11 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// `/containers`: requests about existing containers.
 public final class ContainerCalls {
+    private static final int LONGEST_EMPTY_BODY = 7;
+
     private final Containers containers;
     private final ContainerLookup lookup;
+    private final LinkNames links;
     private final ContainerJson containerJson;
     private final ContainerStarts starts;
     private final ContainerWatch watch;
@@ -43,6 +47,7 @@ public final class ContainerCalls {
             ContainerServices host, ContainerJson containerJson, ContainerStarts starts, ExecCalls executions) {
         this.containers = host.containers();
         this.lookup = host.lookup();
+        this.links = new LinkNames(lookup);
         this.containerJson = containerJson;
         this.watch = host.watch();
         this.networks = host.networks();
@@ -53,7 +58,7 @@ public final class ContainerCalls {
     public void routes(Router router) {
         router.on("GET", "/containers/json", this::list)
                 .on("POST", "/containers/prune", this::prune)
-                .on("GET", "/containers/{name}/json", this::inspect)
+                .on("GET", "/containers/{name...}/json", this::inspect)
                 .on("POST", "/containers/{name}/start", this::start)
                 .on("POST", "/containers/{name}/stop", this::stop)
                 .on("POST", "/containers/{name}/restart", this::restart)
@@ -62,14 +67,19 @@ public final class ContainerCalls {
                 .on("POST", "/containers/{name}/unpause", this::unpause)
                 .on("POST", "/containers/{name}/rename", this::rename)
                 .on("POST", "/containers/{name}/resize", this::resize)
-                .on("DELETE", "/containers/{name}", this::remove);
+                .on("DELETE", "/containers/{name...}", this::remove);
     }
 
     static long limit(String text) throws HttpRefusal {
-        if (!text.isEmpty() && !text.matches("-?[0-9]{1,9}")) {
-            throw new HttpRefusal(400, "strconv.Atoi: parsing \"%s\": invalid syntax".formatted(text));
+        return text.isEmpty() ? 0 : Math.max(0, number(text));
+    }
+
+    /// dockerd does not class this mistake, so its status is 500.
+    private static long number(String text) throws HttpRefusal {
+        if (!text.matches("[-+]?[0-9]{1,18}")) {
+            throw new HttpRefusal(500, "strconv.Atoi: parsing \"%s\": invalid syntax".formatted(text));
         }
-        return text.isEmpty() ? 0 : Math.max(0, Long.parseLong(text));
+        return Math.clamp(Long.parseLong(text), Integer.MIN_VALUE, Integer.MAX_VALUE);
     }
 
     private void list(Call call) throws IOException {
@@ -77,7 +87,9 @@ public final class ContainerCalls {
         boolean all = call.query().isSet("all") || ContainerFilters.wantsEnded(filters);
         long limit = limit(call.query().text("limit"));
         List<Container> shown = new ArrayList<>();
-        for (Container container : containers.list().reversed()) {
+        List<Container> existing = containers.list();
+        Map<String, List<String>> aliases = links.givenBy(existing);
+        for (Container container : existing.reversed()) {
             boolean isLive =
                     container.state().isRunning() || container.restarts().pending();
             if ((all || limit > 0 || isLive)
@@ -89,6 +101,7 @@ public final class ContainerCalls {
         }
         JsonBodies.list(call, shown, container -> {
             ObjectNode node = containerJson.listed(container);
+            aliases.getOrDefault(container.id(), List.of()).forEach(node.withArrayProperty("Names")::add);
             if (call.query().isSet("size")) {
                 containerJson.measure(node, container);
             }
@@ -112,7 +125,7 @@ public final class ContainerCalls {
     }
 
     private void inspect(Call call) throws IOException {
-        Container container = lookup.require(call.name("name"));
+        Container container = links.require(call.name("name"));
         ObjectNode node = containerJson.inspected(container, executions.of(container.id()));
         if (call.query().isSet("size")) {
             containerJson.measure(node, container);
@@ -122,19 +135,22 @@ public final class ContainerCalls {
     }
 
     private void start(Call call) throws IOException {
+        // Some clients send `{}` or `null`.
+        if (call.exchange().bodyBytes().length > LONGEST_EMPTY_BODY) {
+            throw new HttpRefusal(
+                    400,
+                    "starting container with non-empty request body was deprecated since API v1.22 and removed in v1.24");
+        }
+        if (!call.query().text("checkpoint").isEmpty()) {
+            throw new HttpRefusal(400, "checkpoint is only supported in experimental mode, which Panal does not have");
+        }
         Container container = lookup.require(call.name("name"));
         JsonBodies.empty(call, starts.start(container) ? 204 : 304);
     }
 
     private static Duration grace(Call call, Container container) throws HttpRefusal {
         String text = call.query().text("t");
-        if (text.isEmpty()) {
-            return ContainerDetails.of(container).stopGrace();
-        }
-        if (!text.matches("-?[0-9]{1,9}")) {
-            throw new HttpRefusal(400, "strconv.Atoi: parsing \"%s\": invalid syntax".formatted(text));
-        }
-        return Duration.ofSeconds(Long.parseLong(text));
+        return text.isEmpty() ? ContainerDetails.of(container).stopGrace() : Duration.ofSeconds(number(text));
     }
 
     private static Optional<String> signal(Call call) {
@@ -164,9 +180,9 @@ public final class ContainerCalls {
     }
 
     private void kill(Call call) throws IOException {
-        Container container = lookup.require(call.name("name"));
         try {
-            containers.kill(container.id(), Signals.parse(signal(call).orElse("KILL")));
+            int signal = Signals.parse(signal(call).orElse("KILL"));
+            containers.kill(lookup.require(call.name("name")).id(), signal);
         } catch (ContainersException refused) {
             throw new ContainersException(
                     refused.reason(), "cannot kill container: %s: %s".formatted(call.name("name"), refused.text()));
@@ -214,19 +230,24 @@ public final class ContainerCalls {
     }
 
     private void resize(Call call) throws IOException {
+        int height = ExecCalls.size(call, "height");
+        int width = ExecCalls.size(call, "width");
         Container container = lookup.require(call.name("name"));
-        int width = ExecCalls.size(call, "w");
-        int height = ExecCalls.size(call, "h");
         containers.resize(container.id(), width, height);
-        var size = Map.of("width", String.valueOf(width), "height", String.valueOf(height));
+        var size = Map.of("width", Integer.toUnsignedString(width), "height", Integer.toUnsignedString(height));
         watch.publishLater(container, "resize", size, Instant.now());
         JsonBodies.empty(call, 200);
     }
 
     private void remove(Call call) throws IOException {
-        Container container = lookup.require(call.name("name"));
+        Container container = links.require(call.name("name"));
         if (call.query().isSet("link")) {
-            throw new HttpRefusal(409, "Conflict, cannot remove the default link name of the container");
+            if (!LinkNames.isLink(call.name("name"))) {
+                throw new HttpRefusal(500, "Conflict, cannot remove the default link name of the container");
+            }
+            starts.unlink(call.name("name"));
+            JsonBodies.empty(call, 204);
+            return;
         }
         boolean force = call.query().isSet("force");
         try {

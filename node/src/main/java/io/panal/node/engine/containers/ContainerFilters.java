@@ -100,7 +100,7 @@ final class ContainerFilters {
     /// Matches ports of the host: `8080`, `8080/tcp` or `8000-8090/tcp`.
     private static boolean published(Container container, Filters filters) {
         return filters.all("publish").isEmpty()
-                || ContainerDetails.of(container).hostConfig().portBindings().entrySet().stream()
+                || ContainerDetails.of(container).ports().entrySet().stream()
                         .anyMatch(entry -> entry.getValue().stream()
                                 .anyMatch(binding ->
                                         isAmong(binding.hostPort(), protocol(entry.getKey()), filters.all("publish"))));

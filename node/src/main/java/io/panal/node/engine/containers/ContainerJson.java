@@ -18,8 +18,10 @@ import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.engine.images.ManifestJson;
 import io.panal.node.engine.networks.AttachedNetworks;
 import io.panal.node.host.ContainerDetails;
+import io.panal.node.host.ContainerLookup;
 import io.panal.node.host.EndpointSettings;
 import io.panal.node.host.ImageNames;
+import io.panal.node.host.LinkNames;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -214,7 +216,7 @@ public final class ContainerJson {
                     node.put("Destination", bind.target());
                     node.put("Mode", details.modeOf(bind.target()).orElse(""));
                     node.put("RW", !bind.readOnly());
-                    node.put("Propagation", bind.propagation().isEmpty() ? "rprivate" : bind.propagation());
+                    node.put("Propagation", bind.mode());
                 }
                 case MountPlan.Volume volume -> {
                     node.put("Type", "volume");
@@ -247,7 +249,7 @@ public final class ContainerJson {
                     node.put("Source", "");
                     node.put("Destination", memory.target());
                     node.put("Mode", "");
-                    node.put("RW", true);
+                    node.put("RW", !MountPlan.isReadOnly(memory));
                     node.put("Propagation", "");
                 }
             }
@@ -286,6 +288,9 @@ public final class ContainerJson {
         node.put("AppArmorProfile", containers.appArmorOf(container.plan()));
         node.set("ExecIDs", executions.isEmpty() ? Codec.JSON.tree(Optional.empty()) : Codec.JSON.tree(executions));
         node.set("HostConfig", HostConfigs.shown(container.plan(), details));
+        new LinkNames(new ContainerLookup(containers))
+                .shown(container)
+                .ifPresent(links -> node.withObjectProperty("HostConfig").set("Links", Codec.JSON.tree(links)));
         node.putObject("Storage").putObject("RootFS").putObject("Snapshot").put("Name", "overlayfs");
         addManifest(node, container);
         node.set("Mounts", mounts(container.plan(), details));

@@ -15,7 +15,7 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// The ports of a running container: those that its image or user exposes, and the host's ports that lead to them.
 ///
-/// @param bindings by `port/protocol`, as the user asked for them; empty for a port that is only exposed
+/// @param bindings by `port/protocol`, with the numbers of the last start; empty for a port that is only exposed
 /// @param usual host address of bindings that name none
 record ContainerPorts(Map<String, List<PortBinding>> bindings, String usual) {
     private static final String ALL = "0.0.0.0";
@@ -35,8 +35,7 @@ record ContainerPorts(Map<String, List<PortBinding>> bindings, String usual) {
         if (shown) {
             ofImage.forEach(port -> bindings.put(port, List.of()));
             details.config().exposedPorts().keySet().forEach(port -> bindings.put(port, List.of()));
-            details.hostConfig()
-                    .portBindings()
+            details.ports()
                     .forEach((port, published) -> bindings.put(port, publishedOn.isPresent() ? published : List.of()));
         }
         return new ContainerPorts(

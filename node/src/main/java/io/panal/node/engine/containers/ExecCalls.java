@@ -16,6 +16,7 @@ import io.panal.http.Call;
 import io.panal.http.Duplex;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
+import io.panal.kernel.time.Deadline;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.engine.formats.LogFrames;
 import io.panal.node.host.ContainerServices;
@@ -27,6 +28,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.nio.charset.StandardCharsets;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HexFormat;
@@ -41,6 +43,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class ExecCalls {
     private static final Logger LOG = System.getLogger(ExecCalls.class.getName());
     private static final int KEPT = 1000;
+    private static final Duration START_PATIENCE = Duration.ofSeconds(10);
 
     private final Containers containers;
     private final ContainerServices host;
@@ -69,6 +72,10 @@ public final class ExecCalls {
             return new Asked(id, container, plan, detachKeys, Optional.of(execution), Optional.empty());
         }
 
+        boolean isTried() {
+            return started.isPresent() || failure.isPresent();
+        }
+
         Asked failedWith(int code) {
             return new Asked(id, container, plan, detachKeys, Optional.empty(), Optional.of(code));
         }
@@ -92,6 +99,7 @@ public final class ExecCalls {
 
     private synchronized void keep(Asked exec) {
         asked.put(exec.id(), exec);
+        notifyAll();
         if (asked.size() > KEPT) {
             // Running processes are kept, because clients will ask for their exit code.
             asked.values().stream()
@@ -113,18 +121,32 @@ public final class ExecCalls {
         return exec;
     }
 
-    private void create(Call call) throws IOException {
-        Container container = host.settled(call.name("name"));
-        CreateExecution body = JsonBodies.read(call, CreateExecution.class);
-        if (!container.state().isRunning()) {
+    /// Finds a container that can run another process.
+    private Container active(String name) throws IOException {
+        Container container = host.settled(name);
+        if (container.restarts().pending()) {
+            throw new HttpRefusal(
+                    409, "Container %s is restarting, wait until the container is running".formatted(container.id()));
+        }
+        if (!(container.state() instanceof ContainerState.Running running)) {
             throw new HttpRefusal(409, "container %s is not running".formatted(container.id()));
         }
-        if (container.state() instanceof ContainerState.Running running && running.paused()) {
-            throw new HttpRefusal(
-                    409, "Container %s is paused, unpause the container before exec".formatted(call.name("name")));
+        if (running.paused()) {
+            throw new HttpRefusal(409, "Container %s is paused, unpause the container before exec".formatted(name));
         }
+        return container;
+    }
+
+    private void create(Call call) throws IOException {
+        CreateExecution body = JsonBodies.read(call, CreateExecution.class);
         if (body.cmd().isEmpty()) {
             throw new HttpRefusal(400, "No exec command specified");
+        }
+        Container container = active(call.name("name"));
+        try {
+            byte[] _ = DetachKeys.parse(body.detachKeys());
+        } catch (HttpRefusal _) {
+            throw new HttpRefusal(500, "Invalid escape keys (%s) provided".formatted(body.detachKeys()));
         }
         if (!body.user().isEmpty()) {
             containers.requireUser(container.id(), body.user());
@@ -160,10 +182,13 @@ public final class ExecCalls {
     }
 
     private void start(Call call) throws IOException {
-        Asked exec = require(call.name("id"));
         StartExecution body = JsonBodies.read(call, StartExecution.class);
-        if (exec.started().isPresent() || exec.failure().isPresent()) {
-            throw new HttpRefusal(409, "Error: Exec command %s is already running".formatted(exec.id()));
+        Asked exec = require(call.name("id"));
+        Container _ = active(exec.container());
+        if (exec.isTried()) {
+            boolean runs = exec.started().filter(own -> own.code().isEmpty()).isPresent();
+            throw new HttpRefusal(
+                    409, "exec command %s %s".formatted(exec.id(), runs ? "is already running" : "has already run"));
         }
         if (body.detach()) {
             Execution execution = begin(exec, body);
@@ -273,21 +298,45 @@ public final class ExecCalls {
     }
 
     private void resize(Call call) throws IOException {
-        Asked exec = require(call.name("id"));
-        Execution execution = exec.started()
-                .filter(own -> own.code().isEmpty())
-                .orElseThrow(() -> new HttpRefusal(500, "cannot resize a stopped container: unknown"));
-        execution.resize(size(call, "w"), size(call, "h"));
+        int height = size(call, "height");
+        int width = size(call, "width");
+        Container _ = active(require(call.name("id")).container());
+        Execution execution =
+                tried(call.name("id")).started().orElseThrow(() -> new HttpRefusal(400, "exec process is not started"));
+        if (execution.code().isPresent()) {
+            throw new HttpRefusal(500, "cannot resize a stopped container: unknown");
+        }
+        execution.resize(width, height);
         JsonBodies.empty(call, 200);
     }
 
-    /// The width or height of a terminal.
-    static int size(Call call, String key) throws HttpRefusal {
-        String text = call.query().text(key);
-        if (!text.matches("[0-9]{1,5}")) {
-            throw new HttpRefusal(400, "strconv.Atoi: parsing \"%s\": invalid syntax".formatted(text));
+    /// Waits for a process's start: a client sets the size as soon as it has the head of the start's response.
+    private synchronized Asked tried(String id) throws IOException {
+        Deadline deadline = Deadline.after(START_PATIENCE);
+        try {
+            while (!require(id).isTried()) {
+                if (deadline.isOver()) {
+                    throw new HttpRefusal(500, "timeout waiting for exec session ready");
+                }
+                wait(Math.max(1, deadline.left().toMillis()));
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the client has left");
         }
-        return Integer.parseInt(text);
+        return require(id);
+    }
+
+    /// A measure of a terminal, as an unsigned number.
+    ///
+    /// @param measure `width` or `height`; the parameter is its first letter
+    static int size(Call call, String measure) throws HttpRefusal {
+        String text = call.query().text(measure.substring(0, 1));
+        if (text.matches("0*[0-9]{1,10}") && Long.parseLong(text) < 1L << 32) {
+            return Integer.parseUnsignedInt(text);
+        }
+        String why = text.matches("-?[0-9]+") ? "value out of range" : "invalid syntax";
+        throw new HttpRefusal(400, "invalid resize %s \"%s\": %s".formatted(measure, text, why));
     }
 
     private void inspect(Call call) throws IOException {

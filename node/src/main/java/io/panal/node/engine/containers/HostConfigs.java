@@ -115,7 +115,7 @@ final class HostConfigs {
         if (host.limits().pids() == 0) {
             node.putNull("PidsLimit");
         } else {
-            node.put("PidsLimit", host.limits().pids());
+            node.put("PidsLimit", Math.max(0, host.limits().pids()));
         }
         if (host.init()) {
             node.put("Init", true);
@@ -140,7 +140,7 @@ final class HostConfigs {
         node.put("CpusetMems", fine.memoryNodes());
         // A limit that was set as a quota is shown as one: a request with both would be refused when a client
         // recreates the container.
-        node.put("NanoCpus", node.path("CpuQuota").asLong(0) > 0 ? 0 : limits.nanoCpus());
+        node.put("NanoCpus", node.path("CpuQuota").asLong(0) > 0 ? 0 : Math.max(0, limits.nanoCpus()));
     }
 
     private static void isolation(ObjectNode node, HostPlan host) {

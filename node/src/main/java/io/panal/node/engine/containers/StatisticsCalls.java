@@ -79,7 +79,7 @@ public final class StatisticsCalls {
     private void top(Call call) throws IOException {
         Container container = host.settled(call.name("name"));
         if (!container.state().isRunning()) {
-            throw new HttpRefusal(409, "Container %s is not running".formatted(container.id()));
+            throw new HttpRefusal(409, "container %s is not running".formatted(container.id()));
         }
         List<String> command = new ArrayList<>(List.of("ps"));
         String asked = call.query().text("ps_args");
@@ -144,7 +144,10 @@ public final class StatisticsCalls {
     private void stats(Call call) throws IOException {
         Container container = lookup.require(call.name("name"));
         boolean stream = call.query().isSet("stream", true);
-        boolean oneShot = call.query().isSet("one-shot") && !stream;
+        boolean oneShot = call.version().isAtLeast(41) && call.query().isSet("one-shot");
+        if (stream && oneShot) {
+            throw new HttpRefusal(400, "cannot have stream=true and one-shot=true");
+        }
         Optional<Measurement> before = oneShot ? Optional.empty() : sample(container);
         try (OutputStream out = call.exchange().stream(200, Exchange.JSON)) {
             do {

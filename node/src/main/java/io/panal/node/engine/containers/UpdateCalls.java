@@ -43,8 +43,11 @@ public final class UpdateCalls {
     }
 
     private void update(Call call) throws IOException {
+        HostRequests.Read<UpdateContainer> read =
+                HostRequests.update(JsonBodies.text(call), call.version().minor());
+        RestartPolicy policy = read.body().restartPolicy().orElse(new RestartPolicy("", 0));
+        RestartPolicies.check(policy);
         Container container = lookup.require(call.name("name"));
-        HostRequests.Read<UpdateContainer> read = HostRequests.read(JsonBodies.text(call), UpdateContainer.class);
         Resources asked = read.body().resources();
         boolean isWeightless =
                 asked.blkioWeight() != 0 && !containers.diskWeights().whole();
@@ -53,8 +56,11 @@ public final class UpdateCalls {
         ContainerLimits before = container.plan().host().limits();
         long quota = details.hostConfig().resources().cpuQuota();
         refuseTwoShares(container, quota, wanted);
-        ContainerLimits after = changed(container, wanted);
-        RestartPolicies.check(read.body().restartPolicy().orElse(new RestartPolicy("", 0)), details.isAutoRemoved());
+        ContainerLimits after = changed(container, quota, wanted);
+        if (details.isAutoRemoved() && RestartPolicies.restarts(policy)) {
+            throw conflict(
+                    container.id(), "Restart policy cannot be updated because AutoRemove is enabled for the container");
+        }
         describe(container, read.body());
         if (!after.equals(before)) {
             containers.limit(container.id(), after);
@@ -75,7 +81,7 @@ public final class UpdateCalls {
     private static void refuseTwoShares(Container container, long quota, Resources wanted) throws IOException {
         ContainerLimits now = container.plan().host().limits();
         String id = container.id();
-        boolean isWeighed = quota == 0 && now.nanoCpus() > 0;
+        boolean isWeighed = quota <= 0 && now.nanoCpus() > 0;
         refuse(id, wanted.nanoCpus() > 0 && now.fine().periodMicros() > 0, "Nano CPUs", "CPU Period");
         refuse(id, wanted.nanoCpus() > 0 && quota > 0, "Nano CPUs", "CPU Quota");
         refuse(id, wanted.cpuPeriod() > 0 && isWeighed, "CPU Period", "NanoCPUs");
@@ -84,32 +90,49 @@ public final class UpdateCalls {
 
     private static void refuse(String id, boolean conflicts, String wanted, String present) throws IOException {
         if (conflicts) {
-            throw new HttpRefusal(
-                    400,
-                    "Cannot update container %s: Conflicting options: %s cannot be updated as %s has already been set"
-                            .formatted(id, wanted, present));
+            throw conflict(
+                    id,
+                    "Conflicting options: %s cannot be updated as %s has already been set".formatted(wanted, present));
         }
     }
 
+    private static HttpRefusal conflict(String id, String why) {
+        return new HttpRefusal(409, "Cannot update container %s: %s".formatted(id, why));
+    }
+
     /// Values that the request omits stay unchanged.
-    private static ContainerLimits changed(Container container, Resources asked) throws IOException {
+    ///
+    /// @param quota the container's present quota
+    private static ContainerLimits changed(Container container, long quota, Resources asked) throws IOException {
         ContainerLimits before = container.plan().host().limits();
         ContainerLimits wanted = ContainerCreation.share(asked, before.memoryBytes());
         ExtraLimits fine = wanted.fine().over(before.fine());
         long memory = wanted.memoryBytes() == 0 ? before.memoryBytes() : wanted.memoryBytes();
         if (fine.swapBytes() > 0 && fine.swapBytes() < memory) {
-            throw new HttpRefusal(
-                    400,
-                    "Cannot update container %s: Memory limit should be smaller than already set memoryswap limit, update the memoryswap at the same time"
-                            .formatted(container.id()));
+            throw conflict(
+                    container.id(),
+                    "Memory limit should be smaller than already set memoryswap limit, update the memoryswap at the same time");
         }
+        long pids = wanted.pids() == 0 ? ContainerLimits.LIFTED : wanted.pids();
         return new ContainerLimits(
-                wanted.nanoCpus() == 0 ? before.nanoCpus() : wanted.nanoCpus(),
+                nanoCpus(before, quota, asked, fine),
                 memory,
-                asked.pidsLimit().isEmpty() ? before.pids() : wanted.pids(),
+                asked.pidsLimit().isEmpty() ? before.pids() : pids,
                 before.sharedMemoryBytes(),
                 before.ulimits(),
                 before.further().isEmpty() && fine.equals(ExtraLimits.none()) ? Optional.empty() : Optional.of(fine));
+    }
+
+    /// The quota and the period may each come from this request or from an earlier one.
+    private static long nanoCpus(ContainerLimits before, long formerQuota, Resources asked, ExtraLimits fine) {
+        if (asked.nanoCpus() > 0) {
+            return asked.nanoCpus();
+        }
+        if (asked.cpuQuota() < 0) {
+            return ContainerLimits.LIFTED;
+        }
+        long quota = asked.cpuQuota() == 0 ? formerQuota : asked.cpuQuota();
+        return quota > 0 ? ContainerLimits.nanoCpus(quota, fine.periodMicros()) : before.nanoCpus();
     }
 
     /// Stores what only the details contain: the restart policy, and the form of the CPU limit.

@@ -141,7 +141,7 @@ public final class JsonBodies {
         }
         Optional<String> wrong = SyntaxErrors.of(text);
         if (wrong.isPresent()) {
-            throw new HttpRefusal(400, wrong.get());
+            throw new HttpRefusal(400, "invalid JSON: " + wrong.get());
         }
         try {
             JsonNode tree = Codec.JSON.parse(text.getBytes(StandardCharsets.UTF_8));

@@ -80,10 +80,11 @@ public final class CommitCalls {
 
     private void commit(Call call) throws IOException {
         Stopwatch begin = Stopwatch.started();
+        ContainerConfig settings = settings(call);
         Container container = host.lookup().require(call.query().text("container"));
         List<String> names = names(call.query().text("repo"), call.query().text("tag"));
         List<ContainerConfig> configurations =
-                List.of(ContainerDetails.of(container).config(), settings(call));
+                List.of(ContainerDetails.of(container).config(), settings);
         boolean pauses = call.query().isSet("pause", true)
                 && container.state() instanceof ContainerState.Running running
                 && !running.paused()

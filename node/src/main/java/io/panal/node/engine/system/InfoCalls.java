@@ -4,6 +4,7 @@ import io.panal.containers.devices.CdiDevices;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerState;
+import io.panal.containers.store.Containerd;
 import io.panal.core.api.ApiJson;
 import io.panal.core.api.Standing;
 import io.panal.core.store.View;
@@ -203,6 +204,11 @@ public final class InfoCalls {
                 .forEach((name, program) -> runtimes.putObject(name)
                         .put(program.startsWith("io.containerd.") ? "runtimeType" : "path", program));
         node.put("DefaultRuntime", containers.defaults().runtimes().usual());
+        node.putObject("Containerd")
+                .put("Address", containers.containerdSocket().toString())
+                .putObject("Namespaces")
+                .put("Containers", Containerd.NAMESPACE)
+                .put("Plugins", "");
         node.putObject("ContainerdCommit").put("ID", facts.containerdVersion());
         node.putObject("RuncCommit").put("ID", facts.runcVersion());
         node.putObject("InitCommit").put("ID", "");

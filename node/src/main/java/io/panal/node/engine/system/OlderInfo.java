@@ -10,6 +10,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// Observed with Docker 28.5, in all of its API versions.
 final class OlderInfo {
     private static final int WITHOUT_FOREIGN_LAYERS = 47;
+    private static final int WITH_CONTAINERD = 46;
     private static final int WITH_FIREWALL = 49;
     private static final int WITH_DEVICES = 50;
 
@@ -17,6 +18,9 @@ final class OlderInfo {
 
     /// Converts `GET /info`.
     static void adapt(ObjectNode info, ApiVersion version) {
+        if (!version.isAtLeast(WITH_CONTAINERD)) {
+            info.remove("Containerd");
+        }
         if (!version.isAtLeast(WITH_DEVICES)) {
             info.remove("DiscoveredDevices");
             info.put("BridgeNfIptables", false).put("BridgeNfIp6tables", false);

@@ -1,0 +1,176 @@
+package io.panal.node.host;
+
+import io.panal.containers.plan.ContainersException;
+import io.panal.core.host.HostConfig;
+import io.panal.core.model.ContainerSpec.Mount;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// What a request may say about mounts, whatever the host has. The messages are dockerd's.
+final class MountRules {
+    private static final String PROPAGATION = "r?(private|shared|slave)";
+    /// The options after the target of `-v`. At most one of each kind may be given.
+    private static final List<String> KINDS =
+            List.of("ro|rw", "z|Z", "nocopy", PROPAGATION, "consistent|cached|delegated");
+
+    private MountRules() {}
+
+    /// Finds mistakes before the first volume or directory is created.
+    static void check(HostConfig.Files files) throws ContainersException {
+        for (Mount mount : files.mounts()) {
+            check(mount);
+        }
+        for (String target : files.tmpfs().keySet()) {
+            checkTarget(target);
+        }
+        for (String bind : files.binds()) {
+            Mount _ = parse(bind);
+        }
+        for (String from : files.volumesFrom()) {
+            boolean _ = isReadOnlyFrom(from);
+        }
+    }
+
+    /// Reads `[source:]target[:options]`; a source that is not a path is a volume's name.
+    static Mount parse(String text) throws ContainersException {
+        List<String> parts = List.of(text.split(":", -1));
+        String unreadable = "invalid volume specification: '%s'".formatted(text);
+        if (parts.getFirst().isEmpty() || parts.size() > 3 || (parts.size() == 2 && isMode(parts.get(1)))) {
+            throw ContainersException.failed(unreadable);
+        }
+        String mode = parts.size() == 3 ? parts.get(2) : "";
+        if (!isMode(mode)) {
+            throw ContainersException.failed("invalid mode: " + mode);
+        }
+        Mount mount = parts.size() == 1 ? mount("", text, "") : mount(parts.get(0), parts.get(1), mode);
+        try {
+            check(mount);
+        } catch (ContainersException wrong) {
+            throw ContainersException.failed(unreadable + ": " + wrong.text());
+        }
+        return mount;
+    }
+
+    private static Mount mount(String source, String target, String mode) {
+        boolean isBind = source.startsWith("/");
+        String propagation = options(mode, PROPAGATION).stream().findFirst().orElse("");
+        // With `-v`, dockerd creates a missing directory.
+        var bind = new Mount.BindOptions(propagation, false, true, false, false);
+        var uncopied = new Mount.VolumeOptions(true, Map.of(), "", Optional.empty());
+        return new Mount(
+                isBind ? "bind" : "volume",
+                source,
+                target,
+                has(mode, "ro"),
+                "",
+                Optional.of(bind).filter(_ -> isBind || !propagation.isEmpty()),
+                Optional.of(uncopied).filter(_ -> has(mode, "nocopy")),
+                Optional.empty(),
+                Optional.empty());
+    }
+
+    /// @param from a container, optionally followed by a colon and options
+    static boolean isReadOnlyFrom(String from) throws ContainersException {
+        if (from.isEmpty()) {
+            throw ContainersException.invalid("volumes-from specification cannot be an empty string");
+        }
+        String mode = from.contains(":") ? from.substring(from.indexOf(':') + 1) : "";
+        if (!isMode(mode) || has(mode, "nocopy|" + PROPAGATION)) {
+            throw ContainersException.invalid("invalid mode: " + mode);
+        }
+        return has(mode, "ro");
+    }
+
+    private static boolean isMode(String mode) {
+        long kinds = KINDS.stream().filter(kind -> has(mode, kind)).count();
+        return mode.isEmpty() || kinds == mode.split(",", -1).length;
+    }
+
+    private static boolean has(String mode, String kind) {
+        return !options(mode, kind).isEmpty();
+    }
+
+    private static List<String> options(String mode, String kind) {
+        return List.of(mode.split(",", -1)).stream()
+                .filter(option -> option.matches(kind))
+                .toList();
+    }
+
+    static void checkTarget(String target) throws ContainersException {
+        checkPath(target);
+        refuse(Path.of(target).normalize().getNameCount() == 0, "invalid specification: destination can't be '/'");
+    }
+
+    private static void checkPath(String path) throws ContainersException {
+        refuse(!path.startsWith("/"), "invalid mount path: '%s' mount path must be absolute".formatted(path));
+        refuse(
+                path.indexOf(0) >= 0 || path.length() >= 4096,
+                "invalid mount path: it contains a zero byte, or has more than 4095 characters");
+    }
+
+    private static void check(Mount mount) throws ContainersException {
+        try {
+            refuse(mount.target().isEmpty(), "field Target must not be empty");
+            checkTarget(mount.target());
+            refuse(!List.of("bind", "volume", "tmpfs", "image").contains(mount.type()), "mount type unknown");
+            refuseForeign(mount, mount.bindOptions(), "bind", "BindOptions");
+            refuseForeign(mount, mount.volumeOptions(), "volume", "VolumeOptions");
+            refuseForeign(mount, mount.imageOptions(), "image", "ImageOptions");
+            checkSource(mount);
+            String mode =
+                    mount.bindOptions().map(Mount.BindOptions::propagation).orElse("");
+            refuse(!mode.isEmpty() && !mode.matches(PROPAGATION), "invalid propagation mode: " + mode);
+        } catch (ContainersException wrong) {
+            throw wrong.within("invalid mount config for type \"%s\"".formatted(mount.type()));
+        }
+    }
+
+    private static void checkSource(Mount mount) throws ContainersException {
+        boolean isNamed = !mount.source().isEmpty();
+        String part = mount.volumeOptions()
+                .map(Mount.VolumeOptions::subpath)
+                .or(() -> mount.imageOptions().map(Mount.ImageOptions::subpath))
+                .orElse("");
+        switch (mount.type()) {
+            case "tmpfs" -> refuse(isNamed, "field Source must not be specified");
+            case "volume" -> {
+                refuse(!isNamed && !part.isEmpty(), "must not set Subpath when using anonymous volumes");
+                refuse(!isNamed && mount.readOnly(), "must not set ReadOnly mode when using anonymous volumes");
+            }
+            default -> refuse(!isNamed, "field Source must not be empty");
+        }
+        if (mount.type().equals("bind")) {
+            checkPath(mount.source());
+        }
+        refuse(
+                part.indexOf(0) >= 0
+                        || part.startsWith("/")
+                        || Path.of(part).normalize().startsWith(".."),
+                "subpath must be a relative path within the volume");
+    }
+
+    /// A service may have all options of mount(8), because it has nothing like `--tmpfs`.
+    static void checkMemoryOptions(HostConfig.Files files) throws ContainersException {
+        String wrong = "invalid mount config for type \"tmpfs\": invalid option";
+        for (Mount mount : files.mounts()) {
+            for (List<String> pair :
+                    mount.tmpfsOptions().map(Mount.TmpfsOptions::options).orElse(List.of())) {
+                refuse(pair.isEmpty() || pair.size() > 2, wrong + " array length");
+                refuse(!pair.getFirst().matches("(no)?exec"), wrong + ": " + pair.getFirst());
+            }
+        }
+    }
+
+    private static void refuseForeign(Mount mount, Optional<?> options, String type, String field)
+            throws ContainersException {
+        refuse(options.isPresent() && !mount.type().equals(type), "field %s must not be specified".formatted(field));
+    }
+
+    private static void refuse(boolean wrong, String why) throws ContainersException {
+        if (wrong) {
+            throw ContainersException.invalid(why);
+        }
+    }
+}

@@ -1,0 +1,132 @@
+package io.panal.node.host;
+
+import io.panal.containers.plan.ContainersException;
+import io.panal.containers.plan.Owner;
+import io.panal.core.host.ContainerConfig;
+import io.panal.core.host.CreateContainer;
+import io.panal.core.host.EndpointConfig;
+import io.panal.core.host.HostConfig;
+import io.panal.core.host.RestartPolicy;
+import io.panal.network.local.InvalidNetworkException;
+import io.panal.network.local.LocalNetwork;
+import io.panal.network.local.LocalNetworks;
+import java.net.Inet4Address;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Refuses the values of a create request that dockerd refuses, in its words.
+///
+/// It runs before the image is looked for: after a 404 a client pulls the image, only to be refused afterwards.
+final class RequestRules {
+    private static final List<String> BUILT_IN = List.of("default", LocalNetwork.DEFAULT, "host", "none");
+
+    private RequestRules() {}
+
+    static void check(CreateContainer body, Owner owner, LocalNetworks networks) throws ContainersException {
+        HostConfig host = body.hostConfig();
+        refuse(
+                host.namespaces().networkMode().matches("container:?"),
+                "invalid network mode: invalid container format container:<name|id>");
+        UnsupportedCombinations.refuse(body);
+        checkProcess(body.config().command());
+        RestartPolicy policy = host.restartPolicy().orElse(new RestartPolicy("", 0));
+        refuse(
+                host.autoRemove() && RestartPolicies.restarts(policy),
+                "can't create 'AutoRemove' container with restart policy");
+        RestartPolicies.check(policy);
+        MountRules.check(host.files());
+        if (owner instanceof Owner.User) {
+            MountRules.checkMemoryOptions(host.files());
+        }
+        for (String pair : host.names().extraHosts()) {
+            checkHost(pair);
+        }
+        HostPortChoice.check(host.portBindings());
+        refuse(
+                host.annotations().containsKey(""),
+                "invalid Annotations: the empty string is not permitted as an annotation key");
+        refuse(host.files().shmSize() < 0, "SHM size can not be less than 0");
+        var _ = ContainerCreation.limits(host);
+        for (Map.Entry<String, EndpointConfig> entry :
+                body.networkingConfig().endpointsConfig().entrySet()) {
+            try {
+                checkEndpoint(new EndpointSettings(entry.getKey(), entry.getValue()), networks);
+            } catch (ContainersException wrong) {
+                throw wrong.within("invalid config for network " + entry.getKey());
+            }
+        }
+    }
+
+    private static void checkProcess(ContainerConfig.Command process) throws ContainersException {
+        String directory = process.workingDir();
+        refuse(
+                !directory.isEmpty() && (!directory.startsWith("/") || directory.indexOf(0) >= 0),
+                "the working directory '%s' is invalid, it needs to be an absolute path".formatted(directory));
+        for (String variable : process.env()) {
+            refuse(variable.isEmpty() || variable.startsWith("="), "invalid environment variable: " + variable);
+        }
+    }
+
+    private static void checkHost(String pair) throws ContainersException {
+        int colon = pair.indexOf(':');
+        refuse(colon <= 0, "bad format for add-host: \"%s\"".formatted(pair));
+        String address = pair.substring(colon + 1).strip();
+        refuse(
+                !address.equals("host-gateway") && address(address).isEmpty(),
+                "invalid IP address in add-host: \"%s\"".formatted(address));
+    }
+
+    private static void checkEndpoint(EndpointSettings endpoint, LocalNetworks networks) throws ContainersException {
+        String wrong = "invalid endpoint settings:\n";
+        var wish = endpoint.addresses();
+        if (BUILT_IN.contains(endpoint.network())) {
+            refuse(
+                    !(wish.ipv4() + wish.ipv6()).isEmpty(),
+                    wrong + "user specified IP address is supported on user defined networks only");
+            refuse(
+                    !endpoint.asked().aliases().isEmpty(),
+                    wrong + "network-scoped alias is supported only for containers in user defined networks");
+        }
+        refuse(!isHost(wish.ipv4(), Inet4Address.class), wrong + "invalid IPv4 address: " + wish.ipv4());
+        refuse(!isHost(wish.ipv6(), Inet6Address.class), wrong + "invalid IPv6 address: " + wish.ipv6());
+        for (String own : wish.linkLocal()) {
+            refuse(own.isEmpty() || !isHost(own, InetAddress.class), wrong + "invalid link-local IP address: " + own);
+        }
+        Optional<LocalNetwork> network = networks.find(endpoint.network());
+        try {
+            if (network.isPresent()) {
+                wish.check(network.get());
+            }
+        } catch (InvalidNetworkException refused) {
+            throw ContainersException.invalid(wrong + refused.getMessage());
+        }
+    }
+
+    /// Whether a text is empty, or the address of one host.
+    private static boolean isHost(String text, Class<? extends InetAddress> family) {
+        return text.isEmpty()
+                || address(text)
+                        .filter(address -> family.isInstance(address) && !address.isAnyLocalAddress())
+                        .isPresent();
+    }
+
+    /// Java also reads short forms such as `10.1`, and brackets; Go does not.
+    private static Optional<InetAddress> address(String text) {
+        try {
+            return text.matches("([0-9]+\\.){3}[0-9]+|[0-9a-fA-F.]*:[0-9a-fA-F:.]+")
+                    ? Optional.of(InetAddress.ofLiteral(text))
+                    : Optional.empty();
+        } catch (IllegalArgumentException _) {
+            return Optional.empty();
+        }
+    }
+
+    private static void refuse(boolean wrong, String why) throws ContainersException {
+        if (wrong) {
+            throw ContainersException.invalid(why);
+        }
+    }
+}

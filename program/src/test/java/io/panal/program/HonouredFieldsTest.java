@@ -1,0 +1,281 @@
+package io.panal.program;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// Each field of a container's creation and update that `docs/compatibility.md` calls "honoured" has an effect that
+/// the container or its host can see. The cases are in `honoured.txt`.
+class HonouredFieldsTest {
+    private static final String ON_HOST = "host: ";
+    private static final String BETWEEN = "-- next --";
+    private static final String IN_CONTAINER = "group() { (cd /sys/fs/cgroup; cat $* 2>/dev/null); }\n";
+    private static final String FUNCTIONS = """
+            show() { docker inspect --type container --format "{{$1}}" $C; }
+            pid() { show .State.Pid; }
+            port() { docker port $C $1 | sed -n '1s/.*://p'; }
+            bundle() { find run -name rootfs -prune -o -path "*/$(show .Id)/config.json" -print; }
+            ended() { until [ $(show .State.Status) = exited ]; do sleep .1; done; }
+            reserved() {
+                docker exec -w /sys/fs/cgroup $C cat memory/memory.soft_limit_in_bytes memory.low
+                # In version 1, recent kernels accept this limit and forget it.
+                own=/sys/fs/cgroup/memory/panal-honoured
+                [ -d ${own%/*} ] && mkdir -p $own && cd $own && echo 8388608 >memory.soft_limit_in_bytes &&
+                    ! grep -q 8388608 memory.soft_limit_in_bytes && echo the kernel drops it
+            }
+            fetch() { until busybox wget -qO- $1; do sleep .1; done; }
+            """;
+
+    @TempDir
+    private static Path place;
+
+    private static DaemonProcess daemon;
+    private static final Map<Row, String> SEEN = new HashMap<>();
+    private static final Map<Row, String> SEEN_WITHOUT = new HashMap<>();
+
+    /// @param request the container's name, followed by `+WORD` for an update
+    record Row(String request, String part, String command, String effect) {
+        String container() {
+            return request.replaceFirst("\\+.*", "");
+        }
+
+        boolean isUpdate() {
+            return request.contains("+");
+        }
+
+        boolean isInside() {
+            return !command.startsWith(ON_HOST);
+        }
+
+        ObjectNode json() {
+            return (ObjectNode) JsonMapper.shared().readTree("{" + part.replace('`', '"') + "}");
+        }
+    }
+
+    private static String resource(String name) throws IOException {
+        try (InputStream text = HonouredFieldsTest.class.getResourceAsStream(name)) {
+            return new String(text.readAllBytes(), UTF_8);
+        }
+    }
+
+    static List<Row> rows() throws IOException {
+        return resource("honoured.txt")
+                .lines()
+                .filter(line -> !line.isEmpty() && !line.startsWith("#"))
+                .map(line -> line.split(" ¦ "))
+                .map(cells -> new Row(cells[0], cells[1], cells[2], cells[3]))
+                .toList();
+    }
+
+    @BeforeAll
+    static void runAll() throws Exception {
+        daemon = new DaemonProcess(
+                place,
+                Map.of(),
+                // As on a host with systemd.
+                List.of("sh", "-c", "mount --make-rshared / && exec \"$@\"", "sh"),
+                List.of("--cdi-spec-dir", place + "/cdi", "--add-runtime", "other=" + place + "/other-runtime"));
+        assertThat(DaemonProcess.holds(() -> Files.exists(daemon.socket()))).isTrue();
+        String disk = onHost("", "set -e\n" + resource("honoured-host.sh")).strip();
+        assertThat(disk).matches("/dev/\\S+");
+        create("plain", "{\"Image\":\"usual\",\"HostConfig\":{\"CgroupnsMode\":\"host\"}}");
+        SEEN_WITHOUT.putAll(inside("plain", rows()));
+        var requests =
+                rows().stream().collect(Collectors.groupingBy(Row::request, LinkedHashMap::new, Collectors.toList()));
+        for (List<Row> rows : requests.values()) {
+            run(rows, disk);
+        }
+    }
+
+    private static void run(List<Row> rows, String disk) throws IOException {
+        Row first = rows.getFirst();
+        ObjectNode request = JsonMapper.shared().createObjectNode();
+        if (!first.isUpdate()) {
+            request.put("Image", "usual");
+        }
+        rows.forEach(row -> join(request, row.json()));
+        String body = request.toString().replace("$PLACE", place.toString()).replace("$DISK", disk);
+        String answers = first.isUpdate()
+                ? daemon.send("POST", "/containers/%s/update".formatted(first.container()), body)
+                : create(first.container(), body);
+        Map<Row, String> said = inside(first.container(), rows);
+        for (Row row : rows) {
+            String output = row.isInside()
+                    ? said.get(row)
+                    : onHost(row.container(), row.command().substring(ON_HOST.length()));
+            SEEN.put(row, output + "\n" + answers);
+        }
+    }
+
+    /// @return the bodies of the answers
+    private static String create(String name, String body) {
+        String answers = daemon.send("POST", "/containers/create?name=" + name, body)
+                + daemon.send("POST", "/containers/%s/start".formatted(name), "");
+        return answers.lines().filter(line -> line.startsWith("{")).collect(Collectors.joining("\n"));
+    }
+
+    private static void join(ObjectNode into, ObjectNode part) {
+        for (Map.Entry<String, JsonNode> field : part.properties()) {
+            switch (field.getValue()) {
+                case ObjectNode object -> join(into.withObjectProperty(field.getKey()), object);
+                case ArrayNode list -> into.withArrayProperty(field.getKey()).addAll(list);
+                default -> into.set(field.getKey(), field.getValue());
+            }
+        }
+    }
+
+    /// Runs the commands that belong inside a container, all in one process.
+    private static Map<Row, String> inside(String container, List<Row> all) throws IOException {
+        List<Row> rows = all.stream().filter(Row::isInside).toList();
+        Map<Row, String> said = new HashMap<>();
+        if (!rows.isEmpty()) {
+            String commands = rows.stream().map(Row::command).collect(Collectors.joining("\necho " + BETWEEN + "\n"));
+            Files.writeString(place.resolve("commands"), "exec 2>&1\n" + IN_CONTAINER + commands);
+            String[] outputs = onHost(container, "docker exec $C sh -c \"$(cat commands)\"")
+                    .split(BETWEEN + "\n", -1);
+            for (int i = 0; i < rows.size(); i++) {
+                said.put(rows.get(i), outputs[Math.min(i, outputs.length - 1)]);
+            }
+        }
+        return said;
+    }
+
+    private static String onHost(String container, String script) throws IOException {
+        List<String> line = new ArrayList<>(daemon.onItsHost());
+        line.addAll(List.of("timeout", "60", "sh", "-c", "cd %s\n%s%s".formatted(place, FUNCTIONS, script)));
+        var builder = new ProcessBuilder(line).redirectErrorStream(true);
+        builder.environment().putAll(Map.of("DOCKER_HOST", "unix://" + daemon.socket(), "C", container));
+        builder.environment().remove("http_proxy");
+        return new String(builder.start().getInputStream().readAllBytes(), UTF_8);
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        try {
+            onHost(
+                    "",
+                    "docker ps -aq | xargs -r docker rm -f; rmdir /sys/fs/cgroup/panal-honoured /sys/fs/cgroup/*/panal-honoured");
+        } finally {
+            daemon.closeWithContainers();
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("rows")
+    void aFieldHasItsEffect(Row row) {
+        Pattern effect = Pattern.compile(row.effect(), Pattern.MULTILINE);
+
+        assertThat(SEEN.get(row)).containsPattern(effect);
+        if (row.isInside() && !(row.part().contains("CpusetCpus") && hasOneCore())) {
+            assertThat(SEEN_WITHOUT.get(row)).as("without the field").doesNotContainPattern(effect);
+        }
+    }
+
+    private static boolean hasOneCore() {
+        return Runtime.getRuntime().availableProcessors() == 1;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"/containers/create, false", "/containers/X/update, true"})
+    void everyHonouredFieldHasACase(String call, boolean isUpdate) throws IOException {
+        List<String> honoured = Files.readAllLines(Path.of("../docs/compatibility.md")).stream()
+                .dropWhile(line -> !line.equals("## `POST %s`".formatted(call)))
+                .skip(1)
+                .takeWhile(line -> !line.startsWith("#"))
+                .filter(line -> line.endsWith("| honoured |"))
+                .map(line -> line.split("`")[1])
+                .toList();
+        List<String> tried = rows().stream()
+                .filter(row -> row.isUpdate() == isUpdate)
+                .flatMap(row -> fields("", row.json()))
+                .toList();
+
+        assertThat(honoured).isNotEmpty();
+        assertThat(honoured.stream().filter(field -> !tried.contains(field)))
+                .as("fields without a case in honoured.txt")
+                .isEmpty();
+    }
+
+    /// The paths of a request's fields as the page writes them, without the keys of maps.
+    private static Stream<String> fields(String path, JsonNode node) {
+        Stream<String> below = node.isArray() || path.matches(".*(EndpointsConfig|PortBindings)")
+                ? node.valueStream().flatMap(element -> named(path, element))
+                : named(path, node);
+        return Stream.concat(Stream.of(path), below);
+    }
+
+    private static Stream<String> named(String path, JsonNode node) {
+        return node.isArray()
+                ? node.valueStream().flatMap(element -> named(path, element))
+                : node.propertyStream()
+                        .flatMap(
+                                field -> fields((path.isEmpty() ? "" : path + ".") + field.getKey(), field.getValue()));
+    }
+
+    @Test
+    void portsOfARangeAreChosenAtTheStart() throws IOException {
+        String said = onHost("", """
+                for C in r1 r2 r3 r4; do docker create --name $C -p 6005-6007:80 usual >/dev/null; done
+                for C in r2 r3 r4; do docker start $C >/dev/null & done; wait
+                for C in r2 r3 r4; do port 80; done | sort | xargs
+                docker start r1 2>&1 | grep -o 'all ports are allocated'
+                C=r3; held=$(port 80); docker kill r3; docker start r1
+                C=r1; [ $(port 80) = $held ] && show 'json .HostConfig.PortBindings'
+                """);
+
+        assertThat(said.lines())
+                .containsExactly(
+                        "6005 6006 6007",
+                        "all ports are allocated",
+                        "r3",
+                        "r1",
+                        "{\"80/tcp\":[{\"HostIp\":\"\",\"HostPort\":\"6005-6007\"}]}");
+    }
+
+    @Test
+    void aLinkIsANameThatSurvivesRenamesAndCanBeRemoved() throws IOException {
+        String said = onHost("app", """
+                { docker run -d --name db usual; docker create --name web --link db:store usual; } >/dev/null
+                docker rename db base; docker rename web app; docker start app
+                show .HostConfig.Links; docker ps --no-trunc --filter name=base --format '{{.Names}}'
+                docker inspect --format '{{.Name}}' app/store; docker exec app grep -c store /etc/hosts
+                docker rm --link app/store; docker exec app grep -c store /etc/hosts
+                """);
+
+        assertThat(said.lines())
+                .containsExactly("app", "[/base:/app/store]", "base,app/store", "/base", "1", "app/store", "0");
+    }
+
+    @Test
+    void propagationThatTheHostCannotGiveFailsTheStart() throws IOException {
+        String said = onHost("", """
+                mkdir alone; mount -t tmpfs none alone; mount --make-private alone
+                docker create --name alone -v $PWD/alone:/alone:rshared usual >/dev/null && docker start alone
+                """);
+
+        assertThat(said).contains("alone but it is not a shared mount", "failed to start");
+    }
+}
