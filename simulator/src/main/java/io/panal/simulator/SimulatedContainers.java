@@ -229,7 +229,7 @@ final class SimulatedContainers {
         Container own = containers.get(task);
         if (own != null && own.isRunning() && own.condition() != found) {
             containers.put(task, own.in(found, own.pid(), 0));
-            tell(found == Condition.RUNNING ? new AgentEvent.Healthy(task) : new AgentEvent.Unhealthy(task));
+            tell(found == Condition.RUNNING ? new AgentEvent.Healthy(task) : new AgentEvent.Unhealthy(task, ""));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.panal.containers.plan;
 
+import io.panal.core.text.Printable;
 import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
@@ -30,7 +31,19 @@ public record Health(Status status, int failingStreak, List<Probe> log) {
     ///
     /// @param code the exit code; -1 if the probe could not be run or took too long
     /// @param output the command's output, or why the probe failed
-    public record Probe(Instant start, Instant end, int code, String output) {}
+    public record Probe(Instant start, Instant end, int code, String output) {
+        private static final int SUMMARY_CHARACTERS_MAX = 500;
+
+        /// The output as one line. Of a long one it keeps the end, where programs print their errors.
+        public String summary() {
+            String line = Printable.line(output).strip().replaceAll(" +", " ");
+            if (line.isEmpty()) {
+                return "the check exited with %d and printed nothing".formatted(code);
+            }
+            int excess = line.length() - SUMMARY_CHARACTERS_MAX;
+            return excess > 0 ? "..." + line.substring(excess) : line;
+        }
+    }
 
     public Health {
         log = List.copyOf(log);

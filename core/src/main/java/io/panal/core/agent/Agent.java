@@ -63,7 +63,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
                         now);
             case AgentEvent.Healthy(Id<Task> id) ->
                 arrive(id, LocalTask.Phase.WARMING, local(id).in(LocalTask.Phase.RUNNING), now);
-            case AgentEvent.Unhealthy(Id<Task> id) -> condemn(id, now);
+            case AgentEvent.Unhealthy(Id<Task> id, String output) -> condemn(id, output, now);
             case AgentEvent.Exited(Id<Task> id, int exitCode) -> end(id, exitCode, now);
             case AgentEvent.Failed(Id<Task> id, String why) -> fail(id, why, now);
             case AgentEvent.Removed(Id<Task> id) -> forget(id, now);
@@ -170,10 +170,10 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         }
     }
 
-    private void condemn(Id<Task> id, Instant now) {
+    private void condemn(Id<Task> id, String output, Instant now) {
         LocalTask task = local(id);
-        if (task.phase() == LocalTask.Phase.WARMING || task.phase() == LocalTask.Phase.RUNNING) {
-            update(id, task.in(LocalTask.Phase.UNHEALTHY), now);
+        if (task.phase() == LocalTask.Phase.WARMING || task.phase() == LocalTask.Phase.RUNNING || task.phase() == LocalTask.Phase.UNHEALTHY) {
+            update(id, task.foundUnhealthy(output), now);
         }
     }
 
@@ -184,19 +184,25 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
             return over.told(now, TaskState.SHUTDOWN, "shutdown", "", exitCode);
         }
         if (task.phase() == LocalTask.Phase.CONDEMNED) {
-            String why = "task: non-zero exit (%d): dockerexec: unhealthy container".formatted(exitCode);
             // Swarm reports success if an unhealthy container exits with 0, and then does not restart services
             // that restart on failure. Panal reports a failure.
             return over.told(
                     now,
                     TaskState.FAILED,
                     "started",
-                    exitCode == 0 ? "dockerexec: unhealthy container" : why,
+                    unhealthy(task.checkOutput(), exitCode),
                     exitCode);
         }
         return exitCode == 0
                 ? over.told(now, TaskState.COMPLETE, "finished", "", 0)
                 : over.told(now, TaskState.FAILED, "started", "task: non-zero exit (%d)".formatted(exitCode), exitCode);
+    }
+
+    /// The check's output comes before Docker's words, because tables show only the beginning of an error.
+    private static String unhealthy(String output, int exitCode) {
+        String exit = exitCode == 0 ? "" : "task: non-zero exit (%d): ".formatted(exitCode);
+        String docker = exit + "dockerexec: unhealthy container";
+        return output.isEmpty() ? docker : "unhealthy: %s (%s)".formatted(output, docker);
     }
 
     private void fail(Id<Task> id, String why, Instant now) {

@@ -42,7 +42,9 @@ public sealed interface AgentEvent {
     record Healthy(Id<Task> task) implements AgentEvent {}
 
     /// The container's health check has failed as many times in a row as its retries allow.
-    record Unhealthy(Id<Task> task) implements AgentEvent {}
+    ///
+    /// @param output of the last check, as one line; empty if it is not known
+    record Unhealthy(Id<Task> task, String output) implements AgentEvent {}
 
     /// The work on a task has failed.
     ///

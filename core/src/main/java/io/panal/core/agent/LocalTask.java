@@ -13,13 +13,15 @@ import java.util.Optional;
 /// @param containerId empty before the container is created
 /// @param ports of the node that lead only to this task, with their numbers; empty before the task is prepared
 /// @param status the state for the leader; empty until there is something to report
+/// @param checkOutput of the health check that made it unhealthy; otherwise empty
 record LocalTask(
         Optional<Assignment> order,
         Phase phase,
         String containerId,
         long pid,
         List<PortConfig> ports,
-        Optional<TaskStatus> status) {
+        Optional<TaskStatus> status,
+ String checkOutput) {
 
     /// The task's progress on the host. The host is working on the task in the phases that [#isBusy] names.
     enum Phase {
@@ -43,7 +45,7 @@ record LocalTask(
         }
     }
 
-    static final LocalTask UNKNOWN = new LocalTask(Optional.empty(), Phase.NOTHING, "", 0, List.of(), Optional.empty());
+    static final LocalTask UNKNOWN = new LocalTask(Optional.empty(), Phase.NOTHING, "", 0, List.of(), Optional.empty(), "");
 
     static LocalTask found(AgentEvent.FoundTask found) {
         Phase phase = switch (found.condition()) {
@@ -54,27 +56,31 @@ record LocalTask(
             case EXITED -> Phase.ENDED;
         };
         return new LocalTask(
-                Optional.empty(), phase, found.containerId(), found.pid(), found.ports(), Optional.empty());
+                Optional.empty(), phase, found.containerId(), found.pid(), found.ports(), Optional.empty(), "");
     }
 
     LocalTask ordered(Assignment next) {
-        return new LocalTask(Optional.of(next), phase, containerId, pid, ports, status);
+        return new LocalTask(Optional.of(next), phase, containerId, pid, ports, status, checkOutput);
     }
 
     LocalTask unordered() {
-        return new LocalTask(Optional.empty(), phase, containerId, pid, ports, status);
+        return new LocalTask(Optional.empty(), phase, containerId, pid, ports, status, checkOutput);
     }
 
     LocalTask in(Phase next) {
-        return new LocalTask(order, next, containerId, pid, ports, status);
+        return new LocalTask(order, next, containerId, pid, ports, status, checkOutput);
     }
 
     LocalTask prepared(String container, List<PortConfig> published) {
-        return new LocalTask(order, Phase.PREPARED, container, 0, published, status);
+        return new LocalTask(order, Phase.PREPARED, container, 0, published, status, checkOutput);
     }
 
     LocalTask in(Phase next, String container, long process) {
-        return new LocalTask(order, next, container, process, ports, status);
+        return new LocalTask(order, next, container, process, ports, status, checkOutput);
+    }
+
+    LocalTask foundUnhealthy(String output) {
+        return new LocalTask(order, Phase.UNHEALTHY, containerId, pid, ports, status, output);
     }
 
     /// A reported state never goes back, and never changes after the task's end.
@@ -90,14 +96,14 @@ record LocalTask(
         if (state == TaskState.RUNNING && !ports.isEmpty()) {
             told = told.publishing(ports);
         }
-        return new LocalTask(order, phase, containerId, pid, ports, Optional.of(told));
+        return new LocalTask(order, phase, containerId, pid, ports, Optional.of(told), checkOutput);
     }
 
     /// Reports the process of a task that is still starting: services that depend on its start wait for this.
     LocalTask toldProcess(Instant now) {
         boolean isUntold = status.filter(last -> last.state() == TaskState.STARTING && !last.hasProcess() && pid > 0)
                 .isPresent();
-        return (isUntold ? new LocalTask(order, phase, containerId, pid, ports, Optional.empty()) : this)
+        return (isUntold ? new LocalTask(order, phase, containerId, pid, ports, Optional.empty(), checkOutput) : this)
                 .told(now, TaskState.STARTING, "starting", "", 0);
     }
 

@@ -207,7 +207,7 @@ class AgentTest {
         warming();
 
         assertThat(on(ordered(TaskState.SHUTDOWN))).containsExactly("stop c1 3");
-        assertThat(on(new AgentEvent.Unhealthy(TASK))).isEmpty();
+        assertThat(on(new AgentEvent.Unhealthy(TASK, ""))).isEmpty();
         assertThat(on(new AgentEvent.Exited(TASK, 143))).containsExactly("tell shutdown");
     }
 
@@ -215,8 +215,8 @@ class AgentTest {
     void anUnhealthyTaskIsEndedAndFails() {
         running();
 
-        assertThat(on(new AgentEvent.Unhealthy(TASK))).containsExactly("stop c1 3");
-        assertThat(on(new AgentEvent.Unhealthy(TASK))).isEmpty();
+        assertThat(on(new AgentEvent.Unhealthy(TASK, ""))).containsExactly("stop c1 3");
+        assertThat(on(new AgentEvent.Unhealthy(TASK, ""))).isEmpty();
         assertThat(on(new AgentEvent.Exited(TASK, 137)))
                 .containsExactly("tell failed task: non-zero exit (137): dockerexec: unhealthy container");
     }
@@ -224,18 +224,31 @@ class AgentTest {
     @Test
     void anUnhealthyTaskFailsEvenIfItEndsInGoodOrder() {
         warming();
-        on(new AgentEvent.Unhealthy(TASK));
+        on(new AgentEvent.Unhealthy(TASK, ""));
 
         assertThat(on(new AgentEvent.Exited(TASK, 0))).containsExactly("tell failed dockerexec: unhealthy container");
+    }
+
+    @Test
+    void anUnhealthyTaskFailsWithTheOutputOfItsCheck() {
+        running();
+        on(new AgentEvent.Unhealthy(TASK, "no table users"));
+
+        assertThat(on(new AgentEvent.Exited(TASK, 137)))
+                .containsExactly("tell failed unhealthy: no table users"
+                        + " (task: non-zero exit (137): dockerexec: unhealthy container)");
     }
 
     @Test
     void aContainerFoundUnhealthyIsEndedOnceOrdersCome() {
         on(new AgentEvent.Found(List.of(
                 new AgentEvent.FoundTask(TASK, "c1", AgentEvent.FoundTask.Condition.UNHEALTHY, 7, 0, List.of()))));
+        assertThat(on(new AgentEvent.Unhealthy(TASK, "down"))).isEmpty();
         on(new AgentEvent.SessionOpened("session1"));
 
         assertThat(on(ordered(TaskState.RUNNING))).containsExactly("connect", "stop c1 3");
+        assertThat(on(new AgentEvent.Exited(TASK, 0)))
+                .containsExactly("tell failed unhealthy: down (dockerexec: unhealthy container)");
     }
 
     @Test

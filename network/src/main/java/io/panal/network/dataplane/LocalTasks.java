@@ -1,5 +1,6 @@
 package io.panal.network.dataplane;
 
+import io.panal.network.plan.TaskNetwork;
 import io.panal.kernel.netfilter.Protocol;
 import io.panal.network.names.NameTable;
 import io.panal.network.names.Resolver;
@@ -111,8 +112,19 @@ final class LocalTasks implements Closeable {
                         namespace.resolverSockets(),
                         networks,
                         plan.task().names().links(),
+                        ownNames(plan),
                         servers,
                         named.isEmpty() && plan.hasOutsideAccess()));
+    }
+
+    private static Map<TaskNetwork.OwnName, List<InetAddress>> ownNames(TaskPlan plan) {
+        Map<TaskNetwork.OwnName, List<InetAddress>> own = new LinkedHashMap<>();
+        for (TaskNetwork.OwnName name : plan.task().names().own()) {
+            plan.endpointOn(name.networkId())
+                    .ifPresent(endpoint -> own.put(
+                            name, endpoint.addresses().stream().map(Cidr::address).toList()));
+        }
+        return own;
     }
 
     /// Replaces the plan of a task that is ready.

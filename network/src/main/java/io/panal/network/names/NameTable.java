@@ -176,6 +176,13 @@ public final class NameTable {
         return Optional.empty();
     }
 
+    /// Whether a network is known, and no ready task in it has this name of a service.
+    ///
+    /// @param name in lower case
+    boolean lacksReadyTask(String name, String networkId) {
+        return zone(networkId).filter(zone -> zone.find("tasks." + name).isEmpty()).isPresent();
+    }
+
     /// The name of an address, which is given as `4.3.2.1.in-addr.arpa`, or with 32 digits in `ip6.arpa`.
     public Optional<String> nameOf(String reverse, List<String> networkIds) {
         return reversed(reverse)

@@ -71,14 +71,26 @@ public final class Resolver implements Closeable {
     /// @param networkIds in the order in which names are searched
     /// @param servers the task's own servers for other names; empty for the host's
     /// @param links names that only this task knows
+    /// @param own names that may lead this task to itself, with its addresses
     /// @param outside whether the task has access to the outside. Without it, the host's servers are not
     ///     asked
     public record Client(
             Sockets sockets,
             List<String> networkIds,
             List<TaskNetwork.Link> links,
+            Map<TaskNetwork.OwnName, List<InetAddress>> own,
             List<UpstreamServers.Server> servers,
             boolean outside) {
+        /// The task's own addresses, if the name leads to them now.
+        private Optional<List<InetAddress>> itself(String name, NameTable table) {
+            return own.entrySet().stream()
+                    .filter(each -> each.getKey().name().equalsIgnoreCase(name))
+                    .filter(each -> each.getKey().isAlways()
+                            || table.lacksReadyTask(name, each.getKey().networkId()))
+                    .map(Map.Entry::getValue)
+                    .findFirst();
+        }
+
         /// Forwarding a query to the host's servers would also be access to the outside.
         private List<UpstreamServers.Server> servers(UpstreamServers upstream) {
             return servers.isEmpty() && outside ? upstream.servers() : servers;
@@ -282,6 +294,7 @@ public final class Resolver implements Closeable {
                 .flatMap(link ->
                         table.addresses(link.target().toLowerCase(Locale.ROOT), List.of(link.networkId())).stream())
                 .findFirst()
+                .or(() -> client.itself(query.name(), table))
                 .or(() -> table.addresses(query.name(), client.networkIds()))
                 .map(addresses -> query.answer(addresses, datagram));
     }

@@ -121,16 +121,27 @@ public record TaskNetwork(
     /// @param options of `resolv.conf`, such as `timeout:2`
     /// @param extraHosts lines for the hosts file, such as `10.0.0.7 database`
     /// @param links names that only this task knows
+    /// @param own names of its service that may lead this task to itself
     public record Names(
             List<String> servers,
             List<String> search,
             List<String> options,
             List<String> extraHosts,
-            List<Link> links) {
+            List<Link> links,
+            List<OwnName> own) {
         public static final Names NONE = new Names(List.of(), List.of(), List.of(), List.of());
 
         public Names(List<String> servers, List<String> search, List<String> options, List<String> extraHosts) {
             this(servers, search, options, extraHosts, List.of());
+        }
+
+        public Names(
+                List<String> servers,
+                List<String> search,
+                List<String> options,
+                List<String> extraHosts,
+                List<Link> links) {
+            this(servers, search, options, extraHosts, links, List.of());
         }
 
         public Names {
@@ -139,9 +150,20 @@ public record TaskNetwork(
             options = List.copyOf(options);
             extraHosts = List.copyOf(extraHosts);
             links = List.copyOf(links);
+            own = List.copyOf(own);
+        }
+
+        public Names withOwn(List<OwnName> names) {
+            return new Names(servers, search, options, extraHosts, links, names);
         }
     }
 
     /// An additional name, only for this task, of whatever has the name `target` in a network.
     public record Link(String networkId, String name, String target) {}
+
+    /// A name of the task's service in an overlay. For this task alone it resolves to the task's own addresses while
+    /// no ready task has the name, so that a health check can call it.
+    ///
+    /// @param isAlways whether it also does while other tasks are ready
+    public record OwnName(String networkId, String name, boolean isAlways) {}
 }

@@ -203,6 +203,27 @@ class ServiceNamesTest {
     }
 
     @Test
+    void aTaskThatIsNotReadyIsReachedUnderItsServicesNameOnlyByItself() throws IOException {
+        NetworkNamespace other = client;
+        var names = TaskNetwork.Names.NONE.withOwn(List.of(
+                new TaskNetwork.OwnName("appnetwork", "web", false),
+                new TaskNetwork.OwnName("appnetwork", "site", true)));
+        var starting = new TaskNetwork("web.3", "web.3", task("web.3", "10.0.1.13").attachments(), List.of(), true, names);
+        client = new NetworkNamespace(first.attach(starting).namespace());
+
+        assertThat(resolve("web", A)).containsExactly(VIP);
+        assertThat(resolve("site", A)).containsExactly("10.0.1.13");
+
+        first.close();
+        hosts.dataplane(1).apply(state(1));
+        assertThat(resolve("web", A)).containsExactly("10.0.1.13");
+        client = other;
+        assertThat(resolve("web", A)).containsExactly(VIP);
+        assertThat(resolve("site", A)).containsExactly(VIP);
+        assertThatThrownBy(() -> hosts.fetch(other, VIP, 80)).isInstanceOf(ConnectException.class);
+    }
+
+    @Test
     void aContainersNameDisappearsWithIt() throws IOException {
         attach(first, "short", "10.0.1.30");
         assertThat(resolve("short-alias", A)).containsExactly("10.0.1.30");

@@ -1,5 +1,6 @@
 package io.panal.network.names;
 
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.kernel.listener.Budget;
@@ -42,7 +43,7 @@ class ResolverTest {
 
     private Resolver.Sockets task(String id) throws IOException {
         Resolver.Sockets sockets = Resolver.Sockets.openHere();
-        resolver.serve(id, new Resolver.Client(sockets, List.of(), List.of(), List.of(), false));
+        resolver.serve(id, new Resolver.Client(sockets, List.of(), List.of(), Map.of(), List.of(), false));
         return sockets;
     }
 

@@ -1,5 +1,7 @@
 package io.panal.node.work;
 
+import io.panal.core.model.Task;
+import java.util.regex.Pattern;
 import io.panal.containers.plan.NamesPlan;
 import io.panal.core.agent.Assignment;
 import io.panal.core.agent.NetworkOrders;
@@ -184,7 +186,37 @@ final class NetworkPlans {
                         .toList(),
                 order.hostPorts().stream().map(NetworkPlans::hostPort).toList(),
                 reachesOutside(order, orders),
-                names);
+                names.withOwn(ownNames(order, orders)));
+    }
+
+    /// The names of the service for a task with a health check, which may call one of them before the task is ready.
+    ///
+    /// A check that visibly calls a name always reaches its own task, or other tasks would pass the check for it.
+    static List<TaskNetwork.OwnName> ownNames(Assignment order, NetworkOrders orders) {
+        Optional<String> check = order.spec()
+                .containerSpec()
+                .flatMap(ContainerSpec::healthcheck)
+                .map(health -> String.join(" ", health.test()))
+                .filter(test -> !test.equals("NONE"));
+        if (check.isEmpty()) {
+            return List.of();
+        }
+        List<TaskNetwork.OwnName> own = new ArrayList<>();
+        for (Task.Attachment attachment : order.attachments()) {
+            if (orders.overlays().stream()
+                    .anyMatch(overlay -> !overlay.ingress() && overlay.id().equals(attachment.network()))) {
+                Stream.concat(Stream.of(order.service().name()), attachment.aliases().stream())
+                        .forEach(name -> own.add(new TaskNetwork.OwnName(
+                                attachment.network().value(), name, isCalled(name, check.get()))));
+            }
+        }
+        return own;
+    }
+
+    /// Whether a command has `//NAME` or `NAME:PORT`. A name alone may be a program or a user, such as `postgres`.
+    private static boolean isCalled(String name, String command) {
+        String host = "//%1$s(?![\\w.@-]|:\\w+@)|(?<![\\w./-])%1$s:[0-9$]".formatted(Pattern.quote(name));
+        return Pattern.compile(host, Pattern.CASE_INSENSITIVE).matcher(command).find();
     }
 
     private static TaskNetwork.HostPort hostPort(PortConfig port) {

@@ -128,6 +128,9 @@ public final class TaskWork implements AutoCloseable {
         dataplane.sweep(connected);
         networks.keepTasks(connected::contains);
         agent.accept(new AgentEvent.Found(found));
+        found.stream()
+                .filter(each -> each.condition() == AgentEvent.FoundTask.Condition.UNHEALTHY)
+                .forEach(each -> healthChanged(each.task(), each.containerId(), Health.Status.UNHEALTHY));
     }
 
     /// Removes the containers of all tasks, running or not, with their anonymous volumes.
@@ -178,7 +181,7 @@ public final class TaskWork implements AutoCloseable {
                 Optional.ofNullable(taskByContainer.get(id))
                         .ifPresent(task -> threads.execute(() -> exited(task, code)));
             case ContainerEvent.HealthChanged(String id, Health.Status status, var _) ->
-                Optional.ofNullable(taskByContainer.get(id)).ifPresent(task -> healthChanged(task, status));
+                Optional.ofNullable(taskByContainer.get(id)).ifPresent(task -> healthChanged(task, id, status));
             case ContainerEvent.Created _,
                     ContainerEvent.Started _,
                     ContainerEvent.Signalled _,
@@ -326,7 +329,7 @@ public final class TaskWork implements AutoCloseable {
         if (health.isPresent()) {
             agent.accept(new AgentEvent.Warming(task, pid));
             // The health check may have had a result before the agent knew that there is one.
-            healthChanged(task, health.get().status());
+            healthChanged(task, container, health.get().status());
         } else if (pid == 0 || !isAwaited(task, started.get(), pid)) {
             agent.accept(new AgentEvent.Started(task, pid));
         }
@@ -365,12 +368,22 @@ public final class TaskWork implements AutoCloseable {
         }
     }
 
-    private void healthChanged(Id<Task> task, Health.Status health) {
+    private void healthChanged(Id<Task> task, String container, Health.Status health) {
         switch (health) {
             case STARTING -> {}
             case HEALTHY -> agent.accept(new AgentEvent.Healthy(task));
-            case UNHEALTHY -> agent.accept(new AgentEvent.Unhealthy(task));
+            case UNHEALTHY -> agent.accept(new AgentEvent.Unhealthy(task, checkOutput(container)));
         }
+    }
+
+    /// The output of the last health check that has failed.
+    private String checkOutput(String container) {
+        return containers.find(container).flatMap(Container::health).stream()
+                .flatMap(health -> health.log().reversed().stream())
+                .filter(probe -> probe.code() != 0)
+                .findFirst()
+                .map(Health.Probe::summary)
+                .orElse("");
     }
 
     /// The agent learns of the end through the container's event. A container that no longer exists counts as

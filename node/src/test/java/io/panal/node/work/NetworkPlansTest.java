@@ -1,5 +1,8 @@
 package io.panal.node.work;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
+import io.panal.network.plan.TaskNetwork;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.agent.Assignment;
@@ -77,13 +80,13 @@ class NetworkPlansTest {
                 List.of());
     }
 
-    private static boolean reachesOutside(String... networks) {
-        Assignment order = new Assignment(
+    private static Assignment order(String spec, String... networks) {
+        return new Assignment(
                 new Id<>("t1"),
                 1,
                 TaskState.RUNNING,
                 new Assignment.ServiceIdentity(new Id<>("s1"), "web", Map.of()),
-                Codec.JSON.read("{}".getBytes(StandardCharsets.UTF_8), TaskSpec.class),
+                Codec.JSON.read(spec.getBytes(StandardCharsets.UTF_8), TaskSpec.class),
                 List.of(),
                 Stream.of(networks)
                         .map(network -> new Task.Attachment(new Id<>(network), List.of("10.0.1.5/24"), List.of()))
@@ -92,9 +95,15 @@ class NetworkPlansTest {
                 false,
                 Map.of(),
                 "");
+    }
+
+    private static NetworkOrders orders() {
         List<NetworkOrders.Overlay> overlays = List.of(overlay("inner", true), overlay("outer", false));
-        return NetworkPlans.reachesOutside(
-                order, new NetworkOrders("192.168.66.100", 4789, overlays, List.of(), List.of()));
+        return new NetworkOrders("192.168.66.100", 4789, overlays, List.of(), List.of());
+    }
+
+    private static boolean reachesOutside(String... networks) {
+        return NetworkPlans.reachesOutside(order("{}", networks), orders());
     }
 
     @Test
@@ -102,5 +111,25 @@ class NetworkPlansTest {
         assertThat(reachesOutside()).isTrue();
         assertThat(reachesOutside("inner")).isFalse();
         assertThat(reachesOutside("inner", "outer")).isTrue();
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', textBlock = """
+            wget -q http://web/health        | [true]
+            curl http://WEB:8080             | [true]
+            grpc_health_probe -addr=web:5000 | [true]
+            psql postgres://web:secret@db/   | [false]
+            curl http://web.example.org      | [false]
+            curl my-web:80                   | [false]
+            web status                       | [false]
+            NONE                             | []
+            """)
+    void onlyACheckThatCallsItsServiceAlwaysReachesItsOwnTask(String check, String always) {
+        String spec = "{\"ContainerSpec\":{\"Healthcheck\":{\"Test\":[\"%s\"]}}}".formatted(check);
+
+        assertThat(NetworkPlans.ownNames(order(spec, "outer"), orders()).stream()
+                        .map(TaskNetwork.OwnName::isAlways)
+                        .toList())
+                .hasToString(always);
     }
 }
