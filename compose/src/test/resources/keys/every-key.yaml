@@ -123,7 +123,7 @@ services:
         mode: host
         name: page
         app_protocol: http
-        host_ip: 0.0.0.0
+        host_ip: 127.0.0.1
     post_start:
       - command:
           - warm

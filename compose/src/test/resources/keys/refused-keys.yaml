@@ -33,10 +33,6 @@ services:
           - 169.254.8.8
         mac_address: 02:00:00:00:00:01
     oom_kill_disable: true
-    ports:
-      - target: 80
-        published: "80"
-        host_ip: 127.0.0.1
     pre_start:
       - command:
           - migrate

@@ -242,7 +242,7 @@ final class Laws {
         for (Service service : view.services().all()) {
             for (PortConfig port : service.endpoint().ports()) {
                 if (port.publishMode() == PortConfig.PublishMode.INGRESS) {
-                    give("published port", port.protocol() + " " + port.publishedPort(), given);
+                    give("published port", port.protocol() + " " + port.publishedPort() + on(port), given);
                 }
             }
         }
@@ -252,11 +252,15 @@ final class Laws {
                 for (PortConfig port : view.revisionOf(task).hostPorts()) {
                     if (port.publishedPort() != 0) {
                         String place = task.nodeId().map(Id::value).orElse("");
-                        give("host port", place + " " + port.protocol() + " " + port.publishedPort(), given);
+                        give("host port", place + " " + port.protocol() + " " + port.publishedPort() + on(port), given);
                     }
                 }
             }
         }
+    }
+
+    private static String on(PortConfig port) {
+        return port.address().isEmpty() ? "" : " on " + port.address();
     }
 
     private static void give(String what, String value, Set<String> given) {

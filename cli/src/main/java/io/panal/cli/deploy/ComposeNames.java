@@ -1,5 +1,6 @@
 package io.panal.cli.deploy;
 
+import io.panal.cli.shown.ServiceRows;
 import io.panal.cli.json.Json;
 import io.panal.cli.json.JsonObject;
 import io.panal.core.text.Durations;
@@ -120,7 +121,9 @@ final class ComposeNames {
             String published = members.number("PublishedPort") == 0 ? "" : members.number("PublishedPort") + ":";
             String protocol = members.text("Protocol").isEmpty() ? "tcp" : members.text("Protocol");
             String mode = members.text("PublishMode").equals("host") ? " on the task's node" : "";
-            return published + members.number("TargetPort") + "/" + protocol + mode;
+            String address = ServiceRows.address(members);
+            String on = address.equals("*") ? "" : address + (published.isEmpty() ? "::" : ":");
+            return on + published + members.number("TargetPort") + "/" + protocol + mode;
         }
         String source = sourceOf(path, members);
         return source.isEmpty() ? Json.plain(members.map()) : source;

@@ -1,5 +1,8 @@
 package io.panal.cli.service;
 
+import io.panal.core.model.PortConfig;
+import io.panal.core.api.PortAddresses;
+import java.util.Optional;
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.json.JsonObject;
@@ -10,6 +13,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /// Published ports in docker's two formats: `8080:80/tcp` and `published=8080,target=80,protocol=tcp,mode=host`.
+///
+/// Unlike docker, both take an address: `127.0.0.1:8080:80` and `host_ip=127.0.0.1`.
 final class PortOption {
     private final Arguments arguments;
     private final String flag;
@@ -37,6 +42,7 @@ final class PortOption {
         long published = 0;
         String protocol = "tcp";
         String mode = "ingress";
+        String name = "";
         for (String field : Fields.of(value)) {
             int equals = field.indexOf('=');
             if (equals < 0) {
@@ -47,6 +53,7 @@ final class PortOption {
             switch (key) {
                 case "protocol" -> protocol = protocol(value, text);
                 case "mode" -> mode = mode(value, text);
+                case "host_ip" -> name = nameOn(value, text);
                 case "target" -> target = number(value, key, text);
                 case "published" -> published = text.isEmpty() ? 0 : number(value, key, text);
                 default -> throw arguments.invalid(flag, value, "invalid field key: " + key);
@@ -55,7 +62,19 @@ final class PortOption {
         if (target == 0) {
             throw arguments.invalid(flag, value, "missing mandatory field 'target'");
         }
-        return port(protocol, target, published, mode);
+        return named(name, port(protocol, target, published, mode));
+    }
+
+    private String nameOn(String whole, String address) throws CommandFailure {
+        Optional<String> canonical = PortAddresses.canonical(address.replaceFirst("^\\[(.*)]$", "$1"));
+        if (canonical.isEmpty()) {
+            throw arguments.invalid(flag, whole, address + " is not " + PortAddresses.EXPECTED);
+        }
+        return PortConfig.nameOn("", canonical.get());
+    }
+
+    private static JsonObject named(String name, JsonObject port) {
+        return name.isEmpty() ? port : port.put("Name", name);
     }
 
     private String protocol(String whole, String text) throws CommandFailure {
@@ -114,10 +133,9 @@ final class PortOption {
         String ports = slash < 0 ? value : value.substring(0, slash);
         int colon = ports.lastIndexOf(':');
         String container = ports.substring(colon + 1);
-        String host = colon < 0 ? "" : ports.substring(0, colon);
-        if (host.indexOf(':') >= 0) {
-            throw arguments.invalid(flag, value, "hostip is not supported");
-        }
+        int before = ports.lastIndexOf(':', colon - 1);
+        String host = colon < 0 ? "" : ports.substring(before + 1, colon);
+        String name = before < 0 ? "" : nameOn(value, ports.substring(0, before));
         if (container.isEmpty()) {
             throw arguments.invalid(flag, value, "no port specified: " + value + "<empty>");
         }
@@ -138,7 +156,7 @@ final class PortOption {
         }
         List<JsonObject> all = new ArrayList<>();
         for (long i = 0; i <= count; i++) {
-            all.add(port(protocol, target[0] + i, host.isEmpty() ? 0 : published[0] + i, "ingress"));
+            all.add(named(name, port(protocol, target[0] + i, host.isEmpty() ? 0 : published[0] + i, "ingress")));
         }
         return all;
     }
@@ -170,13 +188,18 @@ final class PortOption {
     /// The properties by which an added port replaces another one.
     static String identity(JsonObject port) {
         return port.number("PublishedPort") + ":" + port.number("TargetPort") + "/" + port.text("Protocol") + "/"
-                + port.text("PublishMode");
+                + port.text("PublishMode") + address(port);
     }
 
-    /// Whether to remove this port: same target, protocol and mode.
+    /// Whether to remove this port: same target, protocol and mode, and the same address if `removed` has one.
     static boolean isSame(JsonObject port, JsonObject removed) {
         return port.number("TargetPort") == removed.number("TargetPort")
                 && port.text("Protocol").equals(removed.text("Protocol"))
-                && port.text("PublishMode").equals(removed.text("PublishMode"));
+                && port.text("PublishMode").equals(removed.text("PublishMode"))
+                && (!removed.has("Name") || address(port).equals(address(removed)));
+    }
+
+    private static String address(JsonObject port) {
+        return PortConfig.addressIn(port.text("Name"));
     }
 }

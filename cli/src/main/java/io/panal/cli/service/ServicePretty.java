@@ -1,5 +1,6 @@
 package io.panal.cli.service;
 
+import io.panal.core.model.PortConfig;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.shown.Text;
 import io.panal.cli.template.GoTemplate;
@@ -161,6 +162,9 @@ final class ServicePretty {
               Protocol = {{ $port.Protocol }}
               TargetPort = {{ $port.TargetPort }}
               PublishMode = {{ $port.PublishMode }}
+            {{- if $port.Address }}
+              Address = {{ $port.Address }}
+            {{- end }}
             {{- end }} {{ end -}}
             {{- with .Health }}
              Healthcheck:
@@ -210,7 +214,7 @@ final class ServicePretty {
         values.put("Limits", resources(task, "Resources.Limits"));
         values.put("Networks", networks(task, networks));
         values.put("EndpointMode", endpointMode(service));
-        values.put("Ports", service.has("Endpoint.Ports") ? service.at("Endpoint.Ports") : List.of());
+        values.put("Ports", ports(service));
         values.put("Health", health(container));
         return GoTemplate.parse(LAYOUT).render(values) + "\n";
     }
@@ -227,6 +231,14 @@ final class ServicePretty {
         shown.put("Completed", completed ? Text.ago(status.text("CompletedAt"), now) : "");
         shown.put("Message", status.text("Message"));
         return shown;
+    }
+
+    private static List<Map<String, @Nullable Object>> ports(JsonObject service) {
+        List<Map<String, @Nullable Object>> ports = new ArrayList<>();
+        for (JsonObject port : service.trees("Endpoint.Ports")) {
+            ports.add(port.copy().put("Address", PortConfig.addressIn(port.text("Name"))).map());
+        }
+        return ports;
     }
 
     private static List<String> preferences(JsonObject task) {

@@ -1,5 +1,6 @@
 package io.panal.cli.shown;
 
+import io.panal.core.model.PortConfig;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.table.ListKind;
 import io.panal.core.text.ImageNames;
@@ -73,10 +74,11 @@ public final class ServiceRows {
         List<JsonObject> ports = service.trees("Endpoint.Ports");
         ports.sort((one, other) -> {
             int order = one.text("Protocol").compareTo(other.text("Protocol"));
+            order = order != 0 ? order : address(one).compareTo(address(other));
             return order != 0 ? order : Long.compare(one.number("PublishedPort"), other.number("PublishedPort"));
         });
         List<String> shown = new ArrayList<>();
-        Range range = new Range(0, 0, 0, 0, "");
+        Range range = new Range(0, 0, 0, 0, "", "");
         for (JsonObject port : ports) {
             if (!port.text("PublishMode").equals("ingress")) {
                 continue;
@@ -92,11 +94,20 @@ public final class ServiceRows {
         return String.join(", ", shown);
     }
 
-    private record Range(long published, long publishedEnd, long target, long targetEnd, String protocol) {
+    /// A port's address as it stands before its number: `127.0.0.1`, `[::1]`, or `*` for all addresses.
+    public static String address(JsonObject port) {
+        String address = PortConfig.addressIn(port.text("Name"));
+        if (address.isEmpty()) {
+            return "*";
+        }
+        return address.contains(":") ? "[" + address + "]" : address;
+    }
+
+    private record Range(long published, long publishedEnd, long target, long targetEnd, String protocol, String on) {
         static Range of(JsonObject port) {
             long published = port.number("PublishedPort");
             long target = port.number("TargetPort");
-            return new Range(published, published, target, target, port.text("Protocol"));
+            return new Range(published, published, target, target, port.text("Protocol"), address(port));
         }
 
         boolean isContinuedBy(JsonObject port) {
@@ -104,6 +115,7 @@ public final class ServiceRows {
             long targetStep = port.number("TargetPort") - targetEnd;
             boolean overlaps = targetEnd != target && targetStep <= 0;
             return port.text("Protocol").equals(protocol)
+                    && address(port).equals(on)
                     && publishedStep >= 0
                     && publishedStep <= 1
                     && targetStep >= 0
@@ -112,12 +124,12 @@ public final class ServiceRows {
         }
 
         Range to(JsonObject port) {
-            return new Range(published, port.number("PublishedPort"), target, port.number("TargetPort"), protocol);
+            return new Range(published, port.number("PublishedPort"), target, port.number("TargetPort"), protocol, on);
         }
 
         void addTo(List<String> shown) {
             if (published > 0) {
-                shown.add("*:" + span(published, publishedEnd) + "->" + span(target, targetEnd) + "/" + protocol);
+                shown.add(on + ":" + span(published, publishedEnd) + "->" + span(target, targetEnd) + "/" + protocol);
             }
         }
 

@@ -84,7 +84,7 @@ final class ServiceTreatments {
             networks.*: ipv4_address ipv6_address link_local_ips mac_address | refused | tasks get their addresses from the swarm: remove it, and use the service's name
             ports: target published protocol mode name | honoured | published on all nodes, or with `mode: host` on the nodes of the tasks; a range publishes all of its ports
             ports: app_protocol | not needed | it is only information
-            ports: host_ip | refused but 0.0.0.0 :: | a swarm publishes ports on all addresses of its nodes: remove the address to publish the port, or remove the port to keep it private
+            ports: host_ip | honoured | the port is published only on this address, by the nodes that have it; with `127.0.0.1` each node reaches the service, and no other host does
             """;
 
     private static final String LIFE = """

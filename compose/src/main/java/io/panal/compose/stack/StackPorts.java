@@ -1,5 +1,6 @@
 package io.panal.compose.stack;
 
+import io.panal.core.api.PortAddresses;
 import io.panal.core.model.PortConfig;
 import io.panal.core.model.PortConfig.Protocol;
 import io.panal.core.model.PortConfig.PublishMode;
@@ -53,18 +54,24 @@ final class StackPorts {
     ///
     /// @param planned by service name
     static void noteClashes(SequencedMap<String, ServiceSpec> planned, ProjectPart services) {
-        Map<String, String> owners = new TreeMap<>();
-        planned.forEach((name, spec) -> spec.ingressPorts().stream()
-                .filter(port -> port.publishedPort() != 0)
-                .map(port -> port.publishedPort() + "/" + port.protocol().word())
-                .forEach(port -> {
-                    String owner = owners.putIfAbsent(port, name);
-                    if (owner != null && !owner.equals(name)) {
-                        services.part(name)
-                                .refuse("ports", "service %s already publishes port %s".formatted(owner, port));
-                    }
-                }));
+        Map<Integer, List<Owned>> byNumber = new TreeMap<>();
+        planned.forEach((name, spec) -> {
+            for (PortConfig port : spec.ingressPorts()) {
+                List<Owned> alike = byNumber.computeIfAbsent(port.publishedPort(), _ -> new ArrayList<>());
+                alike.stream()
+                        .filter(other -> other.port().overlaps(port) && !other.service().equals(name))
+                        .findFirst()
+                        .ifPresent(other -> services.part(name)
+                                .refuse(
+                                        "ports",
+                                        "service %s already publishes port %d/%s"
+                                                .formatted(other.service(), port.publishedPort(), port.protocol().word())));
+                alike.add(new Owned(name, port));
+            }
+        });
     }
+
+    private record Owned(String service, PortConfig port) {}
 
     private static List<PortConfig> ports(ProjectPart part) {
         Range target = range(part, "target").orElse(new Range(0, 0));
@@ -75,16 +82,30 @@ final class StackPorts {
                     "published",
                     "the range has %d ports, but %d are published".formatted(target.length(), published.length()));
         }
+        String name = name(part);
         List<PortConfig> ports = new ArrayList<>();
         for (int i = 0; i < published.length(); i++) {
             ports.add(new PortConfig(
-                    part.text("name").orElse(""),
+                    name,
                     protocol(part),
                     Math.min(target.first() + i, target.last()),
                     isOpen ? 0 : published.first() + i,
                     mode(part)));
         }
         return ports;
+    }
+
+    private static String name(ProjectPart part) {
+        String name = part.text("name").orElse("");
+        if (part.text("host_ip").orElse("").isEmpty()) {
+            // Otherwise the end of the name would be read as an address.
+            return name.contains("@") ? PortConfig.nameOn(name, PortConfig.ALL_ADDRESSES) : name;
+        }
+        Optional<String> address = part.read("host_ip", PortAddresses.EXPECTED, PortAddresses::canonical);
+        if (address.equals(Optional.of("::1")) && protocol(part) == Protocol.UDP) {
+            part.refuse("host_ip", "UDP ports cannot be published on ::1: use 127.0.0.1");
+        }
+        return address.map(own -> PortConfig.nameOn(name, own)).orElse(name);
     }
 
     private static Optional<Range> range(ProjectPart part, String key) {

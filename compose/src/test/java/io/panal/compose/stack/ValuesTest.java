@@ -156,6 +156,28 @@ class ValuesTest {
                                 .contains("services.b.ports: service a already publishes port 80/tcp"));
     }
 
+    @ParameterizedTest(name = "{0} beside 127.0.0.1:80:80")
+    @CsvSource(delimiter = '|', textBlock = """
+            127.0.0.2:80:80    | "Name":"@127.0.0.2"
+            [0:0::1]:80:80     | "Name":"@::1"
+            127.0.0.1:80:81    | service a already publishes port 80/tcp
+            [::]:80:80         | service a already publishes port 80/tcp
+            localhost:81:80    | is not an address that a node can have
+            [fe80::1]:81:80    | is not an address that a node can have
+            [::1]:81:80/udp    | UDP ports cannot be published on ::1
+            """)
+    void aPortIsPublishedOnceOnEachAddress(String port, String wanted) {
+        String yaml = "services: {a: {image: x, ports: [\"127.0.0.1:80:80\"]}, b: {image: x, ports: [\"%s\"]}}";
+
+        assertThat(
+                        switch (plan(yaml.formatted(port), Map.of())) {
+                            case Planning.Planned planned ->
+                                Codec.JSON.tree(planned.plan().services()).toString();
+                            case Planning.Refused refused -> refused.problems().toString();
+                        })
+                .contains(wanted);
+    }
+
     @Test
     void whatNoServiceRefersToIsNotMade() {
         Planning planning = plan("""

@@ -157,6 +157,7 @@ public final class TaskRequests {
             host.withObjectProperty("PortBindings")
                     .withArrayProperty(key)
                     .addObject()
+                    .put("HostIp", port.address())
                     .put("HostPort", String.valueOf(port.publishedPort()));
         }
     }

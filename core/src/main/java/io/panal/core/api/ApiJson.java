@@ -1,5 +1,6 @@
 package io.panal.core.api;
 
+import java.util.List;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Config;
@@ -245,7 +246,7 @@ public final class ApiJson {
                     return unknown;
                 }));
         if (node.path("Description") instanceof ObjectNode said) {
-            said.remove("HostSubnets");
+            said.remove(List.of("HostSubnets", "HostAddresses"));
         }
         node.set("Status", Codec.JSON.tree(own.status()));
         own.managerAddress().ifPresent(address -> {

@@ -1,5 +1,7 @@
 package io.panal.core.api;
 
+import java.util.ArrayList;
+import java.util.List;
 import io.panal.core.manager.scheduler.Constraint;
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.PortConfig;
@@ -221,7 +223,7 @@ public final class ServiceRules {
     }
 
     private static void checkEndpoint(ServiceSpec.EndpointSpec endpoint) {
-        Set<String> published = new TreeSet<>();
+        Map<Integer, List<PortConfig>> published = new TreeMap<>();
         for (PortConfig port : endpoint.ports()) {
             checkPort("target", port.targetPort(), 1);
             checkPort("published", port.publishedPort(), 0);
@@ -233,11 +235,26 @@ public final class ServiceRules {
                 throw ApiRefusal.invalid("EndpointSpec: port %d/sctp cannot be published, only tcp and udp can"
                         .formatted(port.targetPort()));
             }
-            if (port.publishedPort() != 0
-                    && !published.add(
-                            port.publishedPort() + "/" + port.protocol().word())) {
+            checkAddress(port);
+            List<PortConfig> alike = published.computeIfAbsent(port.publishedPort(), _ -> new ArrayList<>());
+            if (port.publishedPort() != 0 && alike.stream().anyMatch(port::overlaps)) {
                 throw ApiRefusal.invalid("EndpointSpec: duplicate published ports provided");
             }
+            alike.add(port);
+        }
+    }
+
+    private static void checkAddress(PortConfig port) {
+        port.writtenAddress().ifPresent(written -> {
+            String address = PortAddresses.canonical(written)
+                    .orElseThrow(() -> ApiRefusal.invalid("EndpointSpec: the text after @ in the port's name \"%s\" is not %s"
+                            .formatted(port.name(), PortAddresses.EXPECTED)));
+            if (!address.equals(written)) {
+                throw ApiRefusal.invalid("EndpointSpec: write the address %s as %s".formatted(written, address));
+            }
+        });
+        if (port.address().equals("::1") && port.protocol() == PortConfig.Protocol.UDP) {
+            throw ApiRefusal.invalid("EndpointSpec: UDP ports cannot be published on ::1: use 127.0.0.1");
         }
     }
 

@@ -100,6 +100,13 @@ public record Node(
         return status.state() == State.DOWN;
     }
 
+    /// Whether it had an address when it last connected.
+    public boolean hasAddress(String address) {
+        return address.startsWith("127.")
+                || address.equals(status.addr())
+                || description.filter(said -> said.hostAddresses().contains(address)).isPresent();
+    }
+
     public String hostname() {
         return description.map(Description::hostname).orElse("");
     }
@@ -128,6 +135,7 @@ public record Node(
     /// @param engine version, labels and plugins
     /// @param hostSubnets subnets in which the host has addresses or to which it has routes, such as
     ///     192.168.1.0/24. New networks avoid them. Not shown to users.
+    /// @param hostAddresses of its interfaces, on which services can publish ports. Not shown to users.
     @JsonInclude(Include.NON_EMPTY)
     public record Description(
             String hostname,
@@ -135,7 +143,8 @@ public record Node(
             TaskSpec.Resources resources,
             Engine engine,
             TlsInfo tlsInfo,
-            List<String> hostSubnets) {
+            List<String> hostSubnets,
+            List<String> hostAddresses) {
         public Description {
             hostname = Printable.line(hostname, NAME_CHARACTERS_MAX);
             // A request to join may lack it.
@@ -145,11 +154,23 @@ public record Node(
                         Printable.line(platform.os(), NAME_CHARACTERS_MAX));
             }
             hostSubnets = List.copyOf(hostSubnets);
+            hostAddresses = List.copyOf(hostAddresses);
+        }
+
+        /// A host that reports no addresses.
+        public Description(
+                String hostname,
+                TaskSpec.Platform platform,
+                TaskSpec.Resources resources,
+                Engine engine,
+                TlsInfo tlsInfo,
+                List<String> hostSubnets) {
+            this(hostname, platform, resources, engine, tlsInfo, hostSubnets, List.of());
         }
 
         /// The same description with the node's new certificate.
         public Description certified(TlsInfo next) {
-            return new Description(hostname, platform, resources, engine, next, hostSubnets);
+            return new Description(hostname, platform, resources, engine, next, hostSubnets, hostAddresses);
         }
 
         /// Requests to join must be small, and a host can have thousands of routes. The node reports them

@@ -1,5 +1,6 @@
 package io.panal.core.model;
 
+import java.util.Optional;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonValue;
@@ -7,6 +8,8 @@ import java.util.Locale;
 
 /// A published port of a service.
 ///
+/// @param name ends with `@ADDRESS` if only this address of the nodes has the port. Docker's clients drop fields that
+///     they do not know, and a label could be removed without the port
 /// @param publishedPort 1 to 65535; 0 lets the allocator choose one (from 30000)
 @JsonInclude(JsonInclude.Include.NON_EMPTY)
 public record PortConfig(
@@ -20,6 +23,9 @@ public record PortConfig(
         int publishedPort,
 
         PublishMode publishMode) {
+    /// A user writes this address to open a port that had another one.
+    public static final String ALL_ADDRESSES = "0.0.0.0";
+
     public PortConfig {
         name = name == null ? "" : name;
         protocol = protocol == null ? Protocol.TCP : protocol;
@@ -28,6 +34,39 @@ public record PortConfig(
 
     public PortConfig publishedAt(int port) {
         return new PortConfig(name, protocol, targetPort, port, publishMode);
+    }
+
+    /// The name of a port that is published on an address.
+    public static String nameOn(String name, String address) {
+        return name + "@" + address;
+    }
+
+    /// The only address on which a port with this name is published; empty text for all addresses.
+    public static String addressIn(String name) {
+        return writtenIn(name).filter(address -> !address.equals(ALL_ADDRESSES)).orElse("");
+    }
+
+    private static Optional<String> writtenIn(String name) {
+        int at = name.lastIndexOf('@');
+        return at < 0 ? Optional.empty() : Optional.of(name.substring(at + 1));
+    }
+
+    /// The only address on which it is published; empty text for all addresses.
+    public String address() {
+        return addressIn(name);
+    }
+
+    /// The address in its name, even if that is [#ALL_ADDRESSES].
+    public Optional<String> writtenAddress() {
+        return writtenIn(name);
+    }
+
+    /// Whether one node cannot have both ports. A port without a number will get a free one.
+    public boolean overlaps(PortConfig other) {
+        return publishedPort != 0
+                && publishedPort == other.publishedPort
+                && protocol == other.protocol
+                && (address().isEmpty() || other.address().isEmpty() || address().equals(other.address()));
     }
 
     /// The transport protocol.

@@ -10,7 +10,7 @@ import org.pcollections.PMap;
 /// @param tasks the number of tasks that should run
 /// @param nanoCpus reserved by all tasks that have not ended, like the following; billionths of a core
 /// @param generic amounts of other resources by kind
-/// @param ports how many tasks use each port of the host: `tcp80`
+/// @param ports how many tasks use each port of the host, as in [Reservation#ports]
 public record Load(
         Id<Node> node,
         int tasks,

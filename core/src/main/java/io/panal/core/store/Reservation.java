@@ -1,5 +1,7 @@
 package io.panal.core.store;
 
+import java.util.stream.Stream;
+import java.util.Collection;
 import io.panal.core.model.PortConfig;
 import io.panal.core.model.Revision;
 import io.panal.core.model.TaskSpec;
@@ -13,7 +15,7 @@ import java.util.TreeMap;
 /// @param nanoCpus billionths of a core; 0 reserves nothing
 /// @param memoryBytes 0 reserves nothing
 /// @param generic amounts of other resources by kind
-/// @param ports fixed ports of the host: `tcp80`
+/// @param ports fixed ports of the host: `tcp80`. A port on one address has two entries, `tcp80@127.0.0.1` and `tcp80@`
 public record Reservation(long nanoCpus, long memoryBytes, Map<String, Long> generic, List<String> ports) {
     public static final Reservation NOTHING = new Reservation(0, 0, Map.of(), List.of());
 
@@ -33,12 +35,23 @@ public record Reservation(long nanoCpus, long memoryBytes, Map<String, Long> gen
                 counted(reserved.genericResources()),
                 revision.hostPorts().stream()
                         .filter(port -> port.publishedPort() != 0)
-                        .map(Reservation::key)
+                        .flatMap(Reservation::keys)
                         .toList());
     }
 
-    private static String key(PortConfig port) {
-        return port.protocol().word() + port.publishedPort();
+    private static Stream<String> keys(PortConfig port) {
+        String key = port.protocol().word() + port.publishedPort();
+        return port.address().isEmpty() ? Stream.of(key) : Stream.of(key + "@" + port.address(), key + "@");
+    }
+
+    /// Whether one of its ports overlaps with those of other reservations.
+    public boolean needsPortOf(Collection<String> taken) {
+        return ports.stream().anyMatch(key -> {
+            if (key.endsWith("@")) {
+                return taken.contains(key.substring(0, key.length() - 1));
+            }
+            return taken.contains(key) || taken.contains(key + "@");
+        });
     }
 
     public static Map<String, Long> counted(List<TaskSpec.GenericResource> resources) {

@@ -501,4 +501,38 @@ class ControlTest {
                 .isEqualTo(new Answer.Refused(INVALID
                         + "port '5000' is already in use by the swarm's own registry: `panal registry stop` frees it"));
     }
+
+    private static ServiceSpec publishing(String service, String portName) {
+        return FakeCluster.replicated(
+                service,
+                1,
+                "web:1",
+                ", \"EndpointSpec\": {\"Ports\": [{\"Name\": \"%s\", \"TargetPort\": 80, \"PublishedPort\": 8080}]}"
+                        .formatted(portName));
+    }
+
+    @Test
+    void servicesShareAPortOnlyOnDifferentAddresses() {
+        FakeCluster cluster = FakeCluster.of(1);
+        cluster.create(publishing("first", "@127.0.0.1"));
+
+        assertThat(cluster.tryCreate(publishing("same", "@127.0.0.1")).toString()).contains("already in use");
+        assertThat(cluster.tryCreate(publishing("all", "")).toString()).contains("already in use");
+        assertThat(cluster.tryCreate(publishing("other", "@192.0.2.7")))
+                .isInstanceOfSatisfying(Answer.Done.class, done -> assertThat(done.warnings())
+                        .singleElement()
+                        .asString()
+                        .startsWith("no node has reported the address 192.0.2.7"));
+    }
+
+    @Test
+    void anUpdateOpensAPortOnlyIfItSaysSo() {
+        FakeCluster cluster = FakeCluster.of(1);
+        Id<Service> web = cluster.create(publishing("web", "@127.0.0.1"));
+
+        assertThat(cluster.update(web, publishing("web", "")).toString())
+                .contains("port 8080/tcp is published only on 127.0.0.1");
+        assertThat(cluster.update(web, publishing("web", "@0.0.0.0"))).isInstanceOf(Answer.Done.class);
+        assertThat(cluster.update(web, publishing("web", ""))).isInstanceOf(Answer.Done.class);
+    }
 }

@@ -8,14 +8,13 @@ import java.util.Arrays;
 
 /// One expression of an nf_tables rule, such as loading a value into a register, comparing it, or a verdict.
 ///
-/// Registers: [#FIRST] to [#THIRD] have four bytes each, and a longer value continues in the next one. An interface's
+/// Registers: [#FIRST] and those after it have four bytes each, and a longer value continues in the next one. An interface's
 /// name uses a register of 16 bytes. Source: `linux/netfilter/nf_tables.h`.
 ///
 /// @param name the kernel's name of the expression's type
 public record Expression(String name, NetlinkMessage.Part data) {
     public static final int FIRST = 8;
     public static final int SECOND = 9;
-    public static final int THIRD = 10;
     private static final int NAME = 1;
     private static final int VERDICT = 0;
     private static final int NAME_BYTES = 16;

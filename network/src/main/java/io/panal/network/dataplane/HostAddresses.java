@@ -16,6 +16,8 @@ public final class HostAddresses {
     /// A router may have a route for each network of the internet.
     private static final int MOST_SUBNETS = 2000;
 
+    private static final int MOST_ADDRESSES = 256;
+
     private static final Set<String> OWN = Set.of("lo", HostTable.INGRESS);
 
     private HostAddresses() {}
@@ -40,6 +42,19 @@ public final class HostAddresses {
                     .distinct()
                     .sorted()
                     .limit(MOST_SUBNETS)
+                    .toList();
+        }
+    }
+
+    /// The addresses of this host's interfaces, without link-local ones.
+    public static List<String> own() throws IOException {
+        try (Netlink here = Netlink.routeHere()) {
+            return Routes.addresses(here).stream()
+                    .filter(held -> !held.address().isLinkLocalAddress())
+                    .map(held -> Cidr.shown(held.address()))
+                    .distinct()
+                    .sorted()
+                    .limit(MOST_ADDRESSES)
                     .toList();
         }
     }

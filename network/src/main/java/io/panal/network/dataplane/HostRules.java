@@ -1,8 +1,6 @@
 package io.panal.network.dataplane;
 
 import static io.panal.kernel.netfilter.Expression.FIRST;
-import static io.panal.kernel.netfilter.Expression.SECOND;
-import static io.panal.kernel.netfilter.Expression.THIRD;
 import static io.panal.kernel.netfilter.Expression.all;
 import static io.panal.kernel.netfilter.Expression.hasBits;
 import static io.panal.kernel.netfilter.Expression.host32;
@@ -31,23 +29,14 @@ final class HostRules {
 
     /// Adds all sets, maps and chains to an empty table.
     static void add(Nftables table, HostTable.RuleInputs entry) {
-        table.verdictMap("published", Nftables.Type.PROTOCOL, Nftables.Type.PORT);
-        table.set("closed", Nftables.Type.PROTOCOL, Nftables.Type.PORT);
-        table.map(
-                HostTable.BOUND,
-                List.of(Nftables.Type.ADDRESS4, Nftables.Type.PROTOCOL, Nftables.Type.PORT),
-                List.of(Nftables.Type.ADDRESS4, Nftables.Type.PORT));
-        for (Protocol protocol : Protocol.values()) {
-            table.map(
-                    protocol.word() + "4",
-                    List.of(Nftables.Type.PORT, Nftables.Type.SLOT),
-                    List.of(Nftables.Type.ADDRESS4, Nftables.Type.PORT));
-            table.map(
-                    protocol.word() + "6",
-                    List.of(Nftables.Type.PORT, Nftables.Type.SLOT),
-                    List.of(Nftables.Type.ADDRESS6, Nftables.Type.PORT));
+        table.chain("arriving", "nat", Nftables.Hook.PREROUTING, -100);
+        table.chain("own", "nat", Nftables.Hook.OUTPUT, -100);
+        // A nat chain sees only the first packet of each connection.
+        table.chain("refuse", "nat", Nftables.Hook.INPUT, 100);
+        for (PortScope scope : PortScope.values()) {
+            addMaps(table, scope);
+            addPublishing(table, scope, entry.ipv6());
         }
-        addPublishing(table, entry.ipv6());
         addMeshSource(table, entry);
         entry.ingress().ifPresent(subnet -> addReturnMark(table, subnet));
         addMasquerading(table, entry.networks().bridges());
@@ -55,37 +44,34 @@ final class HostRules {
         entry.tunnels().ifPresent(port -> addTunnelExceptions(table, port));
     }
 
-    /// Redirects connections to published ports: those of one address by the map `bound4`, all others by
-    /// `published`.
-    private static void addPublishing(Nftables table, boolean ipv6) {
-        Expression[] portKey = one(
-                Expression.load(Expression.Meta.PROTOCOL, FIRST),
-                Expression.load(Expression.Base.TRANSPORT, 2, 2, SECOND));
-        Expression[] publish = all(
-                isFamily(Expression.FAMILY_IPV4), toThisHost(), portKey, one(Expression.dispatch("published", FIRST)));
-        Expression[] publishOnAddress = all(
-                isFamily(Expression.FAMILY_IPV4),
-                one(
-                        Expression.load(Expression.Base.NETWORK, 16, 4, FIRST),
-                        Expression.load(Expression.Meta.PROTOCOL, SECOND),
-                        Expression.load(Expression.Base.TRANSPORT, 2, 2, THIRD),
-                        Expression.lookUp(HostTable.BOUND, FIRST, FIRST),
-                        Expression.newDestination(Expression.FAMILY_IPV4, FIRST, SECOND)));
-        table.chain("arriving", "nat", Nftables.Hook.PREROUTING, -100)
-                .rule("arriving", publishOnAddress)
-                .rule("arriving", publish);
-        table.chain("own", "nat", Nftables.Hook.OUTPUT, -100)
-                .rule("own", publishOnAddress)
-                .rule("own", publish);
-        if (ipv6) {
-            Expression[] publish6 =
-                    all(fromRoutableIpv6(), toThisHost(), portKey, one(Expression.dispatch("published", FIRST)));
-            table.rule("arriving", publish6).rule("own", publish6);
+    private static void addMaps(Nftables table, PortScope scope) {
+        Nftables.Type[] port =
+                scope.key(Nftables.Type.PROTOCOL, Nftables.Type.PORT).toArray(Nftables.Type[]::new);
+        table.verdictMap(scope.published(), port);
+        table.set(scope.closed(), port);
+        List<Nftables.Type> slot = scope.key(Nftables.Type.PORT, Nftables.Type.SLOT);
+        for (Protocol protocol : Protocol.values()) {
+            if (scope.hasIpv4()) {
+                table.map(scope.slots4(protocol), slot, List.of(Nftables.Type.ADDRESS4, Nftables.Type.PORT));
+            }
+            if (scope.hasIpv6()) {
+                table.map(scope.slots6(protocol), slot, List.of(Nftables.Type.ADDRESS6, Nftables.Type.PORT));
+            }
         }
+    }
 
-        // A nat chain sees only the first packet of each connection.
-        table.chain("refuse", "nat", Nftables.Hook.INPUT, 100);
-        Expression[] closed = all(portKey, one(Expression.contained("closed", FIRST)));
+    /// Redirects connections to published ports. A port on one address works only while this host has the address.
+    private static void addPublishing(Nftables table, PortScope scope, boolean ipv6) {
+        Expression[] publish = all(toThisHost(), scope.portKey(), one(Expression.dispatch(scope.published(), FIRST)));
+        for (String chain : List.of("arriving", "own")) {
+            if (scope.hasIpv4()) {
+                table.rule(chain, all(isFamily(Expression.FAMILY_IPV4), publish));
+            }
+            if (scope.hasIpv6() && ipv6) {
+                table.rule(chain, all(fromRoutableIpv6(), publish));
+            }
+        }
+        Expression[] closed = all(scope.portKey(), one(Expression.contained(scope.closed(), FIRST)));
         table.rule("refuse", all(closed, Expression.isProtocol(Protocol.TCP), one(Expression.resetConnection())));
         table.rule("refuse", all(closed, one(Expression.portUnreachable())));
         // Packets over `lo` do not pass the input hook's nat chain.

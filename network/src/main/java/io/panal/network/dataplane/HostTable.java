@@ -1,9 +1,9 @@
 package io.panal.network.dataplane;
 
+import java.util.function.Function;
 import static io.panal.kernel.netfilter.Expression.FIRST;
 import static io.panal.kernel.netfilter.Expression.SECOND;
 import static io.panal.kernel.netfilter.Expression.all;
-import static io.panal.kernel.netfilter.Expression.host32;
 import static io.panal.kernel.netfilter.Expression.isFamily;
 import static io.panal.kernel.netfilter.Expression.one;
 import static io.panal.kernel.netfilter.Expression.port;
@@ -34,7 +34,7 @@ import java.util.stream.Stream;
 
 /// The host's nf_tables table `inet panal`: published ports, the containers' access to the outside, and filters.
 ///
-/// The rules of [HostRules] change only with [RuleInputs]; each published port is an element of the map `published`,
+/// The rules of [HostRules] change only with [RuleInputs]; each published port is an element of a map of its [PortScope],
 /// and leads to a chain that balances its tasks. A new daemon replaces the whole table in one transaction. Existing
 /// connections continue, because the kernel translates addresses only by a connection's first packet.
 final class HostTable {
@@ -42,7 +42,6 @@ final class HostTable {
     static final String GATEWAY = "docker_gwbridge";
     private static final String TABLE = "panal";
     static final TableCheck.Table TABLE_ID = new TableCheck.Table(Nftables.Family.INET, TABLE);
-    static final String BOUND = "bound4";
 
     private final Netlink netlink;
     private final Set<String> chains = new HashSet<>();
@@ -61,6 +60,10 @@ final class HostTable {
     record Target(InetAddress address, int port, Optional<InetAddress> ipv6) {
         boolean isIpv6Only() {
             return address instanceof Inet6Address;
+        }
+
+        Optional<InetAddress> ipv4() {
+            return isIpv6Only() ? Optional.empty() : Optional.of(address);
         }
     }
 
@@ -175,108 +178,85 @@ final class HostTable {
     }
 
     private static void withdraw(Nftables change, HostPortKey key, List<Target> old) {
-        if (key.hasAddress()) {
-            if (!old.getFirst().isIpv6Only()) {
-                change.remove(BOUND, List.of(key.mapKey()));
-            }
-            return;
-        }
+        PortScope scope = PortScope.of(key);
         if (old.isEmpty()) {
-            change.remove("closed", List.of(key.mapKey()));
+            change.remove(scope.closed(), List.of(key.mapKey()));
             return;
         }
-        change.remove("published", List.of(key.mapKey()));
-        List<byte[]> slots = new ArrayList<>();
-        for (int slot = 0; slot < old.size(); slot++) {
-            slots.add(slotKey(key, slot));
-        }
-        if (!old.getFirst().isIpv6Only()) {
-            change.remove(key.protocol().word() + "4", slots);
-        }
-        if (old.stream().anyMatch(target -> target.ipv6().isPresent())) {
-            change.remove(key.protocol().word() + "6", slots);
-        }
+        change.remove(scope.published(), List.of(key.mapKey()));
+        slots(key, old)
+                .forEach((map, slots) -> change.remove(
+                        map, IntStream.range(0, slots.size()).mapToObj(key::slotKey).toList()));
     }
 
     /// The existing chains, and whether they need rules for IPv6.
     private record Chains(Set<String> names, boolean ipv6) {}
 
     private static void publish(Nftables change, HostPortKey key, List<Target> targets, Chains chains) {
-        if (key.hasAddress()) {
-            // Such a port belongs to one task, so there is nothing to balance.
-            Target only = targets.getFirst();
-            if (!only.isIpv6Only()) {
-                change.add(
-                        BOUND,
-                        List.of(new Nftables.Element(
-                                key.mapKey(), Nftables.joined(only.address().getAddress(), port(only.port())))));
-            }
-            return;
-        }
+        PortScope scope = PortScope.of(key);
         if (targets.isEmpty()) {
-            change.add("closed", List.of(Nftables.Element.of(key.mapKey())));
+            change.add(scope.closed(), List.of(Nftables.Element.of(key.mapKey())));
             return;
         }
-        String chain = BackendChains.chain(key.protocol().word(), targets.size(), key.port());
+        String chain = BackendChains.chain(scope.chains(key.protocol()), targets.size(), key.port());
         if (chains.names().add(chain)) {
             change.chain(chain);
-            // During a commit a packet may find its slot missing. Slot 0 always
-            // exists.
-            change.rule(chain, balance(key.protocol(), targets.size()));
-            change.rule(chain, balance(key.protocol(), 1));
-            if (chains.ipv6()) {
-                change.rule(chain, balance6(key.protocol(), targets.size()));
-                change.rule(chain, balance6(key.protocol(), 1));
+            // During a commit a packet may find its slot missing. Slot 0 always exists.
+            for (int slots : List.of(targets.size(), 1)) {
+                if (scope.hasIpv4()) {
+                    change.rule(chain, balance4(scope, key.protocol(), slots));
+                }
+                if (scope.hasIpv6() && chains.ipv6()) {
+                    change.rule(chain, balance6(scope, key.protocol(), slots));
+                }
             }
         }
-        List<Nftables.Element> slots = new ArrayList<>();
-        for (int slot = 0; slot < targets.size(); slot++) {
-            Target target = targets.get(slot);
-            slots.add(new Nftables.Element(
-                    slotKey(key, slot), Nftables.joined(target.address().getAddress(), port(target.port()))));
-        }
-        // A task without IPv4 is the only one behind its port.
-        if (!targets.getFirst().isIpv6Only()) {
-            change.add(key.protocol().word() + "4", slots);
-        }
-        change.add(key.protocol().word() + "6", slots6(key, targets));
-        change.goTo("published", key.mapKey(), chain);
+        slots(key, targets).forEach(change::add);
+        change.goTo(scope.published(), key.mapKey(), chain);
     }
 
-    /// As many slots as there are targets; slots of targets without an IPv6 address lead to the others.
-    private static List<Nftables.Element> slots6(HostPortKey key, List<Target> targets) {
+    /// The elements for a port's targets, by map.
+    private static Map<String, List<Nftables.Element>> slots(HostPortKey key, List<Target> targets) {
+        PortScope scope = PortScope.of(key);
+        Map<String, List<Nftables.Element>> slots = new TreeMap<>();
+        if (scope.hasIpv4()) {
+            slots.put(scope.slots4(key.protocol()), slots(key, targets, Target::ipv4));
+        }
+        if (scope.hasIpv6()) {
+            slots.put(scope.slots6(key.protocol()), slots(key, targets, Target::ipv6));
+        }
+        return slots;
+    }
+
+    /// As many slots as there are targets; slots of targets without an address of the family lead to the others.
+    private static List<Nftables.Element> slots(
+            HostPortKey key, List<Target> targets, Function<Target, Optional<InetAddress>> family) {
         List<byte[]> able = targets.stream()
-                .flatMap(target -> target.ipv6().stream()
+                .flatMap(target -> family.apply(target).stream()
                         .map(address -> Nftables.joined(address.getAddress(), port(target.port()))))
                 .toList();
         return able.isEmpty()
                 ? List.of()
                 : IntStream.range(0, targets.size())
-                        .mapToObj(slot -> new Nftables.Element(slotKey(key, slot), able.get(slot % able.size())))
+                        .mapToObj(slot -> new Nftables.Element(key.slotKey(slot), able.get(slot % able.size())))
                         .toList();
     }
 
-    private static byte[] slotKey(HostPortKey key, int slot) {
-        return Nftables.joined(port(key.port()), host32(slot));
-    }
-
-    private static Expression[] balance(Protocol protocol, int backends) {
+    private static Expression[] balance4(PortScope scope, Protocol protocol, int slots) {
         return all(
                 isFamily(Expression.FAMILY_IPV4),
+                scope.slotKey(slots),
                 one(
-                        Expression.load(Expression.Base.TRANSPORT, 2, 2, FIRST),
-                        Expression.nextNumber(backends, SECOND),
-                        Expression.lookUp(protocol.word() + "4", FIRST, FIRST),
+                        Expression.lookUp(scope.slots4(protocol), FIRST, FIRST),
                         Expression.newDestination(Expression.FAMILY_IPV4, FIRST, SECOND)));
     }
 
-    private static Expression[] balance6(Protocol protocol, int backends) {
+    private static Expression[] balance6(PortScope scope, Protocol protocol, int slots) {
         return all(
                 isFamily(Expression.FAMILY_IPV6),
+                scope.slotKey(slots),
                 one(
-                        Expression.load(Expression.Base.TRANSPORT, 2, 2, FIRST),
-                        Expression.nextNumber(backends, SECOND),
-                        Expression.lookUp(protocol.word() + "6", FIRST, FIRST),
+                        Expression.lookUp(scope.slots6(protocol), FIRST, FIRST),
                         Expression.newDestination(Expression.FAMILY_IPV6, FIRST, FIRST + 4)));
     }
 }

@@ -62,7 +62,7 @@ final class NodePorts implements Closeable {
         Map<HostPortKey, List<HostTable.Target>> wanted = new TreeMap<>();
         for (OverlayNetwork.Published port :
                 ingress.map(OverlayNetwork::published).orElse(List.of())) {
-            HostPortKey.of(port.protocol(), port.publishedPort())
+            HostPortKey.of(port.protocol(), port.publishedPort(), port.address())
                     .ifPresentOrElse(
                             key -> wanted.put(key, targets(port, ipv6.isPresent())),
                             () -> found.add("port %d/%s is not published: Panal supports only tcp and udp"
@@ -80,11 +80,8 @@ final class NodePorts implements Closeable {
             });
         }
         hold(wanted, preparing, found);
-        Map<HostPortKey, InetSocketAddress> ipv6Only = new TreeMap<>();
-        wanted.forEach((key, targets) -> targets.stream()
-                .filter(HostTable.Target::isIpv6Only)
-                .forEach(target -> ipv6Only.put(key, new InetSocketAddress(target.address(), target.port()))));
-        reservations.relayTo(ipv6Only);
+        reservations.relayTo(relayed(wanted));
+        boolean hasIpv6Only = wanted.values().stream().flatMap(List::stream).anyMatch(HostTable.Target::isIpv6Only);
         HostTable.ContainerNetworks networks = new HostTable.ContainerNetworks(gateway.subnet(), bridges.wanted());
         if (!networks.isEmpty()) {
             return table.match(
@@ -95,7 +92,7 @@ final class NodePorts implements Closeable {
                                     .flatMap(OverlayNetwork::hostAddress)
                                     .map(own -> Cidr.of(own).network()),
                             networks,
-                            ipv6.isPresent() || !ipv6Only.isEmpty(),
+                            ipv6.isPresent() || hasIpv6Only,
                             state.map(NetworkState::dataPathPort)),
                     wanted);
         }
@@ -103,6 +100,21 @@ final class NodePorts implements Closeable {
             table.remove();
         }
         return Set.of();
+    }
+
+    /// The ports whose tasks a relay cannot reach through the same port of 127.0.0.1.
+    private static Map<HostPortKey, List<InetSocketAddress>> relayed(Map<HostPortKey, List<HostTable.Target>> wanted) {
+        Map<HostPortKey, List<InetSocketAddress>> relayed = new TreeMap<>();
+        wanted.forEach((key, targets) -> {
+            if (PortScope.of(key) == PortScope.ONE_IPV6 || targets.stream().anyMatch(HostTable.Target::isIpv6Only)) {
+                relayed.put(
+                        key,
+                        targets.stream()
+                                .map(target -> new InetSocketAddress(target.address(), target.port()))
+                                .toList());
+            }
+        });
+        return relayed;
     }
 
     private static List<HostTable.Target> targets(OverlayNetwork.Published port, boolean hasAliases) {
@@ -141,6 +153,10 @@ final class NodePorts implements Closeable {
             try {
                 reservations.reserve(port);
             } catch (PortTakenException taken) {
+                if (taken.isAddressMissing()) {
+                    // Another node has the address. The rules apply as soon as it moves to this one.
+                    continue;
+                }
                 // Another program uses the port; a redirection would
                 // take its clients away.
                 wanted.remove(port);

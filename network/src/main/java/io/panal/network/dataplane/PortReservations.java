@@ -1,5 +1,8 @@
 package io.panal.network.dataplane;
 
+import java.nio.channels.UnsupportedAddressTypeException;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.List;
 import io.panal.kernel.system.NetworkNamespace;
 import io.panal.kernel.system.SocketFailure;
 import io.panal.network.plan.HostPortKey;
@@ -23,14 +26,17 @@ import java.util.TreeSet;
 ///
 /// The kernel redirects most connections before they reach these sockets. IPv6 connections to `::1`, and all IPv6
 /// connections while tasks have no IPv6 address, do arrive here; their bytes are relayed to 127.0.0.1. IPv4
-/// connections to a task that has only IPv6 addresses are relayed to it.
+/// connections to a task that has only IPv6 addresses, and those to a port on one IPv6 address, are relayed
+/// to the task.
 final class PortReservations implements Closeable {
     private static final InetAddress LOOPBACK = InetAddress.ofLiteral("127.0.0.1");
 
     private final NetworkNamespace host;
     private final Map<HostPortKey, Closeable> sockets = new TreeMap<>();
-    /// The tasks that have only IPv6 addresses, by their ports.
-    private volatile Map<HostPortKey, InetSocketAddress> ipv6Only = Map.of();
+    private final AtomicInteger turn = new AtomicInteger();
+
+    /// The tasks to which clients are relayed directly, by their ports.
+    private volatile Map<HostPortKey, List<InetSocketAddress>> direct = Map.of();
 
     PortReservations(NetworkNamespace host) {
         this.host = host;
@@ -49,12 +55,14 @@ final class PortReservations implements Closeable {
                     isForeignAddress ? PortTakenException.noSuchAddress(port) : new PortTakenException(port);
             clear.initCause(taken);
             throw clear;
+        } catch (UnsupportedAddressTypeException withoutIpv6) {
+            throw PortTakenException.noSuchAddress(port);
         }
     }
 
-    /// Sets the tasks that have only IPv6 addresses.
-    void relayTo(Map<HostPortKey, InetSocketAddress> tasks) {
-        ipv6Only = Map.copyOf(tasks);
+    /// Sets the tasks to which clients are relayed directly.
+    void relayTo(Map<HostPortKey, List<InetSocketAddress>> tasks) {
+        direct = Map.copyOf(tasks);
     }
 
     boolean holds(HostPortKey port) {
@@ -105,9 +113,13 @@ final class PortReservations implements Closeable {
     /// Where to relay a client; empty rejects it. An IPv4 client arrives only if its port leads nowhere; relaying
     /// it to 127.0.0.1 would be a loop.
     private Optional<InetSocketAddress> target(SocketChannel client, HostPortKey port) throws IOException {
-        InetSocketAddress task = ipv6Only.get(port);
-        if (task != null) {
-            return Optional.of(task);
+        List<InetSocketAddress> tasks = direct.getOrDefault(port, List.of());
+        if (!tasks.isEmpty()) {
+            return Optional.of(tasks.get(Math.floorMod(turn.getAndIncrement(), tasks.size())));
+        }
+        if (port.hasAddress()) {
+            // The same port of 127.0.0.1 may belong to another service.
+            return Optional.empty();
         }
         return client.getRemoteAddress() instanceof InetSocketAddress from && from.getAddress() instanceof Inet6Address
                 ? Optional.of(new InetSocketAddress(LOOPBACK, port.port()))
@@ -123,7 +135,7 @@ final class PortReservations implements Closeable {
         try {
             binding.bind();
             return channel;
-        } catch (IOException failure) {
+        } catch (IOException | UnsupportedAddressTypeException failure) {
             channel.close();
             throw failure;
         }

@@ -21,6 +21,11 @@ public final class PortTakenException extends IOException {
         return dockerMessage + getMessage();
     }
 
+    /// Whether no interface of this node has the port's address.
+    boolean isAddressMissing() {
+        return dockerMessage.isEmpty();
+    }
+
     static PortTakenException noSuchAddress(HostPortKey port) {
         return new PortTakenException(
                 "failed to bind port %s:%d/%s: cannot assign requested address: no interface of this node has it"

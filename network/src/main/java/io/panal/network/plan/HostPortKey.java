@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /// A published port of this node.
 ///
 /// @param port 1 to 65,535
-/// @param address IPv4 address of this node; empty for all addresses
+/// @param address of this node; empty for all addresses
 public record HostPortKey(Protocol protocol, int port, String address) implements Comparable<HostPortKey> {
     private static final Comparator<HostPortKey> ORDER = Comparator.comparing(HostPortKey::protocol)
             .thenComparingInt(HostPortKey::port)
@@ -19,17 +19,16 @@ public record HostPortKey(Protocol protocol, int port, String address) implement
 
     /// @param protocol `tcp` or `udp`
     /// @return empty for another protocol, such as `sctp`
-    public static Optional<HostPortKey> of(String protocol, int port) {
+    public static Optional<HostPortKey> of(String protocol, int port, String address) {
         return Stream.of(Protocol.values())
                 .filter(each -> each.word().equals(protocol))
-                .map(each -> new HostPortKey(each, port, ""))
+                .map(each -> new HostPortKey(each, port, address))
                 .findFirst();
     }
 
     /// The key of a task's host port.
     public static Optional<HostPortKey> of(TaskNetwork.HostPort port) {
-        return of(port.protocol(), port.publishedPort())
-                .map(key -> new HostPortKey(key.protocol, key.port, port.address()));
+        return of(port.protocol(), port.publishedPort(), port.address());
     }
 
     public boolean hasAddress() {
@@ -38,7 +37,15 @@ public record HostPortKey(Protocol protocol, int port, String address) implement
 
     /// The key in the nf_tables maps: `protocol . port`, or `address . protocol . port`.
     public byte[] mapKey() {
-        byte[] key = Nftables.joined(new byte[] {protocol.number()}, Expression.port(port));
+        return afterAddress(Nftables.joined(new byte[] {protocol.number()}, Expression.port(port)));
+    }
+
+    /// The key of one of its tasks: `port . slot`, or `address . port . slot`.
+    public byte[] slotKey(int slot) {
+        return afterAddress(Nftables.joined(Expression.port(port), Expression.host32(slot)));
+    }
+
+    private byte[] afterAddress(byte[] key) {
         return hasAddress() ? Nftables.joined(InetAddress.ofLiteral(address).getAddress(), key) : key;
     }
 

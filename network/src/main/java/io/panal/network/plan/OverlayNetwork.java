@@ -62,7 +62,8 @@ public record OverlayNetwork(
                                 port.protocol(),
                                 port.publishedPort(),
                                 port.targetPort(),
-                                others(port.backends(), Function.identity(), avoided)))
+                                others(port.backends(), Function.identity(), avoided),
+                                port.address()))
                         .toList());
     }
 
@@ -134,7 +135,13 @@ public record OverlayNetwork(
     /// @param publishedPort 1 to 65,535, on the nodes
     /// @param targetPort 1 to 65,535, in the tasks
     /// @param backends ingress addresses of the tasks that may get new connections; empty rejects connections
-    public record Published(String protocol, int publishedPort, int targetPort, List<String> backends) {
+    /// @param address empty for all addresses; otherwise only the nodes that have it accept connections, and only there
+    public record Published(String protocol, int publishedPort, int targetPort, List<String> backends, String address) {
+        /// A port on all addresses.
+        public Published(String protocol, int publishedPort, int targetPort, List<String> backends) {
+            this(protocol, publishedPort, targetPort, backends, "");
+        }
+
         public Published {
             backends = List.copyOf(backends);
         }

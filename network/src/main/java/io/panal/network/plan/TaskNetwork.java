@@ -106,7 +106,7 @@ public record TaskNetwork(
     }
 
     /// @param protocol `tcp` or `udp`
-    /// @param address IPv4 address of this node; empty for all addresses
+    /// @param address of this node; empty for all addresses
     public record HostPort(String protocol, int publishedPort, int targetPort, String address) {
         /// A port on all addresses of this node.
         public HostPort(String protocol, int publishedPort, int targetPort) {

@@ -1,5 +1,7 @@
 package io.panal.network.dataplane;
 
+import java.util.stream.Stream;
+import java.net.SocketTimeoutException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -155,6 +157,80 @@ class HostPortTest {
         assertThat(hosts.fetch(Hosts.host(1), "127.0.0.1", 8090)).isEqualTo("local 172.18.0.1");
         assertThatThrownBy(() -> attach("foreign", new TaskNetwork.HostPort("tcp", 8090, 80, "198.51.100.8")))
                 .hasMessageContaining("failed to bind port 198.51.100.8:8090/tcp: cannot assign requested address");
+    }
+
+    /// The ports 8080 lead to the tasks on both hosts.
+    private static NetworkState publishedOn(int host, List<String> backends, String... addresses) {
+        return Hosts.state(
+                host,
+                2,
+                List.of(1, 2),
+                Stream.of(addresses)
+                        .flatMap(address -> Stream.of("tcp", "udp")
+                                .map(protocol -> new OverlayNetwork.Published(protocol, 8080, 80, backends, address)))
+                        .toList());
+    }
+
+    private void assertRefused(NetworkNamespace from, String address) {
+        assertThatThrownBy(() -> hosts.fetch(from, address, 8080)).isInstanceOf(ConnectException.class);
+    }
+
+    @Test
+    void aPublishedPortOnOneAddressIsBalancedThereAndClosedElsewhere() throws IOException {
+        List<String> both = List.of(Hosts.taskAddress(1), Hosts.taskAddress(2));
+        String[] addresses = {"127.0.0.1", "::1", Hosts.address(2), Hosts.address6(1), "192.168.66.50"};
+        Dataplane second = hosts.dataplane(2);
+        assertThat(dataplane.apply(publishedOn(1, both, addresses))).isEmpty();
+        assertThat(second.apply(publishedOn(2, both, addresses))).isEmpty();
+        hosts.serve(new NetworkNamespace(dataplane.attach(Hosts.task("one", 1)).namespace()), "one", 80);
+        hosts.serve(new NetworkNamespace(second.attach(Hosts.task("two", 2)).namespace()), "two", 80);
+        dataplane.close();
+        assertThat(hosts.tally(Hosts.host(1), "127.0.0.1", 4)).hasSize(2);
+        dataplane = hosts.dataplane(1);
+        assertThat(dataplane.apply(publishedOn(1, both, addresses))).isEmpty();
+
+        assertThat(hosts.tally(Hosts.host(1), "127.0.0.1", 4)).hasSize(2);
+        assertThat(hosts.tally(Hosts.host(1), "::1", 4)).hasSize(2);
+        assertThat(hosts.tally(Hosts.client(), Hosts.address(2), 4))
+                .containsOnlyKeys("one " + Hosts.CLIENT, "two " + Hosts.CLIENT);
+        assertThat(hosts.tally(Hosts.client(), Hosts.address6(1), 4))
+                .containsOnlyKeys("one " + Hosts.CLIENT6, "two " + Hosts.CLIENT6);
+        assertThat(Hosts.fetchUdp(Hosts.host(1), "127.0.0.1", 8080)).endsWith(Hosts.address(1));
+        assertThat(Hosts.fetchUdp(Hosts.client(), Hosts.address6(1), 8080)).endsWith(Hosts.CLIENT6);
+        assertRefused(Hosts.client(), Hosts.address(1));
+        assertRefused(Hosts.client(), Hosts.address6(2));
+        assertRefused(Hosts.host(1), "127.0.0.2");
+        assertThat(dataplane.examine(false)).isEmpty();
+
+        Hosts.in(1, "ip", "addr", "add", "192.168.66.50/24", "dev", "eth0");
+        assertThat(hosts.fetch(Hosts.client(), "192.168.66.50", 8080)).endsWith(Hosts.CLIENT);
+
+        dataplane.apply(publishedOn(1, List.of(), addresses));
+        assertRefused(Hosts.host(1), "127.0.0.1");
+        assertRefused(Hosts.host(1), "::1");
+        assertRefused(Hosts.client(), Hosts.address6(1));
+    }
+
+    @Test
+    void aNeighbourDoesNotReachAPortOnTheLoopbackAddress() throws IOException {
+        List<String> one = List.of(Hosts.taskAddress(1));
+        dataplane.apply(publishedOn(1, one, ""));
+        hosts.serve(new NetworkNamespace(dataplane.attach(Hosts.task("one", 1)).namespace()), "one", 80);
+        assertThat(hosts.fetch(Hosts.client(), Hosts.address(1), 8080)).startsWith("one");
+
+        assertThat(dataplane.apply(publishedOn(1, one, "127.0.0.1"))).isEmpty();
+        // The neighbour sends its packets for 127.0.0.1 to the first host, whose kernel would take them.
+        Hosts.in(2, "ip", "addr", "flush", "dev", "lo");
+        for (int host : List.of(1, 2)) {
+            Hosts.in(host, "sysctl", "-qw", "net.ipv4.conf.all.route_localnet=1");
+        }
+        Hosts.in(2, "ip", "route", "add", "127.0.0.1", "via", Hosts.address(1));
+
+        assertThat(hosts.fetch(Hosts.host(1), "127.0.0.1", 8080)).startsWith("one");
+        assertRefused(Hosts.client(), Hosts.address(1));
+        assertRefused(Hosts.client(), Hosts.address6(1));
+        assertThatThrownBy(() -> hosts.fetch(Hosts.host(2), "127.0.0.1", 8080))
+                .isInstanceOf(SocketTimeoutException.class);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.panal.node.host;
 
+import io.panal.network.plan.Cidr;
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainersException;
 import io.panal.core.host.HostConfig.PortBinding;
@@ -120,7 +121,7 @@ final class HostPortChoice {
         throw ContainersException.failed("no port of the host is free: other containers are taking the last ones");
     }
 
-    /// The binding's IPv4 address of this host; empty for all.
+    /// The binding's address of this host; empty for all.
     ///
     /// @throws ContainersException if ports cannot be published on this address
     private static String address(PortBinding binding) throws ContainersException {
@@ -130,11 +131,14 @@ final class HostPortChoice {
             if (address instanceof Inet4Address) {
                 return address.isAnyLocalAddress() ? "" : address.getHostAddress();
             }
+            if (!address.isAnyLocalAddress() && !address.isLinkLocalAddress()) {
+                return Cidr.shown(address);
+            }
         } catch (IllegalArgumentException _) {
             throw ContainersException.invalid("invalid IP address: " + text);
         }
         throw ContainersException.invalid(
-                "cannot publish on %s alone: name an IPv4 address, or none for all addresses".formatted(text));
+                "cannot publish on %s alone: name an address that is not link-local, or none for all addresses".formatted(text));
     }
 
     /// Finds the mistakes in a request's bindings.
@@ -144,7 +148,9 @@ final class HostPortChoice {
             refuse(!isFixed(target) || Integer.parseInt(target) > LAST_PORT, target);
             for (PortBinding binding : entry.getValue()) {
                 refuse(!binding.hostPort().isEmpty() && !isRange(binding.hostPort()), binding.hostPort());
-                String _ = address(binding);
+                if (address(binding).equals("::1") && protocol(entry.getKey()).equals("udp")) {
+                    throw ContainersException.invalid("UDP ports cannot be published on ::1: use 127.0.0.1");
+                }
             }
         }
     }

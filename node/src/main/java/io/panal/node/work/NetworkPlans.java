@@ -59,7 +59,8 @@ final class NetworkPlans {
                                 service.backends().stream()
                                         .map(NetworkOrders.Backend::ip)
                                         .toList(),
-                                nodeAddress)));
+                                nodeAddress),
+                        port.address()));
             }
         }
         overlay.named().forEach(container -> services.add(container(container, ipv6)));
@@ -220,7 +221,7 @@ final class NetworkPlans {
     }
 
     private static TaskNetwork.HostPort hostPort(PortConfig port) {
-        return new TaskNetwork.HostPort(port.protocol().word(), port.publishedPort(), port.targetPort());
+        return new TaskNetwork.HostPort(port.protocol().word(), port.publishedPort(), port.targetPort(), port.address());
     }
 
     /// Extracts the name settings from the sandbox's resolv.conf and hosts file, for the container's own files.

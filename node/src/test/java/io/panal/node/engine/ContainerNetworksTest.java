@@ -203,8 +203,8 @@ class ContainerNetworksTest extends OnOneEngine {
         // Older clients print them in any order.
         assertThat(host.docker.run("port", "ported").out().lines())
                 .containsExactlyInAnyOrder("80/tcp -> 127.0.0.1:8099", "81/udp -> 0.0.0.0:8098");
-        assertThat(host.docker.run("create", "-p", "[::1]:80:80", "busybox").err())
-                .contains("cannot publish on ::1 alone");
+        assertThat(host.docker.run("create", "-p", "[::1]:80:80/udp", "busybox").err())
+                .contains("UDP ports cannot be published on ::1");
         host.docker.run("rm", "-f", "ported");
     }
 }

@@ -95,9 +95,8 @@ public final class PublishedPorts {
             List<PortConfig> own = new ArrayList<>(service.spec().ports());
             own.addAll(service.endpoint().ports());
             for (PortConfig port : own) {
-                boolean isSame = port.publishedPort() == wanted.publishedPort() && port.protocol() == wanted.protocol();
                 boolean isShared = port.publishMode() == PublishMode.HOST && wanted.publishMode() == PublishMode.HOST;
-                if (isSame && !isShared) {
+                if (port.overlaps(wanted) && !isShared) {
                     return Optional.of(new Holder(service, port.publishMode()));
                 }
             }

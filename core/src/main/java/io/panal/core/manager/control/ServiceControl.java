@@ -1,5 +1,7 @@
 package io.panal.core.manager.control;
 
+import java.util.ArrayList;
+import java.util.List;
 import io.panal.core.manager.allocator.PublishedPorts;
 import io.panal.core.manager.orchestrator.Rebalancer;
 import io.panal.core.manager.orchestrator.Revisions;
@@ -48,7 +50,9 @@ final class ServiceControl {
         }
         revision.fresh().ifPresent(turn::put);
         turn.put(service);
-        return new Answer.Done(service.id().value(), 0, VolumeChecks.warnings(service, before));
+        List<String> warnings = new ArrayList<>(VolumeChecks.warnings(service, before));
+        warnings.addAll(PortAddressChecks.warnings(service.spec(), before));
+        return new Answer.Done(service.id().value(), 0, warnings);
     }
 
     private static Optional<Answer> portRefusal(ServiceSpec spec, Id<Service> self, Turn turn) {
@@ -87,6 +91,7 @@ final class ServiceControl {
         ServiceSpec spec = command.spec();
         Optional<Answer> refusal = ServiceChecks.refusal(spec, turn.view(), turn.limits())
                 .or(() -> changeRefusal(service, spec))
+                .or(() -> PortAddressChecks.refusal(service.spec(), spec).map(Answers::invalid))
                 .or(() -> portRefusal(spec, service.id(), turn));
         if (refusal.isPresent()) {
             return refusal.get();

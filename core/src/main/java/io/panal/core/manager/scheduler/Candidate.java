@@ -69,7 +69,7 @@ final class Candidate {
         if (!Filters.runsOn(need.revision().spec(), node)) {
             return Optional.of(Refusal.PLATFORM);
         }
-        if (!load.ports().isEmpty() && need.reserved().ports().stream().anyMatch(load.ports()::containsKey)) {
+        if (!load.ports().isEmpty() && need.reserved().needsPortOf(load.ports().keySet())) {
             return Optional.of(Refusal.HOST_PORT);
         }
         if (need.maxReplicas() > 0 && replicas >= need.maxReplicas()) {

@@ -160,13 +160,7 @@ public final class NodeSuitability {
 
     private Optional<PortConfig> shared(List<PortConfig> ports) {
         return ports.stream()
-                .filter(own -> need.revision().hostPorts().stream().anyMatch(port -> isSame(own, port)))
+                .filter(own -> need.revision().hostPorts().stream().anyMatch(own::overlaps))
                 .findFirst();
-    }
-
-    private static boolean isSame(PortConfig one, PortConfig other) {
-        return one.publishedPort() != 0
-                && one.publishedPort() == other.publishedPort()
-                && one.protocol() == other.protocol();
     }
 }

@@ -1,5 +1,6 @@
 package io.panal.core.manager.scheduler;
 
+import io.panal.core.model.PortConfig;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
@@ -106,7 +107,7 @@ public final class Scheduler {
                 .map(Candidate::id);
     }
 
-    /// The nodes on which a revision has failed too often recently, with the number of failures.
+    /// The nodes on which a revision has failed too often recently, or is expected to, with the number of failures.
     private NavigableMap<Id<Node>, Integer> failures(Id<Revision> revision) {
         Instant recent = turn.now().minus(turn.limits().failureWindow());
         NavigableMap<Id<Node>, Integer> failures = new TreeMap<>();
@@ -117,8 +118,24 @@ public final class Scheduler {
                 task.nodeId().ifPresent(node -> failures.merge(node, weight, Integer::sum));
             }
         }
+        lackingAddress(revision).forEach(node -> failures.merge(node.id(), turn.limits().failuresTolerated(), Integer::sum));
         failures.values().removeIf(count -> count < turn.limits().failuresTolerated());
         return failures;
+    }
+
+    /// The nodes without the address of a host port. They come last instead of being refused, because a node may have
+    /// got the address since it connected.
+    private List<Node> lackingAddress(Id<Revision> revision) {
+        List<String> addresses = turn.view().revisions().require(revision).hostPorts().stream()
+                .map(PortConfig::address)
+                .filter(address -> !address.isEmpty())
+                .distinct()
+                .toList();
+        return addresses.isEmpty()
+                ? List.of()
+                : turn.view().nodes().all().stream()
+                        .filter(node -> !addresses.stream().allMatch(node::hasAddress))
+                        .toList();
     }
 
     private boolean isRejectedWithBind(Task task) {

@@ -20,7 +20,7 @@ public final class Succession {
         Optional<Node> node = predecessor.nodeId().flatMap(at -> view.nodes().find(at));
         Reservation held =
                 Reservation.of(view.revisions().require(predecessor.origin().revision()));
-        if (node.isEmpty() || need.reserved().ports().stream().noneMatch(held.ports()::contains)) {
+        if (node.isEmpty() || !need.reserved().needsPortOf(held.ports())) {
             return false;
         }
         Load load = view.loads().of(node.get().id());

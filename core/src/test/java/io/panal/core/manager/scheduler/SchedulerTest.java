@@ -1,5 +1,7 @@
 package io.panal.core.manager.scheduler;
 
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.Jumps;
@@ -174,6 +176,45 @@ class SchedulerTest {
 
         assertThat(spread(view, "web")).isEqualTo("a=1 b=1");
         assertThat(why(view, "web")).contains("no suitable node (host-mode port already in use on 2 nodes)");
+    }
+
+    private static PortConfig hostPort(String name) {
+        return new PortConfig(name, PortConfig.Protocol.TCP, 80, 8080, PortConfig.PublishMode.HOST);
+    }
+
+    @ParameterizedTest(name = "{1} beside {0}")
+    @CsvSource({
+        "@127.0.0.1, @127.0.0.2,  a=1",
+        "@127.0.0.1, b@127.0.0.1, ''",
+        "@127.0.0.1, all,         ''",
+        "@0.0.0.0,   @127.0.0.1,  ''"
+    })
+    void aHostPortIsTakenOnceOnEachAddress(String running, String waiting, String placed) {
+        node("a", "1");
+        service("old", "", hostPort(running));
+        running("old", 1, "a");
+        service("web", "", hostPort(waiting));
+        waiting("web", 1);
+
+        assertThat(spread(scheduled(), "web")).isEqualTo(placed);
+    }
+
+    @Test
+    void theNodeWithTheAddressOfAHostPortComesFirst() {
+        node("a", "1");
+        state.add(new Change.Put(Node.admitted(new Id<>("b"), Node.Role.WORKER, "")
+                .registered(
+                        Codec.JSON.read(
+                                "{\"Platform\":{},\"Resources\":{},\"Engine\":{},\"HostAddresses\":[\"192.0.2.7\"]}"
+                                        .getBytes(StandardCharsets.UTF_8),
+                                Node.Description.class),
+                        "10.9.9.8")));
+        service("old", "");
+        running("old", 1, "b");
+        service("web", "", hostPort("@192.0.2.7"));
+        waiting("web", 1);
+
+        assertThat(spread(scheduled(), "web")).isEqualTo("b=1");
     }
 
     @Test

@@ -1,0 +1,104 @@
+package io.panal.network.dataplane;
+
+import static io.panal.kernel.netfilter.Expression.FIRST;
+import static io.panal.kernel.netfilter.Expression.all;
+import static io.panal.kernel.netfilter.Expression.isFamily;
+import static io.panal.kernel.netfilter.Expression.one;
+
+import io.panal.kernel.netfilter.Expression;
+import io.panal.kernel.netfilter.Nftables;
+import io.panal.kernel.netfilter.Protocol;
+import io.panal.network.plan.HostPortKey;
+import java.util.List;
+
+/// The addresses on which a port is published. Each scope has its own maps in the host's table, and the keys of ports
+/// on one address begin with that address.
+enum PortScope {
+    ALL("", 0),
+    ONE_IPV4("_on4", 1),
+    ONE_IPV6("_on6", 4);
+
+    private final String suffix;
+    private final int addressRegisters;
+
+    PortScope(String suffix, int addressRegisters) {
+        this.suffix = suffix;
+        this.addressRegisters = addressRegisters;
+    }
+
+    static PortScope of(HostPortKey key) {
+        if (!key.hasAddress()) {
+            return ALL;
+        }
+        return key.address().contains(":") ? ONE_IPV6 : ONE_IPV4;
+    }
+
+    boolean hasIpv4() {
+        return this != ONE_IPV6;
+    }
+
+    boolean hasIpv6() {
+        return this != ONE_IPV4;
+    }
+
+    /// The map from a port to the chain that balances its tasks.
+    String published() {
+        return "published" + suffix;
+    }
+
+    /// The set of ports without tasks.
+    String closed() {
+        return "closed" + suffix;
+    }
+
+    /// The map from a port and a slot to a task's IPv4 address and port.
+    String slots4(Protocol protocol) {
+        return protocol.word() + "4" + suffix;
+    }
+
+    /// The same for IPv6.
+    String slots6(Protocol protocol) {
+        return protocol.word() + "6" + suffix;
+    }
+
+    /// How the names of its balancing chains begin.
+    String chains(Protocol protocol) {
+        return protocol.word() + suffix;
+    }
+
+    /// The types of a key: the address, if this scope has one, and two more.
+    List<Nftables.Type> key(Nftables.Type first, Nftables.Type second) {
+        return switch (this) {
+            case ALL -> List.of(first, second);
+            case ONE_IPV4 -> List.of(Nftables.Type.ADDRESS4, first, second);
+            case ONE_IPV6 -> List.of(Nftables.Type.ADDRESS6, first, second);
+        };
+    }
+
+    /// Loads `protocol . port` of a packet, after its destination address if this scope has one.
+    Expression[] portKey() {
+        return all(
+                destination(),
+                one(Expression.load(Expression.Meta.PROTOCOL, FIRST + addressRegisters), port(addressRegisters + 1)));
+    }
+
+    /// Loads `port . slot` in the same way, and takes the slots in turn.
+    Expression[] slotKey(int slots) {
+        return all(
+                destination(), one(port(addressRegisters), Expression.nextNumber(slots, FIRST + addressRegisters + 1)));
+    }
+
+    private static Expression port(int register) {
+        return Expression.load(Expression.Base.TRANSPORT, 2, 2, FIRST + register);
+    }
+
+    private Expression[] destination() {
+        return switch (this) {
+            case ALL -> one();
+            case ONE_IPV4 ->
+                all(isFamily(Expression.FAMILY_IPV4), one(Expression.load(Expression.Base.NETWORK, 16, 4, FIRST)));
+            case ONE_IPV6 ->
+                all(isFamily(Expression.FAMILY_IPV6), one(Expression.load(Expression.Base.NETWORK, 24, 16, FIRST)));
+        };
+    }
+}
