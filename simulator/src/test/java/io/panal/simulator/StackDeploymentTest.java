@@ -294,4 +294,22 @@ class StackDeploymentTest {
                         new StackText().file(ObjectKind.SECRET, "key", "next").target()))
                 .matches("~ secret shop_key_[0-9a-f]{8}: a new version of shop_key\n- secret shop_key\n");
     }
+
+    @Test
+    void aPortsAddressIsShownAndOutlivesChangesOfOtherPorts() {
+        String ports =
+                ", \"EndpointSpec\": {\"Ports\": [{\"Name\": \"@192.0.2.7\", \"TargetPort\": 80, \"PublishedPort\": 8080}]}";
+        assertThat(client.deploy(new StackText().service("web", "web:1", ports).target()))
+                .isZero();
+        assertThat(client.printed()).contains("Warning: service shop_web: no node has reported the address 192.0.2.7");
+
+        assertThat(client.panal("service", "update", "-d", "--publish-add", "[0::1]:8080:80", "shop_web"))
+                .isZero();
+        client.panal("service", "ls");
+        assertThat(client.printed()).contains("192.0.2.7:8080->80/tcp, [::1]:8080->80/tcp");
+
+        client.panal("service", "update", "-d", "--publish-rm", "192.0.2.7:8080:80", "shop_web");
+        client.panal("service", "inspect", "--pretty", "shop_web");
+        assertThat(client.printed()).containsOnlyOnce("Address = ").contains("Address = ::1");
+    }
 }

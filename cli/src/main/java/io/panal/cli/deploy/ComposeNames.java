@@ -1,8 +1,8 @@
 package io.panal.cli.deploy;
 
-import io.panal.cli.shown.ServiceRows;
 import io.panal.cli.json.Json;
 import io.panal.cli.json.JsonObject;
+import io.panal.cli.shown.ServiceRows;
 import io.panal.core.text.Durations;
 import java.math.BigDecimal;
 import java.math.RoundingMode;

@@ -3,50 +3,62 @@ package io.panal.cli.deploy;
 import io.panal.cli.client.EngineClient;
 import io.panal.cli.client.RequestPath;
 import io.panal.cli.json.JsonObject;
+import io.panal.core.model.PortConfig;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
 /// The result of a step.
 ///
-/// @param id the id of the created object, otherwise empty
+/// @param answer of the daemon to a step that creates an object or updates a service, otherwise empty
 /// @param failure the error if it failed
-record Outcome(DeploymentStep step, String id, Optional<IOException> failure) {
+record Outcome(DeploymentStep step, JsonObject answer, Optional<IOException> failure) {
     /// @param ids of newly created secrets and configs, by kind and name
     /// @param header registry credentials for a service
     static Outcome of(DeploymentStep step, EngineClient engine, Map<String, String> ids, String header) {
         try {
             return new Outcome(step, done(step, engine, ids, header), Optional.empty());
         } catch (IOException failure) {
-            return new Outcome(step, "", Optional.of(failure));
+            return new Outcome(step, JsonObject.empty(), Optional.of(failure));
         }
+    }
+
+    /// What the daemon says about the addresses of a service's ports. [VolumeNotes] has told its other warnings.
+    List<String> portWarnings() {
+        List<String> addresses = step.spec().trees("EndpointSpec.Ports").stream()
+                .map(port -> PortConfig.addressIn(port.text("Name")))
+                .filter(address -> !address.isEmpty())
+                .toList();
+        return answer.texts("Warnings").stream()
+                .filter(warning -> addresses.stream().anyMatch(warning::contains))
+                .map(warning -> "Warning: " + step.subject() + ": " + warning)
+                .toList();
     }
 
     Optional<FailureKind> trouble() {
         return failure.map(FailureKind::of);
     }
 
-    private static String done(DeploymentStep step, EngineClient engine, Map<String, String> ids, String header)
+    private static JsonObject done(DeploymentStep step, EngineClient engine, Map<String, String> ids, String header)
             throws IOException {
         switch (step) {
             case DeploymentStep.Make(ObjectKind kind, JsonObject body, JsonObject _) -> {
-                JsonObject made = engine.post(kind.path() + "/create", body.map());
-                return kind.idOf(made);
+                return engine.post(kind.path() + "/create", body.map());
             }
             case DeploymentStep.Relabel(ObjectKind kind, JsonObject object, JsonObject labels) -> {
                 JsonObject spec = object.tree("Spec").copy().put("Labels", labels);
                 engine.post(update(kind.path() + "/", object).toString(), spec.map());
             }
             case DeploymentStep.Create(JsonObject spec) -> {
-                return engine.post("/services/create", named(spec, ids).map(), header)
-                        .text("ID");
+                return engine.post("/services/create", named(spec, ids).map(), header);
             }
             case DeploymentStep.Update update -> {
                 RequestPath query = update("/services/", update.service());
                 if (header.isEmpty()) {
                     query.with("registryAuthFrom", "spec");
                 }
-                engine.post(query.toString(), named(update.spec(), ids).map(), header);
+                return engine.post(query.toString(), named(update.spec(), ids).map(), header);
             }
             case DeploymentStep.RemoveService(JsonObject service) ->
                 engine.delete(RequestPath.of("/services/", service.text("ID")).toString());
@@ -54,7 +66,7 @@ record Outcome(DeploymentStep step, String id, Optional<IOException> failure) {
                 engine.delete(
                         RequestPath.of(kind.path() + "/", kind.idOf(object)).toString());
         }
-        return "";
+        return JsonObject.empty();
     }
 
     private static RequestPath update(String path, JsonObject object) {

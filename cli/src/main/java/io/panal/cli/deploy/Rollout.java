@@ -236,7 +236,9 @@ public final class Rollout {
 
     private void show(String name, ProgressState standing) {
         String error = standing.lacking().stream()
-                .map(place -> place.getFirst().text("Status.Err"))
+                // A failed task is replaced at once, so its error is seldom that of the newest task.
+                .flatMap(List::stream)
+                .map(task -> task.text("Status.Err"))
                 .filter(text -> !text.isEmpty())
                 .findFirst()
                 .map(text -> ": " + shortened(text.replace('\n', ' ')))

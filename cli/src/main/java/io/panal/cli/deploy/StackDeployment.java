@@ -170,8 +170,8 @@ public final class StackDeployment {
     private void tell(Outcome done) {
         DeploymentStep step = done.step();
         String verb = switch (step) {
-            case DeploymentStep.Make _ -> {
-                ids.put(step.subject(), done.id());
+            case DeploymentStep.Make make -> {
+                ids.put(step.subject(), make.kind().idOf(done.answer()));
                 yield "Creating ";
             }
             case DeploymentStep.Create(JsonObject spec) -> {
@@ -186,6 +186,7 @@ public final class StackDeployment {
             case DeploymentStep.RemoveService _, DeploymentStep.RemovePart _ -> "Removing ";
         };
         session.out().println(verb + step.subject());
+        warn(done.portWarnings());
     }
 
     private static boolean needsAnotherPass(List<Outcome> outcomes) {

@@ -1,15 +1,15 @@
 package io.panal.cli.service;
 
-import io.panal.core.model.PortConfig;
-import io.panal.core.api.PortAddresses;
-import java.util.Optional;
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.json.JsonObject;
+import io.panal.core.api.PortAddresses;
+import io.panal.core.model.PortConfig;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// Published ports in docker's two formats: `8080:80/tcp` and `published=8080,target=80,protocol=tcp,mode=host`.

@@ -1,9 +1,9 @@
 package io.panal.cli.service;
 
-import io.panal.core.model.PortConfig;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.shown.Text;
 import io.panal.cli.template.GoTemplate;
+import io.panal.core.model.PortConfig;
 import io.panal.core.text.Durations;
 import io.panal.core.text.Sizes;
 import java.time.Instant;
@@ -236,7 +236,9 @@ final class ServicePretty {
     private static List<Map<String, @Nullable Object>> ports(JsonObject service) {
         List<Map<String, @Nullable Object>> ports = new ArrayList<>();
         for (JsonObject port : service.trees("Endpoint.Ports")) {
-            ports.add(port.copy().put("Address", PortConfig.addressIn(port.text("Name"))).map());
+            ports.add(port.copy()
+                    .put("Address", PortConfig.addressIn(port.text("Name")))
+                    .map());
         }
         return ports;
     }

@@ -1,8 +1,8 @@
 package io.panal.cli.shown;
 
-import io.panal.core.model.PortConfig;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.table.ListKind;
+import io.panal.core.model.PortConfig;
 import io.panal.core.text.ImageNames;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -94,7 +94,10 @@ public final class TaskRows {
     private static String ports(JsonObject task) {
         var out = new StringBuilder();
         for (JsonObject port : task.trees("Status.PortStatus.Ports")) {
-            out.append(out.isEmpty() ? "" : ",").append(ServiceRows.address(port)).append(':').append(port.number("PublishedPort"));
+            out.append(out.isEmpty() ? "" : ",")
+                    .append(ServiceRows.address(port))
+                    .append(':')
+                    .append(port.number("PublishedPort"));
             out.append("->").append(port.number("TargetPort")).append('/').append(port.text("Protocol"));
         }
         return out.toString();

@@ -59,13 +59,17 @@ final class StackPorts {
             for (PortConfig port : spec.ingressPorts()) {
                 List<Owned> alike = byNumber.computeIfAbsent(port.publishedPort(), _ -> new ArrayList<>());
                 alike.stream()
-                        .filter(other -> other.port().overlaps(port) && !other.service().equals(name))
+                        .filter(other ->
+                                other.port().overlaps(port) && !other.service().equals(name))
                         .findFirst()
                         .ifPresent(other -> services.part(name)
                                 .refuse(
                                         "ports",
                                         "service %s already publishes port %d/%s"
-                                                .formatted(other.service(), port.publishedPort(), port.protocol().word())));
+                                                .formatted(
+                                                        other.service(),
+                                                        port.publishedPort(),
+                                                        port.protocol().word())));
                 alike.add(new Owned(name, port));
             }
         });

@@ -172,7 +172,9 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
 
     private void condemn(Id<Task> id, String output, Instant now) {
         LocalTask task = local(id);
-        if (task.phase() == LocalTask.Phase.WARMING || task.phase() == LocalTask.Phase.RUNNING || task.phase() == LocalTask.Phase.UNHEALTHY) {
+        if (task.phase() == LocalTask.Phase.WARMING
+                || task.phase() == LocalTask.Phase.RUNNING
+                || task.phase() == LocalTask.Phase.UNHEALTHY) {
             update(id, task.foundUnhealthy(output), now);
         }
     }
@@ -186,12 +188,7 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         if (task.phase() == LocalTask.Phase.CONDEMNED) {
             // Swarm reports success if an unhealthy container exits with 0, and then does not restart services
             // that restart on failure. Panal reports a failure.
-            return over.told(
-                    now,
-                    TaskState.FAILED,
-                    "started",
-                    unhealthy(task.checkOutput(), exitCode),
-                    exitCode);
+            return over.told(now, TaskState.FAILED, "started", unhealthy(task.checkOutput(), exitCode), exitCode);
         }
         return exitCode == 0
                 ? over.told(now, TaskState.COMPLETE, "finished", "", 0)

@@ -21,7 +21,7 @@ record LocalTask(
         long pid,
         List<PortConfig> ports,
         Optional<TaskStatus> status,
- String checkOutput) {
+        String checkOutput) {
 
     /// The task's progress on the host. The host is working on the task in the phases that [#isBusy] names.
     enum Phase {
@@ -45,7 +45,8 @@ record LocalTask(
         }
     }
 
-    static final LocalTask UNKNOWN = new LocalTask(Optional.empty(), Phase.NOTHING, "", 0, List.of(), Optional.empty(), "");
+    static final LocalTask UNKNOWN =
+            new LocalTask(Optional.empty(), Phase.NOTHING, "", 0, List.of(), Optional.empty(), "");
 
     static LocalTask found(AgentEvent.FoundTask found) {
         Phase phase = switch (found.condition()) {

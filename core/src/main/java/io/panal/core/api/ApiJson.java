@@ -1,6 +1,5 @@
 package io.panal.core.api;
 
-import java.util.List;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Config;
@@ -19,6 +18,7 @@ import io.panal.core.model.VolumeUse;
 import io.panal.core.store.Slots;
 import io.panal.core.store.View;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;

@@ -10,8 +10,8 @@ public final class PortAddresses {
     /// For messages that say what a text is not.
     public static final String EXPECTED = "an address that a node can have, such as 127.0.0.1 or ::1";
 
-    private static final Pattern IPV4 =
-            Pattern.compile("(22[0-3]|2[01][0-9]|1[0-9]{2}|[1-9][0-9]?)(\\.(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])){3}");
+    private static final Pattern IPV4 = Pattern.compile(
+            "(22[0-3]|2[01][0-9]|1[0-9]{2}|[1-9][0-9]?)(\\.(25[0-5]|2[0-4][0-9]|1[0-9]{2}|[1-9]?[0-9])){3}");
 
     /// Link-local, multicast, and IPv4 addresses in IPv6's form.
     private static final Pattern UNUSABLE_IPV6 = Pattern.compile("(fe[89ab].|ff..):.*|::ffff:\\w+:\\w+");

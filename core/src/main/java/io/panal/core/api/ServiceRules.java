@@ -1,7 +1,5 @@
 package io.panal.core.api;
 
-import java.util.ArrayList;
-import java.util.List;
 import io.panal.core.manager.scheduler.Constraint;
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.PortConfig;
@@ -10,6 +8,8 @@ import io.panal.core.model.TaskSpec;
 import io.panal.core.model.TaskTemplate;
 import java.math.BigDecimal;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -247,8 +247,9 @@ public final class ServiceRules {
     private static void checkAddress(PortConfig port) {
         port.writtenAddress().ifPresent(written -> {
             String address = PortAddresses.canonical(written)
-                    .orElseThrow(() -> ApiRefusal.invalid("EndpointSpec: the text after @ in the port's name \"%s\" is not %s"
-                            .formatted(port.name(), PortAddresses.EXPECTED)));
+                    .orElseThrow(() ->
+                            ApiRefusal.invalid("EndpointSpec: the text after @ in the port's name \"%s\" is not %s"
+                                    .formatted(port.name(), PortAddresses.EXPECTED)));
             if (!address.equals(written)) {
                 throw ApiRefusal.invalid("EndpointSpec: write the address %s as %s".formatted(written, address));
             }

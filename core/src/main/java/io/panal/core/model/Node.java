@@ -104,7 +104,9 @@ public record Node(
     public boolean hasAddress(String address) {
         return address.startsWith("127.")
                 || address.equals(status.addr())
-                || description.filter(said -> said.hostAddresses().contains(address)).isPresent();
+                || description
+                        .filter(said -> said.hostAddresses().contains(address))
+                        .isPresent();
     }
 
     public String hostname() {

@@ -1,10 +1,10 @@
 package io.panal.core.model;
 
-import java.util.Optional;
 import com.fasterxml.jackson.annotation.JsonCreator;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonValue;
 import java.util.Locale;
+import java.util.Optional;
 
 /// A published port of a service.
 ///
@@ -66,7 +66,9 @@ public record PortConfig(
         return publishedPort != 0
                 && publishedPort == other.publishedPort
                 && protocol == other.protocol
-                && (address().isEmpty() || other.address().isEmpty() || address().equals(other.address()));
+                && (address().isEmpty()
+                        || other.address().isEmpty()
+                        || address().equals(other.address()));
     }
 
     /// The transport protocol.

@@ -1,14 +1,14 @@
 package io.panal.core.store;
 
-import java.util.stream.Stream;
-import java.util.Collection;
 import io.panal.core.model.PortConfig;
 import io.panal.core.model.Revision;
 import io.panal.core.model.TaskSpec;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// The resources of a node that a task reserves until it has ended.
 ///

@@ -516,13 +516,16 @@ class ControlTest {
         FakeCluster cluster = FakeCluster.of(1);
         cluster.create(publishing("first", "@127.0.0.1"));
 
-        assertThat(cluster.tryCreate(publishing("same", "@127.0.0.1")).toString()).contains("already in use");
+        assertThat(cluster.tryCreate(publishing("same", "@127.0.0.1")).toString())
+                .contains("already in use");
         assertThat(cluster.tryCreate(publishing("all", "")).toString()).contains("already in use");
         assertThat(cluster.tryCreate(publishing("other", "@192.0.2.7")))
-                .isInstanceOfSatisfying(Answer.Done.class, done -> assertThat(done.warnings())
-                        .singleElement()
-                        .asString()
-                        .startsWith("no node has reported the address 192.0.2.7"));
+                .isInstanceOfSatisfying(
+                        Answer.Done.class,
+                        done -> assertThat(done.warnings())
+                                .singleElement()
+                                .asString()
+                                .startsWith("no node has reported the address 192.0.2.7"));
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.panal.network.dataplane;
 
-import java.util.function.Function;
 import static io.panal.kernel.netfilter.Expression.FIRST;
 import static io.panal.kernel.netfilter.Expression.SECOND;
 import static io.panal.kernel.netfilter.Expression.all;
@@ -21,7 +20,6 @@ import io.panal.network.task.TableCheck;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,12 +27,14 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// The host's nf_tables table `inet panal`: published ports, the containers' access to the outside, and filters.
 ///
-/// The rules of [HostRules] change only with [RuleInputs]; each published port is an element of a map of its [PortScope],
+/// The rules of [HostRules] change only with [RuleInputs]; each published port is an element of a map of its
+/// [PortScope],
 /// and leads to a chain that balances its tasks. A new daemon replaces the whole table in one transaction. Existing
 /// connections continue, because the kernel translates addresses only by a connection's first packet.
 final class HostTable {
@@ -186,7 +186,8 @@ final class HostTable {
         change.remove(scope.published(), List.of(key.mapKey()));
         slots(key, old)
                 .forEach((map, slots) -> change.remove(
-                        map, IntStream.range(0, slots.size()).mapToObj(key::slotKey).toList()));
+                        map,
+                        IntStream.range(0, slots.size()).mapToObj(key::slotKey).toList()));
     }
 
     /// The existing chains, and whether they need rules for IPv6.

@@ -1,6 +1,5 @@
 package io.panal.network.dataplane;
 
-import io.panal.network.plan.TaskNetwork;
 import io.panal.kernel.netfilter.Protocol;
 import io.panal.network.names.NameTable;
 import io.panal.network.names.Resolver;
@@ -12,6 +11,7 @@ import io.panal.network.plan.NetworkState;
 import io.panal.network.plan.OverlayNetwork;
 import io.panal.network.plan.ServiceBackends;
 import io.panal.network.plan.TaskEndpoint;
+import io.panal.network.plan.TaskNetwork;
 import io.panal.network.plan.TaskPlan;
 import io.panal.network.task.BackendChains;
 import io.panal.network.task.Deviations;
@@ -122,7 +122,8 @@ final class LocalTasks implements Closeable {
         for (TaskNetwork.OwnName name : plan.task().names().own()) {
             plan.endpointOn(name.networkId())
                     .ifPresent(endpoint -> own.put(
-                            name, endpoint.addresses().stream().map(Cidr::address).toList()));
+                            name,
+                            endpoint.addresses().stream().map(Cidr::address).toList()));
         }
         return own;
     }

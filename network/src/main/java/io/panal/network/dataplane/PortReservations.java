@@ -1,8 +1,5 @@
 package io.panal.network.dataplane;
 
-import java.nio.channels.UnsupportedAddressTypeException;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.List;
 import io.panal.kernel.system.NetworkNamespace;
 import io.panal.kernel.system.SocketFailure;
 import io.panal.network.plan.HostPortKey;
@@ -16,11 +13,14 @@ import java.net.InetSocketAddress;
 import java.nio.channels.DatagramChannel;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
+import java.nio.channels.UnsupportedAddressTypeException;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /// Sockets that reserve the published ports of this node, so that no other program uses them.
 ///

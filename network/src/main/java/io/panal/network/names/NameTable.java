@@ -180,7 +180,9 @@ public final class NameTable {
     ///
     /// @param name in lower case
     boolean lacksReadyTask(String name, String networkId) {
-        return zone(networkId).filter(zone -> zone.find("tasks." + name).isEmpty()).isPresent();
+        return zone(networkId)
+                .filter(zone -> zone.find("tasks." + name).isEmpty())
+                .isPresent();
     }
 
     /// The name of an address, which is given as `4.3.2.1.in-addr.arpa`, or with 32 digits in `ip6.arpa`.

@@ -135,7 +135,8 @@ public record OverlayNetwork(
     /// @param publishedPort 1 to 65,535, on the nodes
     /// @param targetPort 1 to 65,535, in the tasks
     /// @param backends ingress addresses of the tasks that may get new connections; empty rejects connections
-    /// @param address empty for all addresses; otherwise only the nodes that have it accept connections, and only there
+    /// @param address empty for all addresses; otherwise only the nodes that have it accept connections, and
+    ///   only there
     public record Published(String protocol, int publishedPort, int targetPort, List<String> backends, String address) {
         /// A port on all addresses.
         public Published(String protocol, int publishedPort, int targetPort, List<String> backends) {

@@ -161,7 +161,8 @@ public record TaskNetwork(
     /// An additional name, only for this task, of whatever has the name `target` in a network.
     public record Link(String networkId, String name, String target) {}
 
-    /// A name of the task's service in an overlay. For this task alone it resolves to the task's own addresses while
+    /// A name of the task's service in an overlay. For this task alone it resolves to the task's own addresses
+    /// while
     /// no ready task has the name, so that a health check can call it.
     ///
     /// @param isAlways whether it also does while other tasks are ready

@@ -208,7 +208,8 @@ class ServiceNamesTest {
         var names = TaskNetwork.Names.NONE.withOwn(List.of(
                 new TaskNetwork.OwnName("appnetwork", "web", false),
                 new TaskNetwork.OwnName("appnetwork", "site", true)));
-        var starting = new TaskNetwork("web.3", "web.3", task("web.3", "10.0.1.13").attachments(), List.of(), true, names);
+        var starting =
+                new TaskNetwork("web.3", "web.3", task("web.3", "10.0.1.13").attachments(), List.of(), true, names);
         client = new NetworkNamespace(first.attach(starting).namespace());
 
         assertThat(resolve("web", A)).containsExactly(VIP);

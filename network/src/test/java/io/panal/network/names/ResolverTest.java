@@ -1,6 +1,5 @@
 package io.panal.network.names;
 
-import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.kernel.listener.Budget;
@@ -13,6 +12,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

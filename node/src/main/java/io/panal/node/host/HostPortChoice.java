@@ -1,10 +1,10 @@
 package io.panal.node.host;
 
-import io.panal.network.plan.Cidr;
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainersException;
 import io.panal.core.host.HostConfig.PortBinding;
 import io.panal.network.dataplane.FreePort;
+import io.panal.network.plan.Cidr;
 import io.panal.network.plan.TaskNetwork;
 import java.io.IOException;
 import java.net.Inet4Address;
@@ -138,7 +138,8 @@ final class HostPortChoice {
             throw ContainersException.invalid("invalid IP address: " + text);
         }
         throw ContainersException.invalid(
-                "cannot publish on %s alone: name an address that is not link-local, or none for all addresses".formatted(text));
+                "cannot publish on %s alone: name an address that is not link-local, or none for all addresses"
+                        .formatted(text));
     }
 
     /// Finds the mistakes in a request's bindings.

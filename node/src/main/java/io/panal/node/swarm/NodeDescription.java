@@ -37,7 +37,8 @@ public final class NodeDescription {
                                 new Node.Plugin("Network", "overlay"),
                                 new Node.Plugin("Volume", "local"))),
                 tlsInfo,
-                HostAddresses.ofOthers(), HostAddresses.own());
+                HostAddresses.ofOthers(),
+                HostAddresses.own());
     }
 
     /// Asks the kernel, because the variable `HOSTNAME` may be inherited from another host.

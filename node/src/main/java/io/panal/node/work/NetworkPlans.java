@@ -1,7 +1,5 @@
 package io.panal.node.work;
 
-import io.panal.core.model.Task;
-import java.util.regex.Pattern;
 import io.panal.containers.plan.NamesPlan;
 import io.panal.core.agent.Assignment;
 import io.panal.core.agent.NetworkOrders;
@@ -9,6 +7,7 @@ import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
 import io.panal.core.model.PortConfig;
+import io.panal.core.model.Task;
 import io.panal.network.dataplane.Sandbox;
 import io.panal.network.encryption.OverlayKeys;
 import io.panal.network.plan.Cidr;
@@ -22,6 +21,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// Translates core's network orders into the data plane's state.
@@ -190,7 +190,8 @@ final class NetworkPlans {
                 names.withOwn(ownNames(order, orders)));
     }
 
-    /// The names of the service for a task with a health check, which may call one of them before the task is ready.
+    /// The names of the service for a task with a health check, which may call one of them before the task is
+    /// ready.
     ///
     /// A check that visibly calls a name always reaches its own task, or other tasks would pass the check for it.
     static List<TaskNetwork.OwnName> ownNames(Assignment order, NetworkOrders orders) {
@@ -221,7 +222,8 @@ final class NetworkPlans {
     }
 
     private static TaskNetwork.HostPort hostPort(PortConfig port) {
-        return new TaskNetwork.HostPort(port.protocol().word(), port.publishedPort(), port.targetPort(), port.address());
+        return new TaskNetwork.HostPort(
+                port.protocol().word(), port.publishedPort(), port.targetPort(), port.address());
     }
 
     /// Extracts the name settings from the sandbox's resolv.conf and hosts file, for the container's own files.

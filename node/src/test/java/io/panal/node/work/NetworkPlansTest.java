@@ -1,8 +1,5 @@
 package io.panal.node.work;
 
-import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.ParameterizedTest;
-import io.panal.network.plan.TaskNetwork;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.agent.Assignment;
@@ -13,6 +10,7 @@ import io.panal.core.model.PortConfig;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskSpec;
 import io.panal.core.model.TaskState;
+import io.panal.network.plan.TaskNetwork;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +18,8 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class NetworkPlansTest {
     private static String firstOf(String nodeAddress) {

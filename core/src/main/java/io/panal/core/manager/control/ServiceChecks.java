@@ -85,6 +85,10 @@ final class ServiceChecks {
         boolean onHost = spec.wantedNetworks().stream()
                 .flatMap(wanted -> Attachments.resolved(wanted.target(), view).stream())
                 .anyMatch(network -> network.spec().driver().equals("host"));
+        if (onHost && spec.ports().stream().anyMatch(port -> !port.address().isEmpty())) {
+            return invalid("a service on network host cannot publish a port on one address: its program chooses where"
+                    + " it listens");
+        }
         boolean alone = spec.wantedNetworks().size() == 1 && spec.ingressPorts().isEmpty();
         return onHost && !alone
                 ? invalid("a service on network host cannot be on another network or publish ports through ingress:"

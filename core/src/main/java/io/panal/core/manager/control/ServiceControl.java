@@ -1,7 +1,5 @@
 package io.panal.core.manager.control;
 
-import java.util.ArrayList;
-import java.util.List;
 import io.panal.core.manager.allocator.PublishedPorts;
 import io.panal.core.manager.orchestrator.Rebalancer;
 import io.panal.core.manager.orchestrator.Revisions;
@@ -17,6 +15,8 @@ import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;
 import io.panal.core.store.Kind;
 import io.panal.core.store.View;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /// Commands for services.

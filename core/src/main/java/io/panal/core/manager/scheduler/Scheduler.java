@@ -1,9 +1,9 @@
 package io.panal.core.manager.scheduler;
 
-import io.panal.core.model.PortConfig;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import io.panal.core.model.PortConfig;
 import io.panal.core.model.Rebalance;
 import io.panal.core.model.Revision;
 import io.panal.core.model.Service;
@@ -118,12 +118,14 @@ public final class Scheduler {
                 task.nodeId().ifPresent(node -> failures.merge(node, weight, Integer::sum));
             }
         }
-        lackingAddress(revision).forEach(node -> failures.merge(node.id(), turn.limits().failuresTolerated(), Integer::sum));
+        lackingAddress(revision)
+                .forEach(node -> failures.merge(node.id(), turn.limits().failuresTolerated(), Integer::sum));
         failures.values().removeIf(count -> count < turn.limits().failuresTolerated());
         return failures;
     }
 
-    /// The nodes without the address of a host port. They come last instead of being refused, because a node may have
+    /// The nodes without the address of a host port. They come last instead of being refused, because a node
+    /// may have
     /// got the address since it connected.
     private List<Node> lackingAddress(Id<Revision> revision) {
         List<String> addresses = turn.view().revisions().require(revision).hostPorts().stream()
