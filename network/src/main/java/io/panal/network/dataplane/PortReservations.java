@@ -48,7 +48,7 @@ final class PortReservations implements Closeable {
             return;
         }
         try {
-            sockets.put(port, host.enter(() -> open(port)));
+            sockets.put(port, open(port));
         } catch (BindException taken) {
             boolean isForeignAddress = SocketFailure.of(taken) == SocketFailure.NO_SUCH_ADDRESS;
             PortTakenException clear =
@@ -90,14 +90,15 @@ final class PortReservations implements Closeable {
         keep(Set.of());
     }
 
+    /// Only the socket is made inside the namespace, because no thread can be started there.
     private Closeable open(HostPortKey port) throws IOException {
         return switch (port.protocol()) {
             case UDP -> {
-                DatagramChannel channel = DatagramChannel.open();
+                DatagramChannel channel = host.enter(DatagramChannel::open);
                 yield bound(channel, () -> channel.bind(address(port)));
             }
             case TCP -> {
-                ServerSocketChannel channel = ServerSocketChannel.open();
+                ServerSocketChannel channel = host.enter(ServerSocketChannel::open);
                 bound(channel, () -> channel.bind(address(port)));
                 yield TcpRelay.start(channel, host, client -> target(client, port));
             }
