@@ -19,7 +19,8 @@ public final class BuildPlatform {
     public static final Platform OWN =
             usual("linux", Platform.here().architecture(), Platform.here().variant());
 
-    private static final Set<String> SYSTEMS = Set.of("linux", "windows", "darwin", "freebsd", "wasi", "wasip1");
+    private static final Set<String> SYSTEMS =
+            Set.of("linux", "windows", "darwin", "macos", "freebsd", "wasi", "wasip1");
     private static final Set<String> ARCHITECTURES = Set.of(
             "386", "amd64", "arm", "arm64", "loong64", "mips64", "mips64le", "ppc64", "ppc64le", "riscv64", "s390x");
 
@@ -31,10 +32,14 @@ public final class BuildPlatform {
         if (text.isEmpty()) {
             return Optional.empty();
         }
-        if (!text.matches("[A-Za-z0-9_-][A-Za-z0-9_.-]{0,30}(/[A-Za-z0-9_.-]{1,30}){0,2}")) {
+        String[] parts = text.toLowerCase(Locale.ROOT).split("/", -1);
+        if (!parts[0].matches("[a-z0-9_-][a-z0-9_.-]{0,30}")) {
+            throw new BuildException(
+                    "\"%s\" is an invalid OS component of \"%s\": invalid argument".formatted(parts[0], text));
+        }
+        if (!text.matches("[^/]+(/[A-Za-z0-9_.-]{1,30}){0,2}")) {
             throw new BuildException("\"%s\": cannot parse platform specifier: invalid argument".formatted(text));
         }
-        String[] parts = text.toLowerCase(Locale.ROOT).split("/", -1);
         if (parts.length > 1) {
             return Optional.of(usual(parts[0], parts[1], parts.length > 2 ? parts[2] : ""));
         }

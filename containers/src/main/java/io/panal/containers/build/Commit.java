@@ -6,6 +6,7 @@ import io.panal.containers.store.ImageLayer;
 import io.panal.containers.store.StoredImage;
 import io.panal.core.codec.Codec;
 import io.panal.core.host.ContainerConfig;
+import io.panal.images.manifest.Platform;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -51,10 +52,10 @@ public record Commit(String comment, String author, List<String> changes, List<S
 
     /// Creates an image from an uncompressed archive.
     ///
-    /// @param architecture of the files, in Go's form: `amd64`
-    public StoredImage of(Containers containers, Path archive, String architecture) throws IOException {
+    /// @param platform of the programs in it
+    public StoredImage of(Containers containers, Path archive, Platform platform) throws IOException {
         ImageDraft draft = ImageDraft.scratch();
-        draft.architecture(architecture);
+        draft.platform(platform);
         change(draft, "");
         try (var making = containers.images().begin()) {
             return making.compose(List.of(making.layer(archive)), draft.document(), names);

@@ -43,11 +43,6 @@ final class ImageDraft {
         return draft;
     }
 
-    /// @param name in Go's form: `amd64`
-    void architecture(String name) {
-        document.put("architecture", name);
-    }
-
     Platform platform() {
         return Platform.of(document);
     }

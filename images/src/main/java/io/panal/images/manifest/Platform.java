@@ -23,15 +23,6 @@ public record Platform(String os, String architecture, String variant) {
         };
     }
 
-    /// Reads `linux/arm64/v8`; missing parts come from `here`.
-    public static Platform parse(String text, Platform here) {
-        String[] parts = text.split("/", 3);
-        if (parts.length == 1) {
-            return new Platform(here.os, parts[0], "");
-        }
-        return new Platform(parts[0], parts[1], parts.length == 3 ? parts[2] : "");
-    }
-
     /// Reads the platform of an image's configuration.
     public static Platform of(JsonNode document) {
         return new Platform(

@@ -70,6 +70,7 @@ class ImagesTest extends OnOneEngine {
             POST | /images/create?fromImage=a&platform=toaster             | 400 | unknown operating system or architecture
             POST | /images/create?fromSrc=-&platform=/arm64                | 400 | is an invalid OS component
             POST | /images/create?fromSrc=-&platform=windows               | 400 | operating system is not supported
+            DELETE | /images/%20                                           | 400 | image name cannot be blank
             POST | /build?t=sha256:a                                       | 400 | ambiguous tag
             GET  | /images/json?filters={"dangling":["maybe"]}             | 400 | invalid filter 'dangling=[maybe]'
             GET  | /volumes?filters={"dangling":["0","1"]}                 | 400 | invalid filter 'dangling=[0 1]'
@@ -102,6 +103,17 @@ class ImagesTest extends OnOneEngine {
                 .contains("81/tcp", "\"/v\"", "\"CMD-SHELL\",\"true\"", "\"Retries\":7", "A=1", "B=2", "[\"env\"]");
         docker("rm", "-v", "set");
         docker("rmi", "set");
+    }
+
+    @Test
+    void aPortWithoutAProtocolIsListedOnceAsOneOfTcp() throws Exception {
+        SdkCallsTest.ask("POST", "/containers/create?name=twice", """
+                {"Image":"busybox","Cmd":["sleep","1000"],"ExposedPorts":{"80":{},"80/tcp":{},"81":{}}}""");
+        docker("start", "twice");
+
+        assertThat(docker("inspect", "-f", "{{json .NetworkSettings.Ports}}", "twice"))
+                .isEqualTo("{\"80/tcp\":null,\"81/tcp\":null}\n");
+        docker("rm", "-f", "twice");
     }
 
     @Test

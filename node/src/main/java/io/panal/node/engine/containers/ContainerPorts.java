@@ -6,6 +6,7 @@ import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.host.ContainerDetails;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +21,15 @@ import tools.jackson.databind.node.ObjectNode;
 record ContainerPorts(Map<String, List<PortBinding>> bindings, String usual) {
     private static final String ALL = "0.0.0.0";
     private static final Path IPV6 = Path.of("/proc/net/if_inet6");
+
+    /// A port without a protocol, as compose exposes it, is the same as that port of TCP.
+    ContainerPorts {
+        Map<String, List<PortBinding>> merged = new TreeMap<>();
+        bindings.forEach((port, published) -> merged.computeIfAbsent(
+                        port.contains("/") ? port : port + "/tcp", _ -> new ArrayList<>())
+                .addAll(published));
+        bindings = merged;
+    }
 
     /// @param ofImage exposed ports, `port/protocol`
     /// @param publishedOn host address of bindings that name none, empty text for all; empty if no port can be
@@ -76,7 +86,7 @@ record ContainerPorts(Map<String, List<PortBinding>> bindings, String usual) {
     private static void describe(ObjectNode node, String port) {
         String[] parts = port.split("/", 2);
         node.put("PrivatePort", Integer.parseInt(parts[0]));
-        node.put("Type", parts.length > 1 ? parts[1] : "tcp");
+        node.put("Type", parts[1]);
     }
 
     /// `NetworkSettings.Ports` of `GET /containers/X/json`.

@@ -1,6 +1,7 @@
 package io.panal.node.engine.images;
 
 import io.panal.containers.build.BuildException;
+import io.panal.containers.build.BuildPlatform;
 import io.panal.containers.build.Commit;
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerState;
@@ -137,15 +138,15 @@ public final class CommitCalls {
             throw new HttpRefusal(
                     501, "importing from a URL is not supported; download it and give it to docker import -");
         }
-        Platform platform = Platforms.asked(call).orElse(Platform.here());
+        Platform platform = Platforms.asked(call).orElse(BuildPlatform.OWN);
         if (!platform.os().equals(Platform.here().os())) {
             throw new HttpRefusal(400, "operating system is not supported: this host stores only images for linux");
         }
         List<String> names = names(call.query().text("repo"), call.query().text("tag"));
         var lines = new ProgressLines(call.exchange());
         try (UploadedArchive upload = uploads.of(call.exchange().body())) {
-            StoredImage image = wanted(call, names, "Imported from -")
-                    .of(host.containers(), upload.archive(), platform.architecture());
+            StoredImage image =
+                    wanted(call, names, "Imported from -").of(host.containers(), upload.archive(), platform);
             String id = image.configuration().id();
             events.publishLocal("image", "import", id, Map.of("name", id), Instant.now());
             lines.accept(PullProgress.line(id));

@@ -288,6 +288,9 @@ public final class ImageCalls {
     /// Given a name, removes only this name, and the image with its last one; given an id, removes all names.
     private void remove(Call call) throws IOException {
         String asked = call.name("name");
+        if (asked.isBlank()) {
+            throw new HttpRefusal(400, "image name cannot be blank");
+        }
         ImageParameters.Removal order = call.read(ImageParameters.Removal.class);
         boolean force = order.force();
         Optional<Map.Entry<String, List<String>>> damaged = force ? names.findDamaged(asked) : Optional.empty();
