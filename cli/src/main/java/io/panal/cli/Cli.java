@@ -12,7 +12,7 @@ import io.panal.cli.command.Session.Streams;
 import io.panal.cli.command.Session.Surroundings;
 import io.panal.cli.command.StandardStreams;
 import io.panal.cli.command.Subcommand;
-import io.panal.cli.template.TemplateFailure;
+import io.panal.core.template.TemplateFailure;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;

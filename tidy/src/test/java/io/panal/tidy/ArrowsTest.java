@@ -31,7 +31,7 @@ class ArrowsTest {
             containers | core images kernel containerd
             consensus  | core kernel
             node       | core images kernel http network containers consensus buildkit
-            cli        | core compose kernel machines
+            cli        | core compose kernel images machines
             simulator  | core cli
             web        | core compose images kernel http machines cli
             program    | core compose images kernel http network containers consensus node machines cli simulator web containerd buildkit

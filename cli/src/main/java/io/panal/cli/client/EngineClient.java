@@ -135,7 +135,8 @@ public final class EngineClient implements AutoCloseable {
         return checked(connection.send(method, "/v" + version() + path, headers, body));
     }
 
-    private static Response checked(Response answer) throws IOException {
+    /// @throws RefusedException with the daemon's reason, if the status is an error
+    public static Response checked(Response answer) throws IOException {
         if (answer.status() < 400) {
             return answer;
         }

@@ -23,16 +23,26 @@ public final class RegistryLogin {
         return "X-Registry-Auth: " + Base64.getUrlEncoder().encodeToString(json) + "\r\n";
     }
 
-    private static JsonObject login(Path configuration, String registry) throws IOException {
-        Path file = configuration.resolve("config.json");
-        JsonObject login = JsonObject.empty();
-        if (!Files.exists(file)) {
-            return login;
+    /// The header of a build, with the credentials for all registries: a Dockerfile may name any of them.
+    public static String headerOfAll(Path configuration) throws IOException {
+        JsonObject all = JsonObject.empty();
+        for (String registry : stored(configuration).map().keySet()) {
+            all.map().put(registry, login(configuration, registry).map());
         }
-        JsonObject kept = JsonObject.of(JsonObject.of(Json.read(Files.readAllBytes(file)))
-                .tree("auths")
-                .map()
-                .get(registry));
+        byte[] json = Json.compact(all.map()).getBytes(StandardCharsets.UTF_8);
+        return "X-Registry-Config: " + Base64.getUrlEncoder().encodeToString(json) + "\r\n";
+    }
+
+    private static JsonObject stored(Path configuration) throws IOException {
+        Path file = configuration.resolve("config.json");
+        return Files.exists(file)
+                ? JsonObject.of(Json.read(Files.readAllBytes(file))).tree("auths")
+                : JsonObject.empty();
+    }
+
+    private static JsonObject login(Path configuration, String registry) throws IOException {
+        JsonObject login = JsonObject.empty();
+        JsonObject kept = JsonObject.of(stored(configuration).map().get(registry));
         String secret = kept.text("auth");
         if (!secret.isEmpty()) {
             String pair = new String(Base64.getDecoder().decode(secret), StandardCharsets.UTF_8);

@@ -18,7 +18,21 @@ import java.util.Optional;
 /// @param resolution which digests to request
 /// @param configuration directory with the docker client's logins
 /// @param sendsLogins whether the nodes get the logins
-public record ImagePinning(Resolution resolution, Path configuration, boolean sendsLogins) {
+/// @param built the stack's own images by name, for which no registry is asked; empty for one that is not built yet
+public record ImagePinning(
+        Resolution resolution, Path configuration, boolean sendsLogins, Map<String, Optional<Registry>> built) {
+    public ImagePinning {
+        built = Map.copyOf(built);
+    }
+
+    public ImagePinning(Resolution resolution, Path configuration, boolean sendsLogins) {
+        this(resolution, configuration, sendsLogins, Map.of());
+    }
+
+    public ImagePinning withBuilt(Map<String, Optional<Registry>> images) {
+        return new ImagePinning(resolution, configuration, sendsLogins, images);
+    }
+
     /// The values of `--resolve-image`.
     public enum Resolution {
         ALWAYS,
@@ -36,7 +50,7 @@ public record ImagePinning(Resolution resolution, Path configuration, boolean se
 
     Pinned pin(ParallelRequests requests, List<JsonObject> services, Map<String, JsonObject> there) throws IOException {
         List<String> asked = services.stream()
-                .filter(spec -> isAsked(spec, there))
+                .filter(spec -> isAsked(spec, there) && !built.containsKey(image(spec)))
                 .map(ImagePinning::image)
                 .distinct()
                 .toList();
@@ -47,6 +61,7 @@ public record ImagePinning(Resolution resolution, Path configuration, boolean se
         }
         List<Optional<Registry>> answers = requests.all(works);
         Map<String, Registry> found = new LinkedHashMap<>();
+        built.forEach((image, own) -> own.ifPresent(registry -> found.put(image, registry)));
         for (int i = 0; i < asked.size(); i++) {
             String image = asked.get(i);
             answers.get(i).ifPresent(registry -> found.put(image, registry));

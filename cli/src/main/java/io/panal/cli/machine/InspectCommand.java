@@ -6,7 +6,7 @@ import io.panal.cli.command.CommandUsage.Arity;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.Json;
-import io.panal.cli.template.GoTemplate;
+import io.panal.cli.template.FormatTemplates;
 import java.io.IOException;
 
 /// `machine inspect`: prints a machine's record in docker-machine's format.
@@ -33,7 +33,7 @@ final class InspectCommand implements Subcommand.Action {
                 .println(
                         format.isEmpty()
                                 ? Json.indented(record, "    ")
-                                : GoTemplate.parse(format).render(record));
+                                : FormatTemplates.parse(format).render(record));
         return 0;
     }
 }

@@ -6,8 +6,8 @@ import io.panal.cli.command.CommandUsage.Arity;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.cli.table.Columns;
-import io.panal.cli.template.GoTemplate;
-import io.panal.cli.template.Row;
+import io.panal.cli.template.FormatTemplates;
+import io.panal.core.template.Row;
 import io.panal.machines.Machines;
 import io.panal.machines.Workers;
 import io.panal.machines.model.MachineListing;
@@ -111,7 +111,7 @@ final class ListCommand implements Subcommand.Action {
         var isTable = format.startsWith(TABLE);
         var wanted = format.strip().equals(TABLE) ? DEFAULT_TABLE : format;
         var text = isTable ? wanted.substring(TABLE.length()).strip() : wanted;
-        var template = GoTemplate.parse(text.replace("\\t", "\t").replace("\\n", "\n"));
+        var template = FormatTemplates.parse(text.replace("\\t", "\t").replace("\\n", "\n"));
         var out = new StringBuilder();
         if (isTable) {
             out.append(template.renderHeader(new Row(KIND, headers()))).append('\n');

@@ -20,6 +20,10 @@ import java.util.TreeMap;
 public record ProgressState(long running, long wanted, List<List<JsonObject>> lacking, String failure) {
     private static final String SCHEDULE = "io.panal.schedule";
 
+    private static final String RUNS_ONCE =
+            "its command ends with status 0, and the swarm starts it again and again: to"
+                    + " run it once, write `restart: on-failure` in the compose file, or use `--restart-condition on-failure`";
+
     public ProgressState {
         lacking = List.copyOf(lacking);
     }
@@ -48,6 +52,7 @@ public record ProgressState(long running, long wanted, List<List<JsonObject>> la
                 running++;
             } else if (isWanted(place)) {
                 lacking.add(place);
+                failure = keepsCompleting(service, place) ? RUNS_ONCE : failure;
             } else if (hasFailed(place)) {
                 lacking.add(place);
                 failure = "a task failed, and its restart policy allows no other";
@@ -120,6 +125,18 @@ public record ProgressState(long running, long wanted, List<List<JsonObject>> la
         Comparator<JsonObject> age = Comparator.comparing((JsonObject task) -> task.text("CreatedAt"));
         places.values().forEach(place -> place.sort(age.reversed()));
         return places;
+    }
+
+    /// Whether the service looks like one that is meant to run once, as it would under compose. Some programs end
+    /// once after their setup, and a service with a condition or delay of its own repeats on purpose.
+    private static boolean keepsCompleting(JsonObject service, List<JsonObject> place) {
+        List<JsonObject> ended = place.stream()
+                .filter(task -> States.actual(task) > States.RUNNING)
+                .limit(2)
+                .toList();
+        return service.tree("Spec.TaskTemplate.RestartPolicy").map().isEmpty()
+                && ended.size() == 2
+                && ended.stream().allMatch(task -> States.actual(task) == States.COMPLETE);
     }
 
     /// Whether one of the tasks should run.

@@ -2,7 +2,7 @@ package io.panal.cli.service;
 
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.shown.Text;
-import io.panal.cli.template.GoTemplate;
+import io.panal.cli.template.FormatTemplates;
 import io.panal.core.model.PortConfig;
 import io.panal.core.text.Durations;
 import io.panal.core.text.Sizes;
@@ -216,7 +216,7 @@ final class ServicePretty {
         values.put("EndpointMode", endpointMode(service));
         values.put("Ports", ports(service));
         values.put("Health", health(container));
-        return GoTemplate.parse(LAYOUT).render(values) + "\n";
+        return FormatTemplates.parse(LAYOUT).render(values) + "\n";
     }
 
     private static @Nullable Object status(JsonObject service, Instant now) {

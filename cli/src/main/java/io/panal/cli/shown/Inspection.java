@@ -4,10 +4,11 @@ import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.Session;
 import io.panal.cli.json.Json;
 import io.panal.cli.json.JsonObject;
-import io.panal.cli.template.Function;
-import io.panal.cli.template.GoTemplate;
-import io.panal.cli.template.Row;
-import io.panal.cli.template.TemplateFailure;
+import io.panal.cli.template.FormatTemplates;
+import io.panal.core.template.GoTemplate;
+import io.panal.core.template.Row;
+import io.panal.core.template.TemplateFailure;
+import io.panal.core.template.TemplateFunction;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -46,7 +47,7 @@ public final class Inspection {
             }
             Map<String, @Nullable Object> fields = new LinkedHashMap<>(object.map());
             for (String name : optional) {
-                fields.putIfAbsent(name, (Function) _ -> null);
+                fields.putIfAbsent(name, (TemplateFunction) _ -> null);
             }
             return new Row(type, fields, true);
         }
@@ -56,7 +57,7 @@ public final class Inspection {
     public static int run(List<String> references, String format, Kind kind, Lookup lookup, Session session)
             throws CommandFailure, IOException {
         if (!format.isEmpty() && !format.equals("json")) {
-            GoTemplate template = GoTemplate.parse(format);
+            GoTemplate template = FormatTemplates.parse(format);
             return run(references, object -> template.render(kind.data(object)) + "\n", "\n", lookup, session);
         }
         List<Map<String, @Nullable Object>> found = new ArrayList<>();

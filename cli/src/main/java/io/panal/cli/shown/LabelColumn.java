@@ -1,6 +1,6 @@
 package io.panal.cli.shown;
 
-import io.panal.cli.template.Function;
+import io.panal.core.template.TemplateFunction;
 import java.util.Map;
 import java.util.TreeMap;
 
@@ -20,7 +20,7 @@ public final class LabelColumn {
     }
 
     /// The placeholder `.Label "name"`.
-    public static Function lookup(Map<String, String> labels) {
+    public static TemplateFunction lookup(Map<String, String> labels) {
         return arguments -> arguments.isEmpty() ? "" : labels.getOrDefault(String.valueOf(arguments.getFirst()), "");
     }
 }

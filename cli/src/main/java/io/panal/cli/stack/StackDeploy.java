@@ -9,6 +9,7 @@ import io.panal.cli.deploy.ImagePinning;
 import io.panal.cli.deploy.Rollout;
 import io.panal.cli.deploy.StackDeployment;
 import io.panal.cli.deploy.TargetStack;
+import io.panal.compose.stack.StackPlan;
 import io.panal.core.text.Durations;
 import java.io.IOException;
 import java.time.Duration;
@@ -48,12 +49,15 @@ final class StackDeploy implements Subcommand.Action {
         if (arguments.isOn("detach") && arguments.isOn("wait")) {
             throw CommandFailure.because("--detach and --wait exclude each other");
         }
-        TargetStack target = StackFile.target(arguments, session);
-        var deployment = new StackDeployment(session, target, pinning(arguments, session), arguments.isOn("prune"));
         if (arguments.isOn("dry-run")) {
-            session.out().print(deployment.preview());
+            session.out().print(preview(arguments, session));
             return 0;
         }
+        StackPlan plan = StackFile.planned(arguments, session);
+        TargetStack target = TargetStack.of(plan);
+        ImagePinning pinning = pinning(arguments, session)
+                .withBuilt(StackImages.built(plan.builds(), session, arguments.isOn("quiet")));
+        var deployment = new StackDeployment(session, target, pinning, arguments.isOn("prune"));
         Set<String> changed = deployment.run();
         if (!arguments.isOn("detach")) {
             Rollout.await(session, target.stack(), changed, patience(arguments), arguments.isOn("quiet"));
@@ -61,11 +65,18 @@ final class StackDeploy implements Subcommand.Action {
         return 0;
     }
 
+    /// What a deployment would change; empty if nothing.
+    static String preview(Arguments arguments, Session session) throws CommandFailure, IOException {
+        StackPlan plan = StackFile.planned(arguments, session);
+        ImagePinning pinning = pinning(arguments, session).withBuilt(StackImages.unbuilt(plan.builds(), session));
+        return new StackDeployment(session, TargetStack.of(plan), pinning, arguments.isOn("prune")).preview();
+    }
+
     private static Duration patience(Arguments arguments) {
         return Durations.parse(arguments.text("timeout", PATIENCE)).orElseThrow();
     }
 
-    static ImagePinning pinning(Arguments arguments, Session session) throws CommandFailure {
+    private static ImagePinning pinning(Arguments arguments, Session session) throws CommandFailure {
         String word = arguments.text("resolve-image", "always");
         for (ImagePinning.Resolution resolution : ImagePinning.Resolution.values()) {
             if (resolution.name().toLowerCase(Locale.ROOT).equals(word)) {

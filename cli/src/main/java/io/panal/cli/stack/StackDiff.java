@@ -5,8 +5,6 @@ import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
-import io.panal.cli.deploy.StackDeployment;
-import io.panal.cli.deploy.TargetStack;
 import java.io.IOException;
 
 /// `stack diff`: shows what a deployment would change; the exit code says whether anything would.
@@ -31,10 +29,7 @@ final class StackDiff implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
-        TargetStack target = StackFile.target(arguments, session);
-        String preview = new StackDeployment(
-                        session, target, StackDeploy.pinning(arguments, session), arguments.isOn("prune"))
-                .preview();
+        String preview = StackDeploy.preview(arguments, session);
         session.out().print(preview);
         return preview.isEmpty() ? 0 : 1;
     }

@@ -4,7 +4,6 @@ import io.panal.cli.client.EngineClient;
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.Session;
-import io.panal.cli.deploy.TargetStack;
 import io.panal.compose.reading.FileSource;
 import io.panal.compose.reading.Projects;
 import io.panal.compose.reading.ReadResult;
@@ -13,7 +12,6 @@ import io.panal.compose.stack.Planning;
 import io.panal.compose.stack.StackPlan;
 import io.panal.compose.stack.Stacks;
 import io.panal.compose.tree.Problem;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -70,8 +68,8 @@ record StackFile(ReadResult.Read read, FileSource disk) {
     }
 
     /// The stack that a command's files describe, for the session's swarm.
-    static TargetStack target(Arguments given, Session session) throws CommandFailure, IOException {
-        return TargetStack.of(read(given, session).plan(session, Optional.of(session.engine())));
+    static StackPlan planned(Arguments given, Session session) throws CommandFailure {
+        return read(given, session).plan(session, Optional.of(session.engine()));
     }
 
     private static void warn(Session session, List<Problem> remarks) {

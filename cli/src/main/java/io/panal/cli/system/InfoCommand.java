@@ -7,7 +7,7 @@ import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
-import io.panal.cli.template.GoTemplate;
+import io.panal.cli.template.FormatTemplates;
 import java.io.IOException;
 import java.util.List;
 
@@ -43,7 +43,7 @@ public final class InfoCommand implements Subcommand.Action {
             info.put("ClientInfo", ClientFacts.of("").put("Debug", false).put("Plugins", List.of()));
             info.tree("ClientInfo").map().remove("ApiVersion");
             String template = format.equals("json") ? "{{json .}}" : format;
-            session.out().print(GoTemplate.parse(template).render(info.map()) + "\n");
+            session.out().print(FormatTemplates.parse(template).render(info.map()) + "\n");
         }
         if (!unreachable.isEmpty()) {
             throw CommandFailure.because(format.isEmpty() ? "errors pretty printing info" : unreachable);

@@ -9,7 +9,7 @@ import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.JsonObject;
 import io.panal.cli.table.Columns;
-import io.panal.cli.template.GoTemplate;
+import io.panal.cli.template.FormatTemplates;
 import java.io.IOException;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;
@@ -58,7 +58,7 @@ public final class VersionCommand implements Subcommand.Action {
 
     private static String formatted(String format, JsonObject facts) {
         String template = format.equals("json") ? "{{json .}}" : format;
-        return GoTemplate.parse(template).render(facts.map()) + "\n";
+        return FormatTemplates.parse(template).render(facts.map()) + "\n";
     }
 
     private static String text(JsonObject facts) {

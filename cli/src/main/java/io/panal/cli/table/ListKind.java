@@ -1,8 +1,8 @@
 package io.panal.cli.table;
 
-import io.panal.cli.template.GoTemplate;
-import io.panal.cli.template.Row;
-import io.panal.cli.template.TemplateFailure;
+import io.panal.cli.template.FormatTemplates;
+import io.panal.core.template.Row;
+import io.panal.core.template.TemplateFailure;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -22,7 +22,7 @@ public record ListKind(String kind, String table, Map<String, String> headers) {
     /// @throws TemplateFailure if the template is invalid, or uses an unknown placeholder
     public String render(String format, List<? extends Map<String, @Nullable Object>> rows) {
         boolean isTable = format.isEmpty() || format.startsWith(TABLE);
-        var template = GoTemplate.parse(templateText(format));
+        var template = FormatTemplates.parse(templateText(format));
         var out = new StringBuilder();
         for (Map<String, @Nullable Object> row : rows) {
             out.append(template.render(new Row(kind, row))).append('\n');

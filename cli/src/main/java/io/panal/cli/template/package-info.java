@@ -1,7 +1,6 @@
-/// Go's text templates, as far as the docker client's `--format` uses them.
+/// The templates of the docker client's `--format`.
 ///
-/// **Invariant:** converts template and data to text; reads nothing else and calls only the functions in this
-/// package.
+/// **Invariant:** converts template and data to text, and reads nothing else.
 @NullMarked
 package io.panal.cli.template;
 

@@ -38,6 +38,8 @@ class ProgressStateTest {
             {"Replicated": {"Replicas": 1}} | 1 a shutdown failed, 1 b ready ready          | 0 | 1 | false | false
             {"Replicated": {"Replicas": 1}} | 1 a shutdown complete                         | 1 | 1 | true  | false
             {"Replicated": {"Replicas": 1}} | 1 a shutdown failed                           | 0 | 1 | false | true
+            {"Replicated": {"Replicas": 1}} | 1 a shutdown complete, 1 a ready ready        | 0 | 1 | false | false
+            {"Replicated": {"Replicas": 1}} | 1 a shutdown complete, 1 a shutdown complete, 1 a ready ready | 0 | 1 | false | true
             {"Global": {}}                  | 0 a running running, 0 b running preparing    | 1 | 2 | false | false
             {"ReplicatedJob": {"TotalCompletions": 2}} | 1 a complete complete, 2 a complete running | 1 | 2 | false | false
             {"ReplicatedJob": {"TotalCompletions": 1}} | 1 a complete failed                | 0 | 1 | false | true

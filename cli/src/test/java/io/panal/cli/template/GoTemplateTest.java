@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.panal.cli.json.Json;
+import io.panal.core.template.Row;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
@@ -55,7 +56,7 @@ class GoTemplateTest {
     void rendersAsGoDoes(String template, String expected) throws IOException {
         Object data = Json.read(DATA.getBytes(StandardCharsets.UTF_8));
 
-        String text = GoTemplate.parse(template).render(data);
+        String text = FormatTemplates.parse(template).render(data);
 
         assertThat(text).isEqualTo(expected.replace("\\n", "\n").replace("\\\\u", "\\u"));
     }
@@ -69,14 +70,14 @@ class GoTemplateTest {
             {{end}}        ¦ template: :1: unexpected {{end}}
             """)
     void refusesWhatIsNoTemplate(String template, String message) {
-        assertThatThrownBy(() -> GoTemplate.parse(template)).hasMessage(message);
+        assertThatThrownBy(() -> FormatTemplates.parse(template)).hasMessage(message);
     }
 
     @Test
     void aRowRefusesANameItDoesNotHave() {
         var row = new Row("*node.nodeContext", Map.of("ID", "x"));
 
-        assertThatThrownBy(() -> GoTemplate.parse("{{.Nope}}").render(row))
+        assertThatThrownBy(() -> FormatTemplates.parse("{{.Nope}}").render(row))
                 .hasMessage("template: :1:2: executing \"\" at <.Nope>: "
                         + "can't evaluate field Nope in type *node.nodeContext");
     }

@@ -1,6 +1,7 @@
 package io.panal.compose.reading;
 
 import io.panal.compose.specification.KeyShape;
+import io.panal.compose.specification.ShortForm;
 import io.panal.compose.specification.SpecificationKey;
 import io.panal.compose.specification.ValueForms;
 import io.panal.compose.specification.ValueKind;
@@ -37,7 +38,7 @@ final class LongForm {
         return switch (shape) {
             case KeyShape.Shortened(var form, KeyShape written) ->
                 form.writing()
-                        .longForm(typed, (place, message) -> findings.problem(place, trail, message))
+                        .longForm(typed, new Complaints(findings, trail))
                         .map(tree -> of(written, tree, trail))
                         .orElse(typed);
             case KeyShape.Value value -> value(value, typed, trail);
@@ -46,6 +47,18 @@ final class LongForm {
             case KeyShape.Items items -> items(items, typed, trail);
             case KeyShape.Anything _ -> typed;
         };
+    }
+
+    private record Complaints(Findings findings, Trail trail) implements ShortForm.Complaint {
+        @Override
+        public void at(Place place, String message) {
+            findings.problem(place, trail, message);
+        }
+
+        @Override
+        public void remark(Place place, String message) {
+            findings.remark(place, trail, message);
+        }
     }
 
     private Tree value(KeyShape.Value value, Tree typed, Trail trail) {

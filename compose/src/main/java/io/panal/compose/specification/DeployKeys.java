@@ -14,6 +14,10 @@ import static io.panal.compose.specification.SpecificationKey.key;
 import static io.panal.compose.specification.SpecificationKey.required;
 
 import io.panal.compose.specification.KeyShape.Section;
+import io.panal.compose.tree.Scalar;
+import io.panal.compose.tree.Tree;
+import java.util.List;
+import java.util.Optional;
 
 /// The keys of `deploy`: how a cluster runs a service.
 final class DeployKeys {
@@ -41,6 +45,9 @@ final class DeployKeys {
             key("preferences", items(section("preference", key("spread", TEXT)))),
             key("max_replicas_per_node", INTEGER));
 
+    private static final KeyShape CONDITION =
+            new KeyShape.Shortened(new ShortForm("any", DeployKeys::condition), oneOf("none", "on-failure", "any"));
+
     static final Section DEPLOY = section(
             "deploy",
             key("mode", oneOf("replicated", "global", "replicated-job", "global-job")),
@@ -54,13 +61,24 @@ final class DeployKeys {
                     "restart_policy",
                     section(
                             "restart_policy",
-                            key("condition", oneOf("none", "on-failure", "any")),
+                            key("condition", CONDITION),
                             key("delay", DURATION),
                             key("max_attempts", INTEGER),
                             key("window", DURATION))),
             key("placement", PLACEMENT));
 
     private DeployKeys() {}
+
+    /// Compose takes the words of `restart` here too.
+    private static Optional<Tree> condition(Tree typed, ShortForm.Complaint complaint) {
+        if (!(typed instanceof Scalar scalar)
+                || !List.of("no", "always", "unless-stopped").contains(scalar.text())) {
+            return Optional.of(typed);
+        }
+        String meant = scalar.text().equals("no") ? "none" : "any";
+        complaint.remark(scalar.place(), "`%s` counts as `%s`".formatted(scalar.text(), meant));
+        return Optional.of(Scalar.quoted(scalar.place(), meant));
+    }
 
     private static KeyShape changes(KeyShape failureAction) {
         return section(

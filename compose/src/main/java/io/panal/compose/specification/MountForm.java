@@ -40,10 +40,10 @@ final class MountForm {
         for (String option : parts.size() > 2 ? parts.get(2).split(",", -1) : new String[0]) {
             Optional<Mapping> more = with(mount, option, scalar);
             if (more.isEmpty()) {
-                complaint.at(scalar.place(), "`%s` is not an option of volumes".formatted(option));
-                return Optional.empty();
+                complaint.remark(
+                        scalar.place(), "`%s` is not an option of volumes, and has no effect".formatted(option));
             }
-            mount = more.get();
+            mount = more.orElse(mount);
         }
         return Optional.of(mount);
     }

@@ -16,9 +16,11 @@ public record ShortForm(String example, Writing writing) {
         Optional<Tree> longForm(Tree typed, Complaint complaint);
     }
 
-    /// Receives error messages.
-    @FunctionalInterface
+    /// Receives errors and warnings.
     public interface Complaint {
         void at(Place place, String message);
+
+        /// For a slip that compose lets pass.
+        void remark(Place place, String message);
     }
 }

@@ -35,7 +35,7 @@ final class Extensions {
                     .orElse(Condition.SERVICE_STARTED);
             if (isThere.test(name)) {
                 dependencies.put(
-                        project.fullName(name),
+                        project.serviceName(name),
                         new Dependency(condition, Optional.of(isRequired), own.says("restart")));
             } else if (isRequired) {
                 service.part("depends_on").refuse(name, "the stack has no service with this name");

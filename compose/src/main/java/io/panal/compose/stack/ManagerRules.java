@@ -10,6 +10,7 @@ import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.TaskSpec;
 import io.panal.core.volume.VolumeSettings;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// Applies the managers' rules to a plan, so that errors have a line and appear before anything is created.
 final class ManagerRules {
@@ -18,7 +19,11 @@ final class ManagerRules {
     private ManagerRules() {}
 
     static void check(ServiceSpec spec, Project project) {
-        String name = spec.name().substring(project.name().length() + 1);
+        String name = Stream.of("services", "jobs")
+                .flatMap(section -> project.root().named(section).keySet().stream())
+                .filter(own -> project.serviceName(own).equals(spec.name()))
+                .findFirst()
+                .orElseThrow();
         String kind = project.root().part("services").has(name) ? "services" : "jobs";
         ServiceRules.refusal(complete(spec))
                 .or(() -> labelRefusal(project.root().part(kind).part(name)))

@@ -1,5 +1,6 @@
 package io.panal.compose.stack;
 
+import io.panal.core.model.Drivers;
 import io.panal.core.model.PortConfig.PublishMode;
 import io.panal.core.model.ServiceExtensions;
 import io.panal.core.model.ServiceExtensions.Condition;
@@ -70,13 +71,14 @@ final class PlannedServices {
         return scheduled;
     }
 
-    static List<ServiceSpec> plan(Project project, Consumer<StackPlan.Pin> pinned) {
+    static List<ServiceSpec> plan(Project project, Consumer<StackPlan.Pin> pinned, Consumer<ImageBuild> built) {
         var services = new PlannedServices(project);
         SequencedMap<String, ServiceSpec> planned = new LinkedHashMap<>();
         services.all.forEach((name, part) -> {
-            var binds = new BindMounts(project.fullName(name), part, project);
+            var binds = new BindMounts(project.serviceName(name), part, project);
             planned.put(name, services.plan(name, part, binds));
             binds.pin().ifPresent(pinned);
+            ImageBuilds.plan(services.image(name, part), part, project.client()).ifPresent(built);
         });
         StackPorts.noteClashes(planned, project.root().part("services"));
         return planned.values().stream()
@@ -85,13 +87,17 @@ final class PlannedServices {
     }
 
     private ServiceSpec plan(String name, ProjectPart part, BindMounts binds) {
-        refuseWithoutImage(name, part);
+        all.keySet().stream()
+                .filter(other ->
+                        !other.equals(name) && project.serviceName(other).equals(project.serviceName(name)))
+                .forEach(other ->
+                        part.refuse("it would have the same name in the swarm as %s: rename one".formatted(other)));
         boolean completes = completing.contains(name) || jobs.contains(name);
         Mode mode = DeploySection.mode(part, completes);
         ProjectPart deploy = part.part("deploy");
         return new ServiceSpec(
-                project.fullName(name),
-                labels(part),
+                project.serviceName(name),
+                labels(name, part),
                 task(name, part, completes, binds),
                 mode,
                 DeploySection.update(deploy, "update_config", mode),
@@ -100,33 +106,25 @@ final class PlannedServices {
                 Optional.of(endpoint(part)));
     }
 
-    private void refuseWithoutImage(String name, ProjectPart part) {
-        if (part.has("image")) {
-            return;
-        }
-        String own = "127.0.0.1:5000/" + project.fullName(name);
-        if (part.has("build")) {
-            part.refuse(
-                    "build",
-                    "stacks do not build images: set `image: %s`, and run `docker compose build` and `docker compose push` first"
-                            .formatted(own));
-        } else if (!part.has("provider")) {
+    private String image(String name, ProjectPart part) {
+        if (!part.has("image") && !part.has("build") && !part.has("provider")) {
             part.refuse("it has no `image`");
         }
+        return part.text("image").orElse(ImageBuilds.name(project.name(), name));
     }
 
-    private Map<String, String> labels(ProjectPart part) {
+    private Map<String, String> labels(String name, ProjectPart part) {
         ServiceExtensions extensions = Extensions.plan(part, project, all::containsKey);
         Map<String, String> labels =
                 new TreeMap<>(project.labelled(part.part("deploy").pairs("labels")));
-        labels.put(StackPlan.IMAGE_LABEL, part.text("image").orElse(""));
+        labels.put(StackPlan.IMAGE_LABEL, image(name, part));
         labels.putAll(extensions.labels());
         return labels;
     }
 
     private TaskSpec task(String name, ProjectPart part, boolean completes, BindMounts binds) {
         return new TaskSpec(
-                Optional.of(TaskContainers.plan(part, project, binds)),
+                Optional.of(TaskContainers.plan(image(name, part), part, project, binds)),
                 Optional.of(Amounts.plan(part)),
                 RestartSection.plan(part, completes),
                 Optional.of(DeploySection.placement(part, binds.pin())),
@@ -138,9 +136,14 @@ final class PlannedServices {
 
     private static Optional<LogDriver> logDriver(ProjectPart part) {
         ProjectPart logging = part.part("logging");
-        return part.has("logging")
-                ? Optional.of(new LogDriver(logging.text("driver").orElse(""), logging.pairs("options")))
-                : Optional.empty();
+        String driver = logging.text("driver").orElse("");
+        if (!List.of("", "none").contains(driver) && !Drivers.OF_LOGS.contains(driver)) {
+            logging.refuse(
+                    "driver",
+                    "Panal has no log driver \"%s\", and no plugins: use %s or none"
+                            .formatted(driver, String.join(", ", Drivers.OF_LOGS)));
+        }
+        return part.has("logging") ? Optional.of(new LogDriver(driver, logging.pairs("options"))) : Optional.empty();
     }
 
     private static EndpointSpec endpoint(ProjectPart part) {

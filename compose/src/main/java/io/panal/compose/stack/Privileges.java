@@ -80,7 +80,8 @@ final class Privileges {
 
     private Optional<SelinuxContext> selinux(String value) {
         if (!value.equals("disable")) {
-            refuse("label=" + value, "nodes have no SELinux labels: remove it");
+            service.remark("security_opt", "\"label=%s\" has no effect: nodes have no SELinux labels".formatted(value));
+            return selinux;
         }
         return Optional.of(new SelinuxContext(true, "", "", "", ""));
     }

@@ -46,6 +46,11 @@ record Project(
         return name + "_" + service;
     }
 
+    /// Compose allows dots in the name of a service, and a swarm does not. The name with dots stays a DNS name.
+    String serviceName(String service) {
+        return fullName(service.replace('.', '-'));
+    }
+
     Map<String, String> labelled(Map<String, String> given) {
         return networks.labelled(given);
     }

@@ -20,7 +20,7 @@ final class ServiceTreatments {
             device_cgroup_rules | honoured | device access; an administrator must allow `devices` for the swarm
             devices: source target permissions | honoured | devices of the node, by path or CDI name; an administrator must allow `devices` for the swarm
             dns dns_opt dns_search | honoured | DNS servers, resolver options and search domains
-            environment | honoured | environment variables; values stay exactly as you write them
+            environment | honoured | environment variables; values stay as you write them, except [templates](stacks.md#templates)
             extra_hosts | honoured | lines of `/etc/hosts`; `host-gateway` is the node's address
             gpus: capabilities count device_ids driver options | honoured | GPUs of the node; an administrator must allow `devices` for the swarm
             group_add | honoured | additional groups of the user
@@ -30,7 +30,7 @@ final class ServiceTreatments {
             ipc pid | honoured | `host` uses the node's namespace; an administrator must allow `ipc` or `pid` for the swarm
             isolation | refused but default | only Windows containers have it: remove it
             labels label_file | honoured | labels of the containers; set labels of the service with `deploy.labels`
-            logging: driver options | honoured | log driver and its options
+            logging: driver options | honoured | log driver and its options: `json-file`, `local`, `syslog`, `journald`, `gelf`, `fluentd` or `none`; others are refused
             mac_address | refused | tasks get their addresses from the swarm: remove it
             mem_limit pids_limit | honoured | limits, like those in `deploy.resources.limits`
             mem_reservation | honoured | reserved memory, like `deploy.resources.reservations.memory`
@@ -88,7 +88,7 @@ final class ServiceTreatments {
             """;
 
     private static final String LIFE = """
-            build | ignored | stacks do not build images: run `docker compose build` and `docker compose push` first
+            build | honoured | without `image`, or with `pull_policy: build`, each deployment [builds the image](stacks.md#images-that-the-stack-builds) and the nodes share it
             depends_on.*: condition required restart | honoured | tasks wait for other services, when they first start and in updates
             develop | ignored | only `docker compose watch` uses it
             env_file: path format required | honoured | files with environment variables, read at each deployment
@@ -101,9 +101,9 @@ final class ServiceTreatments {
             pre_stop: command environment privileged user working_dir | honoured | commands that run in the container before it stops
             profiles | honoured | the service is only deployed if `--profile` names one of them
             provider | refused | a swarm has no providers: run the service as a container, or set its address in `environment`
-            pull_policy | ignored but always missing if_not_present | each deployment asks the registry for the image's digest, and nodes pull missing images
+            pull_policy | ignored but always missing if_not_present build | each deployment asks the registry for the image's digest, and nodes pull missing images
             pull_refresh_after | ignored | each deployment asks the registry for the image's digest
-            restart | honoured | like `deploy.restart_policy`; if both are missing, the swarm always restarts tasks
+            restart | honoured | like `deploy.restart_policy`; if both are missing, the swarm always restarts tasks, so a service that is to run once needs `restart: on-failure`
             scale | honoured | like `deploy.replicas`
             """;
 

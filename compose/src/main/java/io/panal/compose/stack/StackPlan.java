@@ -20,6 +20,7 @@ import java.util.Optional;
 ///
 /// @param name the value of [#LABEL] for all objects of the stack
 /// @param outside objects that must exist already
+/// @param builds images to build first, in the order of the file
 public record StackPlan(
         String name,
         List<NetworkSpec> networks,
@@ -27,7 +28,8 @@ public record StackPlan(
         List<SecretSpec> secrets,
         List<ServiceSpec> services,
         List<Outside> outside,
-        List<Pin> pins) {
+        List<Pin> pins,
+        List<ImageBuild> builds) {
     /// Docker's label for the objects of a stack.
     public static final String LABEL = "com.docker.stack.namespace";
 
@@ -42,6 +44,7 @@ public record StackPlan(
 
     public StackPlan {
         pins = List.copyOf(pins);
+        builds = List.copyOf(builds);
         networks = List.copyOf(networks);
         configs = List.copyOf(configs);
         secrets = List.copyOf(secrets);

@@ -24,7 +24,8 @@ public final class Stacks {
         KeyChecks.run(root);
         var planned = Project.of(root.text("name").orElse(""), root, new Project.Sources(files, client, environment));
         List<StackPlan.Pin> pins = new ArrayList<>();
-        List<ServiceSpec> services = PlannedServices.plan(planned, pins::add);
+        List<ImageBuild> builds = new ArrayList<>();
+        List<ServiceSpec> services = PlannedServices.plan(planned, pins::add, builds::add);
         if (findings.problems().isEmpty()) {
             services.forEach(spec -> ManagerRules.check(spec, planned));
         }
@@ -35,7 +36,8 @@ public final class Stacks {
                 joined(Contents.secrets(planned), planned.copies().secrets(planned)),
                 services,
                 outside(planned),
-                pins);
+                pins,
+                builds);
         return findings.problems().isEmpty()
                 ? new Planning.Planned(plan, findings.remarks())
                 : new Planning.Refused(findings.problems());

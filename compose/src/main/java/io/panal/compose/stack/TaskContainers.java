@@ -15,15 +15,15 @@ import java.util.stream.Stream;
 final class TaskContainers {
     private TaskContainers() {}
 
-    static ContainerSpec plan(ProjectPart service, Project project, BindMounts binds) {
+    static ContainerSpec plan(String image, ProjectPart service, Project project, BindMounts binds) {
         List<ContainerSpec.Mount> mounts = TaskMounts.plan(service, project, binds);
         return new ContainerSpec(
-                ImageNames.tagged(ImageNames.familiar(service.text("image").orElse(""))),
+                ImageNames.tagged(ImageNames.familiar(image)),
                 project.labelled(service.pairs("labels")),
                 entrypoint(service),
                 command(service),
                 hostname(service),
-                Variables.plan(service),
+                Variables.plan(service, project),
                 service.text("working_dir").orElse(""),
                 service.text("user").orElse(""),
                 service.texts("group_add"),
@@ -54,7 +54,8 @@ final class TaskContainers {
         String name = service.text("hostname").orElse("");
         String domain = service.text("domainname").orElse("");
         if (name.isEmpty() && !domain.isEmpty()) {
-            service.refuse("domainname", "set `hostname` too");
+            // Under compose, the name before the domain is the container's short id.
+            return "{{slice .Task.ID 0 12}}." + domain;
         }
         return domain.isEmpty() || name.endsWith("." + domain) ? name : name + "." + domain;
     }

@@ -3,6 +3,7 @@ package io.panal.compose.stack;
 import io.panal.core.model.ContainerSpec.Mount;
 import io.panal.core.model.ContainerSpec.Mount.LogDriverLike;
 import io.panal.core.model.ContainerSpec.Mount.VolumeOptions;
+import io.panal.core.model.Drivers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -78,6 +79,13 @@ final class TaskMounts {
 
     private static Optional<LogDriverLike> driver(ProjectPart definition) {
         var driver = new LogDriverLike(definition.text("driver").orElse(""), definition.pairs("driver_opts"));
+        if (!List.of("", Drivers.OF_VOLUMES).contains(driver.name())) {
+            definition.refuse(
+                    "driver",
+                    ("Panal has no volume driver \"%s\", and no plugins: remove it; for shared storage, set"
+                                    + " `driver_opts` with the `type`, `o` and `device` of an NFS or CIFS mount")
+                            .formatted(driver.name()));
+        }
         return Optional.of(driver)
                 .filter(own -> !own.name().isEmpty() || !own.options().isEmpty());
     }

@@ -29,7 +29,8 @@ public final class Treatments {
             networks.*: enable_ipv4 | refused but true | overlays always have IPv4: remove it
             networks.*.ipam: driver options | honoured | like the options of `docker network create`
             networks.*.ipam.config: subnet ip_range gateway aux_addresses | honoured | addresses of the network
-            volumes.*: name external driver driver_opts labels | honoured | a node creates the volume for the first task that mounts it
+            volumes.*: name external driver_opts labels | honoured | a node creates the volume for the first task that mounts it
+            volumes.*: driver | honoured | `local`; Panal has no plugins, so other drivers are refused
             configs.*: name external labels template_driver | honoured | like the options of `docker config create`
             configs.*: content environment file | honoured | content of the config
             secrets.*: name external labels template_driver | honoured | like the options of `docker secret create`

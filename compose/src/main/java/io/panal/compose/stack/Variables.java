@@ -1,5 +1,6 @@
 package io.panal.compose.stack;
 
+import io.panal.core.model.TaskTemplate;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -11,13 +12,25 @@ final class Variables {
 
     private Variables() {}
 
-    /// Ordered by name. A swarm replaces templates such as `{{.Node.Hostname}}`. Other braces, such as `{{json
-    /// .}}`, are escaped, so that containers receive them unchanged.
-    static List<String> plan(ProjectPart service) {
+    /// Ordered by name. A swarm's template, such as `{{.Node.Hostname}}`, is sent as it is.
+    static List<String> plan(ProjectPart service, Project project) {
+        var template =
+                TaskTemplate.ofAny(project.labelled(service.part("deploy").pairs("labels")));
         return service.assignments("environment").stream()
-                .map(variable ->
-                        variable.contains("{{") ? BRACES.matcher(variable).replaceAll(AS_TYPED) : variable)
+                .map(variable -> template.expand(variable).isPresent() ? variable : escaped(variable, service))
                 .sorted()
                 .toList();
+    }
+
+    /// A swarm would refuse a template for the container's own program, such as `{{json .}}`, but compose takes it.
+    private static String escaped(String variable, ProjectPart service) {
+        String escaped = BRACES.matcher(variable).replaceAll(AS_TYPED);
+        if (!escaped.equals(variable)) {
+            service.part("environment")
+                    .remark(
+                            variable.split("=", 2)[0],
+                            "it is not a template that a swarm can fill in, so the container gets its braces");
+        }
+        return escaped;
     }
 }

@@ -41,6 +41,7 @@ class ValuesTest {
             security_opt: [label=disable]           | "Privileges":{"SELinuxContext":{"Disable":true}}
             devices: [acme.com/tool=1]              | \\"DeviceRequests\\":[{\\"Driver\\":\\"cdi\\",\\"DeviceIDs\\":[\\"acme.com/tool=1\\"]}]
             ports: ["8000-8001:80"]                 | "Ports":[{"Protocol":"tcp","TargetPort":80,"PublishedPort":8000,"PublishMode":"ingress"},{"Protocol":"tcp","TargetPort":80,"PublishedPort":8001,
+            domainname: example.org                 | "Hostname":"{{slice .Task.ID 0 12}}.example.org"
             cpu_quota: 50000                        | "Limits":{"NanoCPUs":500000000}
             mem_limit: 64m, memswap_limit: -1       | "SwapBytes":-1
             mem_limit: 64m, memswap_limit: 64m      | "SwapBytes":0
@@ -50,6 +51,12 @@ class ValuesTest {
             image: docker.io/library/nginx          | "Image":"nginx:latest"
             image: "127.0.0.1:5000/nginx"           | "Image":"127.0.0.1:5000/nginx:latest"
             environment: {A: "{{json .}} {{.Node.ID}}"} | "Env":["A={{\\"{{\\"}}json .}} {{.Node.ID}}"]
+            environment: {A: '{{"{{"}}.Name}}'}     | "Env":["A={{\\"{{\\"}}.Name}}"]
+            environment: {A: '{{if .Task.Slot}}a{{end}}'} | "Env":["A={{if .Task.Slot}}a{{end}}"]
+            deploy: {restart_policy: {condition: no}} | "RestartPolicy":{"Condition":"none"}
+            deploy: {restart_policy: {condition: always}} | "RestartPolicy":{"Condition":"any"}
+            volumes: ["/run:/a:rwz,ro"]             | "Target":"/a","ReadOnly":true
+            logging: {driver: journald}             | "LogDriver":{"Name":"journald"}
             environment: {VERSION: 3.10, ZIP: 08001} | "Env":["VERSION=3.10","ZIP=08001"]
             """)
     void becomes(String keys, String wanted) {
@@ -69,11 +76,12 @@ class ValuesTest {
             mem_limit: 64m, memswap_limit: 32m          | services.a.memswap_limit: it limits memory and swap together
             mem_limit: 1m                               | services.a: invalid memory value 1048576: Must be at least 4MiB
             links: ["b:a"]                              | services.a.links: service a already has the name "a"
-            domainname: example.org                     | services.a.domainname: set `hostname` too
             deploy: {mode: global, replicas: 2}         | services.a.deploy.replicas: a global service has one task on each node
             deploy: {mode: global}, scale: 2            | services.a.scale: a global service has one task on each node
             deploy: {mode: global-job, update_config: {delay: 1s}} | services.a.deploy.update_config: jobs have no rolling updates
             deploy: {placement: {constraints: [ssd]}}   | services.a.deploy.placement.constraints: "ssd": constraint expected one operator
+            logging: {driver: loki}                     | services.a.logging.driver: Panal has no log driver "loki"
+            pull_policy: build, build: {ssh: [default]} | services.a.build.ssh: a stack cannot build with it
             tmpfs: ["/run:size=much"]                   | services.a.tmpfs: "size=much" has no valid value
             """)
     void isRefused(String keys, String wanted) {
@@ -89,6 +97,9 @@ class ValuesTest {
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
             volumes: [{type: bind, source: /a, target: /a, volume: {subpath: b}}] | no effect on a mount of type bind
+            build: .                                                              | set `pull_policy: build`
+            environment: {A: "{{.Name}}"}                                         | services.a.environment.A: it is not a template
+            security_opt: ["label:type:spc_t"]                                    | nodes have no SELinux labels
             restart: "no", deploy: {restart_policy: {delay: 3s}}                  | `deploy.restart_policy` replaces it
             """)
     void aKeyThatAnotherOneCancelsIsNotDroppedSilently(String keys, String wanted) {
@@ -99,6 +110,28 @@ class ValuesTest {
                                 .singleElement()
                                 .asString()
                                 .contains(wanted));
+    }
+
+    @Test
+    void aVolumeDriverThatNoNodeCanHaveIsRefusedAtItsLine() {
+        String yaml = "services: {a: {image: x, volumes: ['v:/v']}}\nvolumes:\n  v:\n    driver: rexray";
+
+        assertThat(plan(yaml, Map.of()))
+                .isInstanceOfSatisfying(
+                        Planning.Refused.class,
+                        refused -> assertThat(refused.problems())
+                                .singleElement()
+                                .asString()
+                                .contains(":4:5: volumes.v.driver: Panal has no volume driver \"rexray\""));
+    }
+
+    @Test
+    void aDotInANameBecomesAHyphenExceptInDns() {
+        String yaml = "services: {app.test: {image: x}, %s: {image: x, depends_on: [app.test]}}";
+
+        assertThat(json(plan(yaml.formatted("b"), Map.of())))
+                .contains("\"Name\":\"shop_app-test\"", "\"Aliases\":[\"app.test\"]", "{\\\"shop_app-test\\\":");
+        assertThat(plan(yaml.formatted("app-test"), Map.of())).isInstanceOf(Planning.Refused.class);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.panal.containers.build;
 
+import io.panal.core.text.Glob;
 import io.panal.images.archive.FileNames;
 import io.panal.images.archive.ListBudget;
 import io.panal.images.archive.TarEntry;
@@ -137,7 +138,7 @@ final class FileSet implements AutoCloseable {
         if (!Globs.isPattern(cleaned)) {
             return resolve(cleaned).isPresent() ? List.of(cleaned) : List.of();
         }
-        Glob wanted = Glob.path(cleaned);
+        Glob wanted = Globs.path(cleaned);
         return files.keySet().stream()
                 .filter(path -> !path.isEmpty() && wanted.matches(path))
                 .toList();

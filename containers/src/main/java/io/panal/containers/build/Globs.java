@@ -1,11 +1,28 @@
 package io.panal.containers.build;
 
+import io.panal.core.text.Glob;
 import java.util.ArrayList;
 import java.util.List;
 
 /// Lists of patterns.
 final class Globs {
     private Globs() {}
+
+    static Glob text(String pattern) throws BuildException {
+        try {
+            return Glob.text(pattern);
+        } catch (Glob.Malformed wrong) {
+            throw new BuildException(String.valueOf(wrong.getMessage()));
+        }
+    }
+
+    static Glob path(String pattern) throws BuildException {
+        try {
+            return Glob.path(pattern);
+        } catch (Glob.Malformed wrong) {
+            throw new BuildException(String.valueOf(wrong.getMessage()));
+        }
+    }
 
     static boolean isPattern(String text) {
         return text.matches("(?s).*[*?\\[].*");
@@ -30,7 +47,7 @@ final class Globs {
                     budget.spend(4, 8L * pattern.length());
                     boolean back = pattern.startsWith("!");
                     String cleaned = FileSet.clean(back ? pattern.substring(1).strip() : pattern);
-                    rules.add(new Rule(Glob.path(cleaned), !back));
+                    rules.add(new Rule(path(cleaned), !back));
                 }
             }
             return new Exclusions(List.copyOf(rules));

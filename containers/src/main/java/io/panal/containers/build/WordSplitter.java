@@ -1,5 +1,6 @@
 package io.panal.containers.build;
 
+import io.panal.core.text.Glob;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -191,13 +192,13 @@ final class WordSplitter {
     /// the sign is doubled.
     private static String trimmed(String value, char how, String pattern) throws BuildException {
         boolean longest = !pattern.isEmpty() && pattern.charAt(0) == how;
-        return Glob.text(longest ? pattern.substring(1) : pattern).trimmed(value, how == '%', longest);
+        return Globs.text(longest ? pattern.substring(1) : pattern).trimmed(value, how == '%', longest);
     }
 
     private String replaced(String value) throws BuildException {
         boolean all = peek() == '/';
         at += all ? 1 : 0;
-        Glob pattern = Glob.text(word('/', false, true));
+        Glob pattern = Globs.text(word('/', false, true));
         String replacement = word('}', false, true);
         budget.spend(0, all ? (long) pattern.count(value) * replacement.length() : 0);
         return pattern.replaced(value, replacement, all);

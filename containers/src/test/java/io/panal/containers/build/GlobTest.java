@@ -3,6 +3,7 @@ package io.panal.containers.build;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.panal.core.text.Glob;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -29,21 +30,21 @@ class GlobTest {
             a.c        | abc     | false
             """)
     void pathsFitAsGoSays(String pattern, String path, boolean fits) throws BuildException {
-        assertThat(Glob.path(pattern).matches(path)).isEqualTo(fits);
+        assertThat(Globs.path(pattern).matches(path)).isEqualTo(fits);
     }
 
     @Test
     void aBackslashKeepsTheNextLetter() throws BuildException {
-        assertThat(Glob.path("\\*").matches("*")).isTrue();
-        assertThat(Glob.path("\\*").matches("a")).isFalse();
-        assertThat(Glob.path("[x\\]]").matches("]")).isTrue();
-        assertThat(Glob.text("\\*").replaced("a*", "X", true)).isEqualTo("aX");
+        assertThat(Globs.path("\\*").matches("*")).isTrue();
+        assertThat(Globs.path("\\*").matches("a")).isFalse();
+        assertThat(Globs.path("[x\\]]").matches("]")).isTrue();
+        assertThat(Globs.text("\\*").replaced("a*", "X", true)).isEqualTo("aX");
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"[", "[a", "[]a]", "[a-]", "[-a]", "[a\\"})
     void anOpenBracketIsRefused(String pattern) {
-        assertThatThrownBy(() -> Glob.path(pattern)).hasMessage("syntax error in pattern: " + pattern);
+        assertThatThrownBy(() -> Globs.path(pattern)).hasMessage("syntax error in pattern: " + pattern);
     }
 
     @ParameterizedTest(name = "{0} in {1}")
@@ -55,7 +56,7 @@ class GlobTest {
             *    | banana | X      | X
             """)
     void placesInAValueAreReplaced(String pattern, String value, String first, String all) throws BuildException {
-        Glob glob = Glob.text(pattern);
+        Glob glob = Globs.text(pattern);
 
         assertThat(List.of(glob.replaced(value, "X", false), glob.replaced(value, "X", true)))
                 .containsExactly(first, all);
@@ -69,9 +70,9 @@ class GlobTest {
         String pattern = "**/*a*".repeat(30) + "b";
         String value = "a".repeat(100_000);
 
-        assertThat(Glob.path(pattern).covers(path)).isFalse();
+        assertThat(Globs.path(pattern).covers(path)).isFalse();
         assertThat(Globs.Exclusions.of(List.of(pattern)).leavesOut(path)).isFalse();
-        assertThat(Glob.text("*a".repeat(30) + "b").replaced(value, "", true)).isEqualTo(value);
-        assertThat(Glob.text("*a".repeat(30) + "b").trimmed(value, true, true)).isEqualTo(value);
+        assertThat(Globs.text("*a".repeat(30) + "b").replaced(value, "", true)).isEqualTo(value);
+        assertThat(Globs.text("*a".repeat(30) + "b").trimmed(value, true, true)).isEqualTo(value);
     }
 }

@@ -59,9 +59,7 @@ public final class TaskRequests {
         order.extensions().ifPresent(own -> host.setAll((ObjectNode) Codec.JSON.tree(own.host())));
         ArrayNode mounts = host.putArray("Mounts");
         for (ContainerSpec.Mount mount : spec.mounts()) {
-            mounts.add(((ObjectNode) Codec.JSON.tree(mount))
-                    .put("Type", mount.type().isEmpty() ? "bind" : mount.type())
-                    .put("Source", expand(template, mount.source())));
+            mounts.add(mount(mount, template));
         }
         addRights(host, spec);
         addNetwork(request, host, order);
@@ -180,6 +178,22 @@ public final class TaskRequests {
         labels.put("com.docker.swarm.task.id", order.task().value());
         labels.put("com.docker.swarm.task.name", order.subject(node).name());
         return labels;
+    }
+
+    /// Managers check only the source, so other texts that are not valid templates stay as they are.
+    private static ObjectNode mount(ContainerSpec.Mount mount, TaskTemplate template) {
+        ObjectNode own = ((ObjectNode) Codec.JSON.tree(mount))
+                .put("Type", mount.type().isEmpty() ? "bind" : mount.type())
+                .put("Source", expand(template, mount.source()))
+                .put("Target", template.expand(mount.target()).orElse(mount.target()));
+        for (String path : List.of("/VolumeOptions/Labels", "/VolumeOptions/DriverConfig/Options")) {
+            if (own.at(path) instanceof ObjectNode pairs) {
+                for (String name : List.copyOf(pairs.propertyNames())) {
+                    template.expand(pairs.path(name).asString()).ifPresent(value -> pairs.put(name, value));
+                }
+            }
+        }
+        return own;
     }
 
     private static String expand(TaskTemplate template, String text) {

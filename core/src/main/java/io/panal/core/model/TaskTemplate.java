@@ -1,10 +1,19 @@
 package io.panal.core.model;
 
+import io.panal.core.template.Functions;
+import io.panal.core.template.GoTemplate;
+import io.panal.core.template.Row;
+import io.panal.core.template.TemplateFailure;
+import io.panal.core.template.TemplateFunction;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
 /// Fills in placeholders in a task's host name, environment and mounts: `{{.Service.Name}}`.
 ///
@@ -23,6 +32,11 @@ public final class TaskTemplate {
             ".Task.ID",
             ".Task.Name",
             ".Task.Slot");
+    private static final Map<String, TemplateFunction> FUNCTIONS = functions();
+
+    /// As long as an id, so that a template may take a part of it.
+    private static final String ANY_VALUE = "1".repeat(25);
+
     private static final String INDEX = "index .Service.Labels ";
 
     private final Map<String, String> values = new TreeMap<>();
@@ -69,7 +83,7 @@ public final class TaskTemplate {
     /// For checks before there are tasks: knows the names of all placeholders, but not their values.
     public static TaskTemplate ofAny(Map<String, String> labels) {
         var template = new TaskTemplate(labels);
-        OF_EACH_TASK.forEach(name -> template.values.put(name, ""));
+        OF_EACH_TASK.forEach(name -> template.values.put(name, ANY_VALUE));
         return template;
     }
 
@@ -86,11 +100,48 @@ public final class TaskTemplate {
         return template;
     }
 
-    /// @return empty if a placeholder is unknown or not closed
+    /// Takes all of Go's template language, with Swarm's function `join SEPARATOR TEXT...`.
+    ///
+    /// @return empty if the template is invalid or has an unknown placeholder
     public Optional<String> expand(String text) {
-        return expand(text, _ -> Optional.empty());
+        return text.contains("{{") ? GoTemplate.bounded(text, FUNCTIONS, row("")) : Optional.of(text);
     }
 
+    /// The known placeholders below one, such as `.Node`.
+    private Row row(String above) {
+        Map<String, @Nullable Object> fields = new TreeMap<>();
+        for (String name : OF_EACH_TASK) {
+            if (name.startsWith(above + ".") && values.containsKey(name)) {
+                String field = name.substring(above.length() + 1).split("\\.", -1)[0];
+                String own = above + "." + field;
+                fields.computeIfAbsent(field, _ -> own.equals(name) ? values.get(name) : row(own));
+            }
+        }
+        if (above.equals(".Service")) {
+            fields.put("Labels", labels);
+        }
+        return new Row("template.Context", fields);
+    }
+
+    private static Map<String, TemplateFunction> functions() {
+        Map<String, TemplateFunction> functions = new TreeMap<>();
+        functions.put(
+                "join",
+                (List<@Nullable Object> arguments) -> IntStream.range(1, arguments.size())
+                        .mapToObj(at -> Functions.text(arguments, at))
+                        .collect(Collectors.joining(Functions.text(arguments, 0))));
+        // Labels are the only map, and Go gives an empty text for a label that is missing.
+        functions.put("index", (List<@Nullable Object> arguments) -> {
+            if (arguments.size() != 2 || !(arguments.getFirst() instanceof Map<?, ?> labels)) {
+                throw TemplateFailure.unfit("index needs the labels and a name");
+            }
+            return Objects.requireNonNullElse(labels.get(Functions.text(arguments, 1)), "");
+        });
+        return functions;
+    }
+
+    /// Takes only placeholders, without statements and functions.
+    ///
     /// @param more returns values for other placeholders; receives the text between the braces
     /// @return empty if a placeholder is unknown to both, or not closed
     public Optional<String> expand(String text, Function<String, Optional<String>> more) {

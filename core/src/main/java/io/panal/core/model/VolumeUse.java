@@ -4,6 +4,7 @@ import io.panal.core.text.Booleans;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -86,7 +87,25 @@ public record VolumeUse(
                 && (common.isEmpty() || hasOneTask(service.spec().mode()));
         return common.or(() -> TaskTemplate.ofSlot(service, hasSlots ? slot : 0).expand(mount.source()))
                 .filter(VolumeUse::isName)
-                .map(name -> new VolumeUse(name, labels, !mount.readOnly(), common.isEmpty(), isPinned));
+                .map(name -> new VolumeUse(
+                        name,
+                        filled(labels, service, hasSlots ? slot : 0),
+                        !mount.readOnly(),
+                        common.isEmpty(),
+                        isPinned));
+    }
+
+    /// A pinned volume outlives its tasks, so placeholders of a task or node stay as they are.
+    private static Map<String, String> filled(Map<String, String> labels, Service service, int slot) {
+        if (labels.values().stream().noneMatch(value -> value.contains("{{"))) {
+            return labels;
+        }
+        TaskTemplate template = TaskTemplate.ofSlot(service, slot);
+        Map<String, String> filled = new TreeMap<>(labels);
+        filled.replaceAll((name, value) -> name.startsWith(ServiceExtensions.PREFIX)
+                ? value
+                : template.expand(value).orElse(value));
+        return filled;
     }
 
     private static boolean hasOneTask(ServiceSpec.Mode mode) {

@@ -1,6 +1,7 @@
 package io.panal.core.volume;
 
 import io.panal.core.model.Secret;
+import io.panal.core.model.ServiceExtensions;
 import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeUse;
 import io.panal.core.schedule.Cron;
@@ -9,6 +10,7 @@ import io.panal.core.text.Booleans;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
@@ -116,7 +118,15 @@ public record VolumeSettings(
     /// @param labels from which these settings were read
     public boolean isKeptBy(List<VolumeUse> uses, Map<String, String> labels) {
         return schedule.isEmpty()
-                || uses.stream().anyMatch(use -> use.isPinned() && use.labels().equals(labels));
+                || uses.stream().anyMatch(use -> use.isPinned() && hasSameSettings(use.labels(), labels));
+    }
+
+    /// The user's own labels may differ in their values, which can be templates.
+    private static boolean hasSameSettings(Map<String, String> one, Map<String, String> other) {
+        return one.keySet().equals(other.keySet())
+                && one.keySet().stream()
+                        .filter(name -> name.startsWith(ServiceExtensions.PREFIX))
+                        .allMatch(name -> Objects.equals(one.get(name), other.get(name)));
     }
 
     private static String backup(Map<String, String> labels, String key) {

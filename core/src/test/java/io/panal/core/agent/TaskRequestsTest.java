@@ -61,6 +61,8 @@ class TaskRequestsTest {
             'Hostname':'{{.Node.Hostname}}-{{.Task.Slot}}'      | /Hostname               | 'one-2'
             'Env':['A={{.Service.Name}}']                       | /Env                    | ['A=web']
             'Mounts':[{'Source':'/{{.Task.ID}}','Target':'/d'}] | /HostConfig/Mounts      | [{'Type':'bind','Source':'/t1','Target':'/d'}]
+            'Mounts':[{'Source':'/d','Target':'/{{.Task.Slot}}'}] | /HostConfig/Mounts/0/Target | '/2'
+            'Mounts':[{'Type':'volume','Target':'/d','VolumeOptions':{'DriverConfig':{'Options':{'device':':/{{.Task.Slot}}'}}}}] | /HostConfig/Mounts/0/VolumeOptions/DriverConfig/Options | {'device':':/2'}
             'Labels':{'com.docker.swarm.task.id':'x'}           | /Labels/com.docker.swarm.task.id | 't1'
             'Hosts':['10.0.0.1  db pg','::1 six']               | /HostConfig/ExtraHosts  | ['db pg:10.0.0.1','six:::1']
             'DNSConfig':{'Options':['ndots:2']}                 | /HostConfig/DnsOptions  | ['ndots:2']

@@ -6,6 +6,7 @@ import io.panal.containers.build.BuildException;
 import io.panal.containers.build.Builder;
 import io.panal.containers.build.RemoteContexts;
 import io.panal.core.text.Booleans;
+import io.panal.core.text.IgnoreFile;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

@@ -1,5 +1,6 @@
 package io.panal.node.swarm;
 
+import io.panal.core.model.Drivers;
 import io.panal.core.model.Node;
 import io.panal.core.model.TaskSpec;
 import io.panal.kernel.system.CgroupLimits;
@@ -8,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.stream.Stream;
 
 /// Describes this host to the managers: name, processors, memory, engine.
 ///
@@ -25,20 +27,20 @@ public final class NodeDescription {
                 hostname(),
                 new TaskSpec.Platform(System.getProperty("os.arch").replace("amd64", "x86_64"), "linux"),
                 new TaskSpec.Resources(CgroupLimits.nanoCpus(), CgroupLimits.memoryBytes(), options.resources()),
-                new Node.Engine(
-                        engineVersion,
-                        options.labels(),
-                        List.of(
-                                new Node.Plugin("Log", "json-file"),
-                                new Node.Plugin("Log", "local"),
-                                new Node.Plugin("Network", "bridge"),
-                                new Node.Plugin("Network", "host"),
-                                new Node.Plugin("Network", "null"),
-                                new Node.Plugin("Network", "overlay"),
-                                new Node.Plugin("Volume", "local"))),
+                new Node.Engine(engineVersion, options.labels(), plugins()),
                 tlsInfo,
                 HostAddresses.ofOthers(),
                 HostAddresses.own());
+    }
+
+    /// The scheduler gives a task only to a node that names its drivers here.
+    private static List<Node.Plugin> plugins() {
+        return Stream.of(
+                        Drivers.OF_LOGS.stream().map(name -> new Node.Plugin("Log", name)),
+                        Stream.of("bridge", "host", "null", "overlay").map(name -> new Node.Plugin("Network", name)),
+                        Stream.of(new Node.Plugin("Volume", Drivers.OF_VOLUMES)))
+                .flatMap(plugins -> plugins)
+                .toList();
     }
 
     /// Asks the kernel, because the variable `HOSTNAME` may be inherited from another host.

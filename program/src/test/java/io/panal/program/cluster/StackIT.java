@@ -173,6 +173,33 @@ class StackIT {
         Eventually.asserted(() -> assertThat(inWeb("cat /www/link")).isEqualTo("first"));
     }
 
+    @Test
+    void aServiceWithoutAnImageIsBuiltAndRunsOnAnotherNode() throws IOException {
+        Path context = Files.createDirectory(directory.resolve("web"));
+        Files.writeString(context.resolve("page"), "first");
+        Files.writeString(context.resolve("password"), "secret");
+        Files.writeString(context.resolve(".dockerignore"), "*\n!page\n");
+        Files.writeString(context.resolve("Dockerfile"), "ARG BASE\nFROM $BASE\nCOPY . /www\n");
+        String file = Files.writeString(directory.resolve("compose.yaml"), """
+                services:
+                  web:
+                    build: {context: web, args: {BASE: "%s"}}
+                    command: sleep 100000
+                    stop_grace_period: 0s
+                    logging: {driver: gelf, options: {gelf-address: "udp://127.0.0.1:12201"}}
+                    deploy: {placement: {constraints: [node.role == worker]}, update_config: {monitor: 1ms}}
+                """.formatted(cluster.image("busybox")))
+                .toString();
+
+        stack("deploy", file).must();
+        assertThat(inWeb("ls -A /www; cat /www/page")).isEqualTo("page\nfirst");
+        assertThat(stack("deploy", file).must()).doesNotContain("Updating");
+
+        Files.writeString(context.resolve("page"), "second");
+        stack("deploy", file).must();
+        assertThat(inWeb("cat /www/page")).isEqualTo("second");
+    }
+
     private String inWeb(String script) {
         return cluster.docker("exec", "shop_web.1", "sh", "-c", script).said().strip();
     }

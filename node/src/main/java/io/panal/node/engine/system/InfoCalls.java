@@ -7,6 +7,7 @@ import io.panal.containers.plan.ContainerState;
 import io.panal.containers.store.Containerd;
 import io.panal.core.api.ApiJson;
 import io.panal.core.api.Standing;
+import io.panal.core.model.Drivers;
 import io.panal.core.store.View;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
@@ -144,12 +145,12 @@ public final class InfoCalls {
     }
 
     private static void plugins(ObjectNode node) {
-        node.putArray("Volume").add("local");
+        node.putArray("Volume").add(Drivers.OF_VOLUMES);
         ArrayNode network = node.putArray("Network");
         List.of("bridge", "host", "ipvlan", "macvlan", "null", "overlay").forEach(network::add);
         node.putNull("Authorization");
         ArrayNode drivers = node.putArray("Log");
-        List.of("fluentd", "gelf", "journald", "json-file", "local", "syslog").forEach(drivers::add);
+        Drivers.OF_LOGS.forEach(drivers::add);
     }
 
     private void describe(ObjectNode node, HostFacts host) {

@@ -1,17 +1,22 @@
-package io.panal.cli.template;
+package io.panal.core.template;
 
-import io.panal.cli.template.TemplatePart.Call;
-import io.panal.cli.template.TemplatePart.Operand;
-import io.panal.cli.template.TemplatePart.Pipeline;
+import io.panal.core.template.TemplatePart.Call;
+import io.panal.core.template.TemplatePart.Operand;
+import io.panal.core.template.TemplatePart.Pipeline;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /// Parses the tokens of one action.
 final class ActionParser {
     private final List<String> words;
+    private final Set<String> added;
     private int at;
+    private int depth;
 
-    ActionParser(List<String> words) {
+    /// @param added names of functions besides Go's
+    ActionParser(List<String> words, Set<String> added) {
+        this.added = added;
         this.words = words;
     }
 
@@ -73,7 +78,9 @@ final class ActionParser {
         String word = take();
         char first = word.charAt(0);
         if (first == '(') {
+            Parser.checkDepth(++depth);
             Pipeline inside = pipeline();
+            depth--;
             if (!peek().equals(")")) {
                 throw TemplateFailure.unreadable("unclosed left paren");
             }
@@ -93,7 +100,7 @@ final class ActionParser {
         return literal(word, first);
     }
 
-    private static Operand literal(String word, char first) {
+    private Operand literal(String word, char first) {
         if (first == '"' || first == '`' || first == '\'') {
             return first == '\''
                     ? new Operand.Literal((long) unquoted(word).codePointAt(0))
@@ -107,7 +114,7 @@ final class ActionParser {
             case "false" -> new Operand.Literal(false);
             case "nil" -> new Operand.Literal(null);
             default -> {
-                if (!Functions.isKnown(word)) {
+                if (!Functions.isKnown(word) && !added.contains(word)) {
                     throw TemplateFailure.unreadable("function \"" + word + "\" not defined");
                 }
                 yield new Operand.Named(word);

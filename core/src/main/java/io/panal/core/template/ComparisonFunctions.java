@@ -1,4 +1,4 @@
-package io.panal.cli.template;
+package io.panal.core.template;
 
 import java.util.List;
 import java.util.Objects;

@@ -1,4 +1,4 @@
-package io.panal.cli.template;
+package io.panal.core.template;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -147,7 +147,7 @@ sealed interface TemplatePart {
         record Named(String name) implements Operand {
             @Override
             public @Nullable Object value(Run run, @Nullable Object dot, List<@Nullable Object> arguments) {
-                return Functions.call(name, arguments, run.isHeader());
+                return run.function(name, arguments);
             }
 
             @Override

@@ -1,6 +1,6 @@
-package io.panal.cli.template;
+package io.panal.core.template;
 
 /// A map's value for a missing key. It is printed as `<no value>`, but differs from an existing null.
-enum Missing {
+public enum Missing {
     VALUE
 }

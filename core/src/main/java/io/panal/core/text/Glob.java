@@ -1,4 +1,4 @@
-package io.panal.containers.build;
+package io.panal.core.text;
 
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -10,7 +10,7 @@ import java.util.function.IntPredicate;
 /// It follows all possible matches at once, character by character, so the time grows only with the lengths of
 /// text and pattern. Java's regular expressions try the matches one after another, which takes exponential time
 /// for some patterns.
-final class Glob {
+public final class Glob {
     /// Each character becomes objects.
     private static final int LONGEST_PATTERN = 1 << 16;
 
@@ -30,6 +30,15 @@ final class Glob {
     /// Positions in a text, in code points.
     private record Span(int start, int end) {}
 
+    /// A pattern is invalid. Users may see the message.
+    public static final class Malformed extends Exception {
+        private static final long serialVersionUID = 1;
+
+        Malformed(String why) {
+            super(why);
+        }
+    }
+
     private Glob(List<Part> parts) {
         this.parts = List.copyOf(parts);
     }
@@ -42,9 +51,9 @@ final class Glob {
         return letter != '/';
     }
 
-    private static int[] letters(String pattern) throws BuildException {
+    private static int[] letters(String pattern) throws Malformed {
         if (pattern.length() > LONGEST_PATTERN) {
-            throw new BuildException("a pattern is too long: more than %d characters".formatted(LONGEST_PATTERN));
+            throw new Malformed("a pattern is too long: more than %d characters".formatted(LONGEST_PATTERN));
         }
         return pattern.codePoints().toArray();
     }
@@ -54,7 +63,7 @@ final class Glob {
     }
 
     /// A pattern for a variable's value: `*` and `?` match any character, and a backslash escapes the next one.
-    static Glob text(String pattern) throws BuildException {
+    public static Glob text(String pattern) throws Malformed {
         List<Part> parts = new ArrayList<>();
         int[] letters = letters(pattern);
         for (int i = 0; i < letters.length; i++) {
@@ -75,7 +84,7 @@ final class Glob {
     /// A pattern for paths: `*` and `?` do not match slashes, `**` matches any number of directories.
     ///
     /// Source: Go's `path/filepath.Match`, and the Dockerfile reference for `**`.
-    static Glob path(String pattern) throws BuildException {
+    public static Glob path(String pattern) throws Malformed {
         List<Part> parts = new ArrayList<>();
         int[] letters = letters(pattern);
         int i = 0;
@@ -121,7 +130,7 @@ final class Glob {
         }
 
         /// Reads until after the closing bracket.
-        IntPredicate read() throws BuildException {
+        IntPredicate read() throws Malformed {
             boolean isNegated = peek() == '^';
             at += isNegated ? 1 : 0;
             IntPredicate fits = _ -> false;
@@ -136,16 +145,16 @@ final class Glob {
             return isNegated ? fits.negate() : fits;
         }
 
-        private int peek() throws BuildException {
+        private int peek() throws Malformed {
             if (at >= letters.length) {
-                throw new BuildException("syntax error in pattern: " + pattern);
+                throw new Malformed("syntax error in pattern: " + pattern);
             }
             return letters[at];
         }
 
-        private int letter() throws BuildException {
+        private int letter() throws Malformed {
             if (peek() == '-' || peek() == ']') {
-                throw new BuildException("syntax error in pattern: " + pattern);
+                throw new Malformed("syntax error in pattern: " + pattern);
             }
             at += peek() == '\\' ? 1 : 0;
             int letter = peek();
@@ -204,13 +213,13 @@ final class Glob {
         }
     }
 
-    boolean matches(String text) {
+    public boolean matches(String text) {
         int[] letters = text.codePoints().toArray();
         return ends(letters, 0, false).get(letters.length);
     }
 
     /// Whether the pattern matches a path or a directory above it.
-    boolean covers(String path) {
+    public boolean covers(String path) {
         int[] letters = path.codePoints().toArray();
         return ends(letters, 0, false).stream()
                 .anyMatch(end -> end > 0 && (end == letters.length || letters[end] == '/'));
@@ -225,7 +234,7 @@ final class Glob {
     }
 
     /// Removes the beginning or end that the pattern matches: the shortest or the longest. Not for paths.
-    String trimmed(String value, boolean isEnd, boolean isLongest) {
+    public String trimmed(String value, boolean isEnd, boolean isLongest) {
         int[] letters = value.codePoints().toArray();
         BitSet fitting = isEnd ? new Glob(parts.reversed()).ends(reversed(letters), 0, false) : ends(letters, 0, false);
         if (fitting.isEmpty()) {
@@ -258,12 +267,12 @@ final class Glob {
     }
 
     /// The number of matches that [#replaced] would replace. Not for paths.
-    int count(String value) {
+    public int count(String value) {
         return found(value.codePoints().toArray(), true).size();
     }
 
     /// Replaces the first match, or all of them. Not for paths.
-    String replaced(String value, String by, boolean isAll) {
+    public String replaced(String value, String by, boolean isAll) {
         int[] letters = value.codePoints().toArray();
         StringBuilder text = new StringBuilder();
         int done = 0;

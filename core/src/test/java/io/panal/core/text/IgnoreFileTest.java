@@ -1,4 +1,4 @@
-package io.panal.node.buildkit;
+package io.panal.core.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -1,47 +1,14 @@
-package io.panal.cli.template;
+package io.panal.core.template;
 
-import io.panal.cli.json.Json;
-import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/// The functions that templates can call by name.
-final class Functions {
-    private static final Set<String> KNOWN = Set.of(
-            "and",
-            "or",
-            "not",
-            "eq",
-            "ne",
-            "lt",
-            "le",
-            "gt",
-            "ge",
-            "len",
-            "index",
-            "slice",
-            "print",
-            "printf",
-            "println",
-            "html",
-            "js",
-            "urlquery",
-            "json",
-            "prettyjson",
-            "split",
-            "join",
-            "title",
-            "lower",
-            "upper",
-            "pad",
-            "truncate");
+/// Go's own functions, and checks of arguments for those that callers add.
+public final class Functions {
+    private static final List<String> KNOWN = List.of(
+            "and or not eq ne lt le gt ge len index slice print printf println html js urlquery".split(" ", -1));
 
     private Functions() {}
 
@@ -49,7 +16,7 @@ final class Functions {
         return KNOWN.contains(name);
     }
 
-    static @Nullable Object call(String name, List<@Nullable Object> arguments, boolean header) {
+    static @Nullable Object call(String name, List<@Nullable Object> arguments) {
         return switch (name) {
             case "and", "or" -> logical(name.equals("and"), arguments);
             case "not" -> !GoText.isTrue(one(name, arguments));
@@ -63,47 +30,21 @@ final class Functions {
             case "html" -> html(print(arguments));
             case "js" ->
                 print(arguments).replace("\\", "\\\\").replace("'", "\\'").replace("\"", "\\\"");
-            case "urlquery" -> URLEncoder.encode(print(arguments), StandardCharsets.UTF_8);
-            default -> header ? text(arguments, arguments.size() - 1) : docker(name, arguments);
+            case "urlquery" -> inQuery(print(arguments));
+            default -> throw new IllegalStateException("no function " + name);
         };
     }
 
-    private static @Nullable Object docker(String name, List<@Nullable Object> arguments) {
-        return switch (name) {
-            case "json" -> json(one(name, arguments));
-            // These are docker-machine's.
-            case "prettyjson" -> Json.indented(plain(one(name, arguments)), "    ");
-            case "split" -> split(text(arguments, 0), text(arguments, 1));
-            case "join" -> join(arguments);
-            case "title" -> title(text(arguments, 0));
-            case "lower" -> text(arguments, 0).toLowerCase(Locale.ROOT);
-            case "upper" -> text(arguments, 0).toUpperCase(Locale.ROOT);
-            case "pad" -> pad(text(arguments, 0), whole(arguments, 1), whole(arguments, 2));
-            default -> truncate(text(arguments, 0), whole(arguments, 1));
-        };
-    }
-
-    /// JSON for a line of a list, with escaped markup; the function `json` does not escape it.
-    private static String json(@Nullable Object value) {
-        return value instanceof Row row && !row.isObject() ? Json.compact(plain(row)) : Json.plain(plain(value));
-    }
-
-    private static @Nullable Object plain(@Nullable Object value) {
-        if (value instanceof Row row) {
-            return plain(row);
-        }
-        return value == Missing.VALUE ? null : value;
-    }
-
-    /// A row's values without its methods, in docker's order.
-    private static Map<String, @Nullable Object> plain(Row row) {
-        Map<String, @Nullable Object> plain = row.isObject() ? new LinkedHashMap<>() : new TreeMap<>();
-        for (Map.Entry<String, @Nullable Object> field : row.fields().entrySet()) {
-            if (!(field.getValue() instanceof Function)) {
-                plain.put(field.getKey(), field.getValue());
+    private static String inQuery(String text) {
+        var out = new StringBuilder();
+        for (byte each : text.getBytes(StandardCharsets.UTF_8)) {
+            if (each > 0 && (Character.isLetterOrDigit(each) || "-_.~".indexOf(each) >= 0)) {
+                out.append((char) each);
+            } else {
+                out.append(each == ' ' ? "+" : "%%%02X".formatted(each));
             }
         }
-        return plain;
+        return out.toString();
     }
 
     private static @Nullable Object logical(boolean all, List<@Nullable Object> arguments) {
@@ -115,7 +56,7 @@ final class Functions {
         return arguments.isEmpty() ? null : arguments.getLast();
     }
 
-    private static @Nullable Object one(String name, List<@Nullable Object> arguments) {
+    public static @Nullable Object one(String name, List<@Nullable Object> arguments) {
         if (arguments.size() != 1) {
             throw TemplateFailure.unfit("executing \"\" at <" + name + ">: wrong number of args for " + name
                     + ": want 1 got " + arguments.size());
@@ -123,7 +64,7 @@ final class Functions {
         return arguments.getFirst();
     }
 
-    private static String text(List<@Nullable Object> arguments, int at) {
+    public static String text(List<@Nullable Object> arguments, int at) {
         if (at < 0 || at >= arguments.size()) {
             throw TemplateFailure.unfit("wrong number of args: got " + arguments.size());
         }
@@ -136,7 +77,7 @@ final class Functions {
         };
     }
 
-    private static int whole(List<@Nullable Object> arguments, int at) {
+    public static int whole(List<@Nullable Object> arguments, int at) {
         if (at < arguments.size() && arguments.get(at) instanceof Long number) {
             return number.intValue();
         }
@@ -219,58 +160,5 @@ final class Functions {
                 .replace(">", "&gt;")
                 .replace("\"", "&#34;")
                 .replace("'", "&#39;");
-    }
-
-    private static List<String> split(String text, String separator) {
-        var parts = new ArrayList<String>();
-        if (separator.isEmpty()) {
-            text.codePoints().forEach(point -> parts.add(Character.toString(point)));
-            return parts;
-        }
-        int at = 0;
-        while (true) {
-            int next = text.indexOf(separator, at);
-            if (next < 0) {
-                parts.add(text.substring(at));
-                return parts;
-            }
-            parts.add(text.substring(at, next));
-            at = next + separator.length();
-        }
-    }
-
-    private static String join(List<@Nullable Object> arguments) {
-        if (!(arguments.getFirst() instanceof List<?> list)) {
-            throw TemplateFailure.unfit(
-                    "error calling join: expected a list; got " + GoText.typeOf(arguments.getFirst()));
-        }
-        var out = new StringBuilder();
-        for (Object element : list) {
-            out.append(out.isEmpty() ? "" : text(arguments, 1)).append(GoText.printed(element));
-        }
-        return out.toString();
-    }
-
-    private static String title(String text) {
-        var out = new StringBuilder(text);
-        boolean start = true;
-        for (int i = 0; i < out.length(); i++) {
-            char c = out.charAt(i);
-            if (start) {
-                out.setCharAt(i, Character.toTitleCase(c));
-            }
-            start = !Character.isLetterOrDigit(c) && c != '_' && c != '\'';
-        }
-        return out.toString();
-    }
-
-    private static String pad(String text, int before, int after) {
-        return text.isEmpty() ? text : " ".repeat(before) + text + " ".repeat(after);
-    }
-
-    private static String truncate(String text, int length) {
-        return text.codePointCount(0, text.length()) <= length
-                ? text
-                : text.substring(0, text.offsetByCodePoints(0, length));
     }
 }

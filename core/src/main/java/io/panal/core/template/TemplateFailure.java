@@ -1,4 +1,4 @@
-package io.panal.cli.template;
+package io.panal.core.template;
 
 /// A template is invalid or does not match its data; the message is Go's.
 public final class TemplateFailure extends RuntimeException {
@@ -15,7 +15,8 @@ public final class TemplateFailure extends RuntimeException {
         return new TemplateFailure("template: :1: " + message, true);
     }
 
-    static TemplateFailure unfit(String message) {
+    /// For a function whose arguments are invalid.
+    public static TemplateFailure unfit(String message) {
         return new TemplateFailure(message, false);
     }
 

@@ -1,23 +1,29 @@
-package io.panal.cli.template;
+package io.panal.core.template;
 
-import io.panal.cli.template.TemplatePart.Call;
-import io.panal.cli.template.TemplatePart.Operand;
-import io.panal.cli.template.TemplatePart.Pipeline;
+import io.panal.core.template.TemplatePart.Call;
+import io.panal.core.template.TemplatePart.Operand;
+import io.panal.core.template.TemplatePart.Pipeline;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /// Builds a tree from a template's pieces.
 final class Parser {
+    private static final int DEEPEST = 100;
     private static final Pipeline DOT = new Pipeline(List.of(), false, List.of(new Call(List.of(new Operand.Dot()))));
 
     private final List<Lexer.Piece> pieces;
     private final Map<String, List<TemplatePart>> definitions = new LinkedHashMap<>();
+    private final Set<String> added;
     private int at;
+    private int depth;
     private String closedBy = "";
 
-    Parser(String template) {
+    /// @param added names of functions besides Go's
+    Parser(String template, Set<String> added) {
+        this.added = added;
         this.pieces = Lexer.pieces(template);
     }
 
@@ -48,10 +54,19 @@ final class Parser {
                 closedBy = piece.text();
                 return parts;
             }
+            checkDepth(++depth);
             action(word, piece.text(), parts);
+            depth--;
         }
         closedBy = "";
         return parts;
+    }
+
+    /// Keeps a template from using up the stack.
+    static void checkDepth(int depth) {
+        if (depth > DEEPEST) {
+            throw TemplateFailure.unreadable("nested more than " + DEEPEST + " times");
+        }
     }
 
     private static String firstWord(String action) {
@@ -109,7 +124,9 @@ final class Parser {
                 otherwise = closed(word);
             } else {
                 String next = firstWord(more);
+                checkDepth(++depth);
                 otherwise = List.of(control(next, more.substring(next.length())));
+                depth--;
             }
         } else if (closing.isEmpty()) {
             throw TemplateFailure.unreadable("unexpected EOF");
@@ -122,8 +139,8 @@ final class Parser {
         };
     }
 
-    private static Pipeline pipeline(String text) {
-        var words = new ActionParser(Lexer.words(text.strip()));
+    private Pipeline pipeline(String text) {
+        var words = new ActionParser(Lexer.words(text.strip()), added);
         Pipeline pipeline = words.pipeline();
         words.expectEnd();
         return pipeline;

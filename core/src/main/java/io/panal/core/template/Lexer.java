@@ -1,4 +1,4 @@
-package io.panal.cli.template;
+package io.panal.core.template;
 
 import java.util.ArrayList;
 import java.util.List;

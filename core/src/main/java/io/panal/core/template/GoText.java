@@ -1,4 +1,4 @@
-package io.panal.cli.template;
+package io.panal.core.template;
 
 import java.math.BigDecimal;
 import java.util.List;
@@ -7,7 +7,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /// Prints, compares and evaluates values like Go.
-final class GoText {
+public final class GoText {
     private GoText() {}
 
     /// A value as printed by a template; a null is `<no value>`.
@@ -16,7 +16,7 @@ final class GoText {
     }
 
     /// A value as printed by `%v`.
-    static String printed(@Nullable Object value) {
+    public static String printed(@Nullable Object value) {
         if (value instanceof String text) {
             return text;
         }
@@ -94,7 +94,7 @@ final class GoText {
         return value instanceof List<?> list ? !list.isEmpty() : value != null && value != Missing.VALUE;
     }
 
-    static String typeOf(@Nullable Object value) {
+    public static String typeOf(@Nullable Object value) {
         return switch (value) {
             case null -> "nil";
             case String _ -> "string";

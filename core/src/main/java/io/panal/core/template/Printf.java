@@ -1,6 +1,5 @@
-package io.panal.cli.template;
+package io.panal.core.template;
 
-import io.panal.cli.json.Json;
 import java.math.BigDecimal;
 import java.math.RoundingMode;
 import java.nio.charset.StandardCharsets;
@@ -24,6 +23,34 @@ final class Printf {
 
     static String format(String format, List<@Nullable Object> arguments) {
         return new Printf(format, arguments).run();
+    }
+
+    /// The most characters that width and precision can add.
+    ///
+    /// @param verb what follows a `%`
+    static long widest(String verb) {
+        long sum = 0;
+        long number = 0;
+        for (int i = 0; i < verb.length() && "-+ #0123456789.".indexOf(verb.charAt(i)) >= 0; i++) {
+            int digit = Character.digit(verb.charAt(i), 10);
+            number = digit < 0 ? 0 : Math.min(Integer.MAX_VALUE, number * 10 + digit);
+            sum += number;
+        }
+        return sum;
+    }
+
+    private static String quoted(String text) {
+        var quoted = new StringBuilder("\"");
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            int known = "\"\\\n\r\t".indexOf(c);
+            if (known >= 0) {
+                quoted.append('\\').append("\"\\nrt".charAt(known));
+            } else {
+                quoted.append(c < ' ' ? "\\x%02x".formatted((int) c) : String.valueOf(c));
+            }
+        }
+        return quoted.append('"').toString();
     }
 
     private String run() {
@@ -83,7 +110,7 @@ final class Printf {
     private static String shape(@Nullable Object value, char verb, int precision, String flags) {
         String text = switch (verb) {
             case 'v', 's' -> cut(GoText.printed(value), verb == 's' ? precision : -1);
-            case 'q' -> Json.quoted(GoText.printed(value));
+            case 'q' -> quoted(GoText.printed(value));
             case 'T' -> GoText.typeOf(value);
             case 't' -> value instanceof Boolean ? GoText.printed(value) : bad(value, verb);
             case 'd' -> value instanceof Long number ? Long.toString(number) : bad(value, verb);

@@ -1,4 +1,4 @@
-package io.panal.node.buildkit;
+package io.panal.core.text;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -8,12 +8,12 @@ import java.util.List;
 /// Reads `.dockerignore`. The client matches the patterns and expects them as clean paths.
 ///
 /// Source: moby/patternmatcher, `ignorefile`.
-final class IgnoreFile {
+public final class IgnoreFile {
     private static final String BYTE_ORDER_MARK = "\ufeff";
 
     private IgnoreFile() {}
 
-    static List<String> patterns(String text) {
+    public static List<String> patterns(String text) {
         List<String> patterns = new ArrayList<>();
         String whole = text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
         for (String line : whole.lines().toList()) {

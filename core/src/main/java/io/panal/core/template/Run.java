@@ -1,11 +1,10 @@
-package io.panal.cli.template;
+package io.panal.core.template;
 
-import io.panal.cli.template.TemplatePart.Call;
-import io.panal.cli.template.TemplatePart.End;
-import io.panal.cli.template.TemplatePart.Operand;
-import io.panal.cli.template.TemplatePart.Pipeline;
+import io.panal.core.template.TemplatePart.Call;
+import io.panal.core.template.TemplatePart.End;
+import io.panal.core.template.TemplatePart.Operand;
+import io.panal.core.template.TemplatePart.Pipeline;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -15,20 +14,69 @@ import org.jspecify.annotations.Nullable;
 ///
 /// Avoid a switch over types here: the first one takes as long as the rest of a short command.
 final class Run {
+    /// In characters that are read or written.
+    private static final long MOST_WORK = 1 << 20;
+
+    private static final long STEP = 32;
+
     private final StringBuilder out = new StringBuilder();
     private final Map<String, List<TemplatePart>> definitions;
-    private final boolean header;
-    private Map<String, @Nullable Object> variables = new HashMap<>();
+    private final Map<String, TemplateFunction> added;
+    private final Manner manner;
+    private Map<String, @Nullable Object> variables = new TreeMap<>();
+    private long spent;
+    private int depth;
 
-    Run(Map<String, List<TemplatePart>> definitions, @Nullable Object data, boolean header) {
+    enum Manner {
+        PLAIN,
+        /// For column headers: added functions leave their text as it is.
+        HEADER,
+        /// Within [#MOST_WORK], and a missing key is an error.
+        STRICT
+    }
+
+    Run(
+            Map<String, List<TemplatePart>> definitions,
+            Map<String, TemplateFunction> added,
+            @Nullable Object data,
+            Manner manner) {
         this.definitions = definitions;
-        this.header = header;
+        this.added = added;
+        this.manner = manner;
         variables.put("$", data);
     }
 
-    /// Whether this renders the column headers.
-    boolean isHeader() {
-        return header;
+    private void spend(long work) {
+        spent += work;
+        if (manner == Manner.STRICT && spent > MOST_WORK) {
+            throw TemplateFailure.unfit("the template needs too much work");
+        }
+    }
+
+    @Nullable
+    Object function(String name, List<@Nullable Object> arguments) {
+        if (manner == Manner.STRICT) {
+            charge(name, arguments);
+        }
+        TemplateFunction own = added.get(name);
+        if (own == null) {
+            return Functions.call(name, arguments);
+        }
+        return manner == Manner.HEADER ? Functions.text(arguments, arguments.size() - 1) : own.call(arguments);
+    }
+
+    /// Pays before a call for the longest text that it can make.
+    private void charge(String name, List<@Nullable Object> arguments) {
+        for (Object argument : arguments) {
+            spend(name.equals("index") ? STEP : STEP + GoText.printed(argument).length());
+        }
+        if (name.equals("join")) {
+            spend((long) arguments.size() * Functions.text(arguments, 0).length());
+        } else if (name.equals("printf")) {
+            for (String verb : Functions.text(arguments, 0).split("%", -1)) {
+                spend(Printf.widest(verb));
+            }
+        }
     }
 
     String text(List<TemplatePart> parts) {
@@ -37,12 +85,16 @@ final class Run {
     }
 
     void write(String text) {
+        spend(text.length());
         out.append(text);
     }
 
     End block(List<TemplatePart> parts, @Nullable Object dot) {
         for (TemplatePart part : parts) {
+            spend(STEP);
+            Parser.checkDepth(++depth);
             End end = part.run(this, dot);
+            depth--;
             if (end != End.REACHED) {
                 return end;
             }
@@ -56,7 +108,7 @@ final class Run {
             throw TemplateFailure.unfit("template \"" + name + "\" not defined");
         }
         Map<String, @Nullable Object> outer = variables;
-        variables = new HashMap<>();
+        variables = new TreeMap<>();
         variables.put("$", data);
         block(parts, data);
         variables = outer;
@@ -64,6 +116,8 @@ final class Run {
 
     End range(TemplatePart.Range range, @Nullable Object dot) {
         Object over = valueOnly(range.over(), dot);
+        long steps = over instanceof Long count ? count : over instanceof Map<?, ?> map ? map.size() : 0;
+        spend(Math.clamp(steps, 0, MOST_WORK) * STEP);
         boolean any = false;
         for (Map.Entry<Object, @Nullable Object> entry : entries(over).entrySet()) {
             any = true;
@@ -129,6 +183,7 @@ final class Run {
     }
 
     private @Nullable Object call(Call call, @Nullable Object dot, List<@Nullable Object> piped) {
+        spend(STEP * call.words().size());
         Operand first = call.words().getFirst();
         var arguments = new ArrayList<@Nullable Object>();
         for (Operand operand : call.words().subList(1, call.words().size())) {
@@ -157,6 +212,9 @@ final class Run {
         for (int i = 0; i < names.size(); i++) {
             boolean last = i == names.size() - 1;
             value = field(value, names.subList(0, i + 1), last ? arguments : List.of());
+            if (manner == Manner.STRICT && value == Missing.VALUE) {
+                throw TemplateFailure.unfit("map has no entry for key \"" + names.get(i) + "\"");
+            }
         }
         return value;
     }
@@ -165,7 +223,7 @@ final class Run {
             @Nullable Object holder, List<String> chain, List<@Nullable Object> arguments) {
         String name = chain.getLast();
         Object value = member(holder, chain);
-        if (value instanceof Function function) {
+        if (value instanceof TemplateFunction function) {
             return function.call(arguments);
         }
         if (!arguments.isEmpty()) {

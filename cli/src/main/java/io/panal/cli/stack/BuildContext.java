@@ -1,0 +1,122 @@
+package io.panal.cli.stack;
+
+import io.panal.compose.stack.ImageBuild;
+import io.panal.core.text.Glob;
+import io.panal.core.text.IgnoreFile;
+import io.panal.images.archive.FileNames;
+import io.panal.images.archive.TarEntry;
+import io.panal.images.archive.TarEntry.Owner;
+import io.panal.images.archive.TarWriter;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// The archive of a directory that an image is built from, without what `.dockerignore` excludes.
+final class BuildContext {
+    /// The Dockerfile may be outside the directory, ignored or inline, so it travels under a name of its own.
+    static final String DOCKERFILE = ".panal.Dockerfile";
+
+    private static final String IGNORE = ".dockerignore";
+
+    private final TarWriter archive;
+    private final List<Rule> rules;
+
+    private record Rule(Glob pattern, boolean excludes) {}
+
+    private BuildContext(TarWriter archive, List<Rule> rules) {
+        this.archive = archive;
+        this.rules = rules;
+    }
+
+    static void write(ImageBuild build, OutputStream out) throws IOException {
+        var context = new BuildContext(new TarWriter(out), rules(build));
+        context.addBelow(Path.of(build.context()), "");
+        context.add(
+                DOCKERFILE,
+                build.inline().isPresent()
+                        ? build.inline().get().getBytes(StandardCharsets.UTF_8)
+                        : Files.readAllBytes(Path.of(build.dockerfilePath())));
+        context.add(DOCKERFILE + IGNORE, (DOCKERFILE + "*").getBytes(StandardCharsets.UTF_8));
+        context.archive.finish();
+    }
+
+    private static List<Rule> rules(ImageBuild build) throws IOException {
+        Path own = Path.of(build.dockerfilePath() + IGNORE);
+        Path file = Files.exists(own) ? own : Path.of(build.context(), IGNORE);
+        String text = Files.exists(file) ? FileNames.text(Files.readAllBytes(file)) : "";
+        List<Rule> rules = new ArrayList<>();
+        for (String pattern : IgnoreFile.patterns(text)) {
+            boolean excludes = !pattern.startsWith("!");
+            try {
+                rules.add(new Rule(Glob.path(pattern.substring(excludes ? 0 : 1)), excludes));
+            } catch (Glob.Malformed wrong) {
+                throw new IOException(file + ": " + wrong.getMessage(), wrong);
+            }
+        }
+        return rules;
+    }
+
+    private boolean isExcluded(String name) {
+        return rules.reversed().stream()
+                .filter(rule -> rule.pattern().covers(name))
+                .findFirst()
+                .filter(Rule::excludes)
+                .isPresent();
+    }
+
+    private void addBelow(Path directory, String above) throws IOException {
+        List<Path> files;
+        try (Stream<Path> listed = Files.list(directory)) {
+            files = listed.sorted().toList();
+        }
+        for (Path file : files) {
+            String name = above + FileNames.text(file.getFileName());
+            boolean isWanted = !isExcluded(name);
+            if (isWanted) {
+                add(file, name);
+            }
+            // An excluded directory often holds a container's data, which this user may not read.
+            if (Files.isDirectory(file, LinkOption.NOFOLLOW_LINKS)
+                    && (isWanted || (hasExceptions() && Files.isReadable(file)))) {
+                addBelow(file, name + "/");
+            }
+        }
+    }
+
+    private boolean hasExceptions() {
+        return rules.stream().anyMatch(rule -> !rule.excludes());
+    }
+
+    /// Sockets, pipes and devices are left out.
+    private void add(Path file, String name) throws IOException {
+        var facts = Files.readAttributes(file, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
+        int mode = (int) Files.getAttribute(file, "unix:mode", LinkOption.NOFOLLOW_LINKS) & 07777;
+        Instant modified = facts.lastModifiedTime().toInstant();
+        if (facts.isDirectory()) {
+            archive.add(TarEntry.directory(name, mode, Owner.ROOT, modified));
+        } else if (facts.isSymbolicLink()) {
+            String target = FileNames.text(Files.readSymbolicLink(file));
+            archive.add(TarEntry.symbolicLink(name, Owner.ROOT, modified, target));
+        } else if (facts.isRegularFile()) {
+            try (InputStream content = Files.newInputStream(file, LinkOption.NOFOLLOW_LINKS)) {
+                archive.add(TarEntry.file(name, mode, Owner.ROOT, modified, facts.size()), content);
+            }
+        }
+    }
+
+    private void add(String name, byte[] content) throws IOException {
+        archive.add(
+                TarEntry.file(name, 0600, Owner.ROOT, Instant.EPOCH, content.length),
+                new ByteArrayInputStream(content));
+    }
+}

@@ -1,0 +1,125 @@
+package io.panal.cli.stack;
+
+import io.panal.cli.client.EngineClient;
+import io.panal.cli.client.HttpConnection;
+import io.panal.cli.client.RegistryLogin;
+import io.panal.cli.client.RequestPath;
+import io.panal.cli.command.CommandFailure;
+import io.panal.cli.command.Session;
+import io.panal.cli.json.Json;
+import io.panal.cli.json.JsonObject;
+import io.panal.cli.service.Registry;
+import io.panal.compose.stack.ImageBuild;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// Builds the images of a stack on the manager, from which the other nodes get them by their digests.
+final class StackImages {
+    private StackImages() {}
+
+    /// For a preview, which builds nothing and says so.
+    static Map<String, Optional<Registry>> unbuilt(List<ImageBuild> builds, Session session) {
+        Map<String, Optional<Registry>> images = new TreeMap<>();
+        for (ImageBuild build : builds) {
+            session.err()
+                    .println("%s: a deployment builds %s, and replaces its tasks if the image changes"
+                            .formatted(build.place(), build.image()));
+            images.put(build.image(), Optional.empty());
+        }
+        return images;
+    }
+
+    /// @return digest and platform by the image's name
+    static Map<String, Optional<Registry>> built(List<ImageBuild> builds, Session session, boolean quiet)
+            throws CommandFailure {
+        Map<String, Optional<Registry>> images = new TreeMap<>();
+        for (ImageBuild build : builds) {
+            session.out().println("Building image " + build.image());
+            session.out().flush();
+            try {
+                build(build, session, quiet);
+                images.put(build.image(), Optional.of(inspected(session.engine(), build.image())));
+            } catch (AccessDeniedException denied) {
+                throw failed(build, "you may not read %s: add it to .dockerignore".formatted(denied.getFile()));
+            } catch (IOException failure) {
+                throw failed(build, String.valueOf(failure.getMessage()));
+            }
+        }
+        return images;
+    }
+
+    private static CommandFailure failed(ImageBuild build, String why) {
+        return CommandFailure.because(
+                "%s: could not build %s, so the stack is unchanged: %s".formatted(build.place(), build.image(), why));
+    }
+
+    private static void build(ImageBuild build, Session session, boolean quiet) throws CommandFailure, IOException {
+        RequestPath query = RequestPath.of("/v" + session.engine().version() + "/build");
+        query.with("q", quiet);
+        String headers = "Content-Type: application/x-tar\r\n" + RegistryLogin.headerOfAll(session.configuration());
+        Path archive = Files.createTempFile("panal-build-", ".tar");
+        try (var connection = new HttpConnection(session.endpoint());
+                OutputStream out = new BufferedOutputStream(Files.newOutputStream(archive));
+                InputStream body = Files.newInputStream(archive)) {
+            // The open file outlives its name, so an interrupted command leaves nothing behind.
+            Files.delete(archive);
+            if (build.isRemote()) {
+                query.with("remote", build.context()).with("dockerfile", build.dockerfile());
+            } else {
+                query.with("dockerfile", BuildContext.DOCKERFILE);
+                BuildContext.write(build, out);
+            }
+            var answer = EngineClient.checked(connection.send("POST", target(query, build), headers, body, -1));
+            show(answer.body(), session);
+        }
+    }
+
+    /// Some parameters are repeated, and a [RequestPath] keeps one value for each name.
+    private static String target(RequestPath query, ImageBuild build) {
+        var target = new StringBuilder(query.toString());
+        for (Map.Entry<String, String> parameter : build.parameters()) {
+            target.append('&').append(parameter.getKey()).append('=');
+            target.append(URLEncoder.encode(parameter.getValue(), StandardCharsets.UTF_8));
+        }
+        return target.toString();
+    }
+
+    private static void show(InputStream answer, Session session) throws IOException {
+        try (Json.Sequence lines = Json.sequence(answer)) {
+            for (Object line = lines.next(); line != null; line = lines.next()) {
+                JsonObject message = JsonObject.of(line);
+                if (message.has("error")) {
+                    throw new IOException(message.text("error"));
+                }
+                session.out().print(message.text("stream"));
+                session.out().flush();
+            }
+        }
+    }
+
+    /// Does not ask `/distribution`: a registry may have a stranger's image under the same name.
+    private static Registry inspected(EngineClient engine, String name) throws IOException {
+        JsonObject image = engine.get(RequestPath.of("/images/", name, "/json")
+                .with("manifests", true)
+                .toString());
+        String digest = image.text("Descriptor.digest");
+        if (digest.isEmpty()) {
+            throw new IOException("the daemon does not tell its digest: use Panal's, with API 1.48 or later");
+        }
+        JsonObject platform = JsonObject.empty()
+                .put("architecture", image.text("Architecture"))
+                .put("os", image.text("Os"));
+        return new Registry(digest, List.of(platform));
+    }
+}

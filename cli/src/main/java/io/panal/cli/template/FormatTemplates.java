@@ -1,0 +1,132 @@
+package io.panal.cli.template;
+
+import static io.panal.core.template.Functions.one;
+import static io.panal.core.template.Functions.text;
+import static io.panal.core.template.Functions.whole;
+
+import io.panal.cli.json.Json;
+import io.panal.core.template.GoTemplate;
+import io.panal.core.template.GoText;
+import io.panal.core.template.Missing;
+import io.panal.core.template.Row;
+import io.panal.core.template.TemplateFailure;
+import io.panal.core.template.TemplateFunction;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// Go's templates with the functions that the docker client adds.
+public final class FormatTemplates {
+    private static final Map<String, TemplateFunction> FUNCTIONS = functions();
+
+    private FormatTemplates() {}
+
+    /// @throws TemplateFailure with Go's message if the template is invalid
+    public static GoTemplate parse(String text) {
+        return GoTemplate.parse(text, FUNCTIONS);
+    }
+
+    private static Map<String, TemplateFunction> functions() {
+        Map<String, TemplateFunction> functions = new TreeMap<>();
+        for (String name :
+                List.of("json", "prettyjson", "split", "join", "title", "lower", "upper", "pad", "truncate")) {
+            functions.put(name, (List<@Nullable Object> arguments) -> docker(name, arguments));
+        }
+        return functions;
+    }
+
+    private static @Nullable Object docker(String name, List<@Nullable Object> arguments) {
+        return switch (name) {
+            case "json" -> json(one(name, arguments));
+            // These are docker-machine's.
+            case "prettyjson" -> Json.indented(plain(one(name, arguments)), "    ");
+            case "split" -> split(text(arguments, 0), text(arguments, 1));
+            case "join" -> join(arguments);
+            case "title" -> title(text(arguments, 0));
+            case "lower" -> text(arguments, 0).toLowerCase(Locale.ROOT);
+            case "upper" -> text(arguments, 0).toUpperCase(Locale.ROOT);
+            case "pad" -> pad(text(arguments, 0), whole(arguments, 1), whole(arguments, 2));
+            default -> truncate(text(arguments, 0), whole(arguments, 1));
+        };
+    }
+
+    /// JSON for a line of a list, with escaped markup; the function `json` does not escape it.
+    private static String json(@Nullable Object value) {
+        return value instanceof Row row && !row.isObject() ? Json.compact(plain(row)) : Json.plain(plain(value));
+    }
+
+    private static @Nullable Object plain(@Nullable Object value) {
+        if (value instanceof Row row) {
+            return plain(row);
+        }
+        return value == Missing.VALUE ? null : value;
+    }
+
+    /// A row's values without its methods, in docker's order.
+    private static Map<String, @Nullable Object> plain(Row row) {
+        Map<String, @Nullable Object> plain = row.isObject() ? new LinkedHashMap<>() : new TreeMap<>();
+        for (Map.Entry<String, @Nullable Object> field : row.fields().entrySet()) {
+            if (!(field.getValue() instanceof TemplateFunction)) {
+                plain.put(field.getKey(), field.getValue());
+            }
+        }
+        return plain;
+    }
+
+    private static List<String> split(String text, String separator) {
+        var parts = new ArrayList<String>();
+        if (separator.isEmpty()) {
+            text.codePoints().forEach(point -> parts.add(Character.toString(point)));
+            return parts;
+        }
+        int at = 0;
+        while (true) {
+            int next = text.indexOf(separator, at);
+            if (next < 0) {
+                parts.add(text.substring(at));
+                return parts;
+            }
+            parts.add(text.substring(at, next));
+            at = next + separator.length();
+        }
+    }
+
+    private static String join(List<@Nullable Object> arguments) {
+        if (!(arguments.getFirst() instanceof List<?> list)) {
+            throw TemplateFailure.unfit(
+                    "error calling join: expected a list; got " + GoText.typeOf(arguments.getFirst()));
+        }
+        var out = new StringBuilder();
+        for (Object element : list) {
+            out.append(out.isEmpty() ? "" : text(arguments, 1)).append(GoText.printed(element));
+        }
+        return out.toString();
+    }
+
+    private static String title(String text) {
+        var out = new StringBuilder(text);
+        boolean start = true;
+        for (int i = 0; i < out.length(); i++) {
+            char c = out.charAt(i);
+            if (start) {
+                out.setCharAt(i, Character.toTitleCase(c));
+            }
+            start = !Character.isLetterOrDigit(c) && c != '_' && c != '\'';
+        }
+        return out.toString();
+    }
+
+    private static String pad(String text, int before, int after) {
+        return text.isEmpty() ? text : " ".repeat(before) + text + " ".repeat(after);
+    }
+
+    private static String truncate(String text, int length) {
+        return text.codePointCount(0, text.length()) <= length
+                ? text
+                : text.substring(0, text.offsetByCodePoints(0, length));
+    }
+}

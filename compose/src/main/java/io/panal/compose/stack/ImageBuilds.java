@@ -1,0 +1,109 @@
+package io.panal.compose.stack;
+
+import io.panal.core.codec.Codec;
+import io.panal.core.text.ImageNames;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// The key `build` of a service.
+final class ImageBuilds {
+    /// They change how fast an image is built or what is published about it, not what it contains.
+    private static final List<String> IGNORED = List.of("cache_from", "cache_to", "provenance", "sbom", "isolation");
+
+    private static final List<String> REFUSED =
+            List.of("secrets", "ssh", "additional_contexts", "no_cache_filter", "entitlements", "ulimits");
+    private static final String INSTEAD =
+            "a stack cannot build with it: set `image`, and run `docker compose build` on a manager first";
+
+    private ImageBuilds() {}
+
+    /// The name of an image that the file does not name, as compose chooses it.
+    static String name(String stack, String service) {
+        return (stack + "-" + service).toLowerCase(Locale.ROOT);
+    }
+
+    /// Files for swarms name an image that a pipeline has built, and keep `build` for the pipeline. So a named
+    /// image is built only on request.
+    static Optional<ImageBuild> plan(String image, ProjectPart service, ClientHost client) {
+        if (!service.has("build")) {
+            return Optional.empty();
+        }
+        if (service.has("image") && !service.text("pull_policy").orElse("").equals("build")) {
+            service.remark(
+                    "build",
+                    "the stack runs %s and does not build it: to build it at each deployment, set `pull_policy: build`"
+                            .formatted(image));
+            return Optional.empty();
+        }
+        ProjectPart own = service.part("build");
+        String tagged = ImageNames.tagged(ImageNames.familiar(image));
+        var build = new ImageBuild(
+                tagged,
+                own.text("context").orElse(""),
+                own.text("dockerfile").orElse("Dockerfile"),
+                own.text("dockerfile_inline"),
+                parameters(tagged, service),
+                service.place("build"));
+        checkKeys(own);
+        checkFiles(build, own, client);
+        return Optional.of(build);
+    }
+
+    private static void checkKeys(ProjectPart own) {
+        IGNORED.stream().filter(own::has).forEach(key -> own.remark(key, "it has no effect on the build of a stack"));
+        REFUSED.stream().filter(own::has).forEach(key -> own.refuse(key, INSTEAD));
+        if (own.says("privileged")) {
+            own.refuse("privileged", INSTEAD);
+        }
+        if (own.texts("platforms").size() > 1) {
+            own.refuse("platforms", "a stack builds for one platform: name only that of the nodes");
+        }
+    }
+
+    private static void checkFiles(ImageBuild build, ProjectPart own, ClientHost client) {
+        if (build.isRemote()) {
+            build.inline().ifPresent(_ -> own.refuse("dockerfile_inline", "it needs a `context` on this host"));
+        } else if (!client.exists(build.context())) {
+            own.refuse("context", "%s does not exist: correct the path".formatted(build.context()));
+        } else if (build.inline().isEmpty() && !client.exists(build.dockerfilePath())) {
+            own.refuse(
+                    "dockerfile",
+                    "%s does not exist: create it, or correct the path".formatted(build.dockerfilePath()));
+        }
+    }
+
+    private static List<Map.Entry<String, String>> parameters(String image, ProjectPart service) {
+        ProjectPart own = service.part("build");
+        List<Map.Entry<String, String>> all = new ArrayList<>();
+        all.add(Map.entry("t", image));
+        own.texts("tags").forEach(tag -> all.add(Map.entry("t", tag)));
+        all.add(Map.entry("buildargs", json(arguments(own))));
+        all.add(Map.entry("labels", json(own.pairs("labels"))));
+        all.add(Map.entry("nocache", Boolean.toString(own.says("no_cache"))));
+        all.add(Map.entry("pull", Boolean.toString(own.says("pull"))));
+        own.text("target").ifPresent(stage -> all.add(Map.entry("target", stage)));
+        own.text("network").ifPresent(network -> all.add(Map.entry("networkmode", network)));
+        own.size("shm_size").ifPresent(bytes -> all.add(Map.entry("shmsize", bytes.toString())));
+        own.texts("extra_hosts").forEach(host -> all.add(Map.entry("extrahosts", host.replaceFirst("=", ":"))));
+        service.text("platform")
+                .or(() -> own.texts("platforms").stream().findFirst())
+                .ifPresent(platform -> all.add(Map.entry("platform", platform)));
+        return all;
+    }
+
+    /// An argument without a value keeps the Dockerfile's default.
+    private static Map<String, String> arguments(ProjectPart own) {
+        Map<String, String> arguments = new TreeMap<>(own.pairs("args"));
+        arguments.keySet().removeIf(name -> !own.part("args").has(name));
+        return arguments;
+    }
+
+    private static String json(Map<String, String> pairs) {
+        return new String(Codec.JSON.write(pairs), StandardCharsets.UTF_8);
+    }
+}

@@ -1,0 +1,61 @@
+package io.panal.core.template;
+
+import java.util.List;
+import java.util.Map;
+import java.util.NoSuchElementException;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// A Go text template with Go's own functions (`printf`, `index`, `len`, `eq`, ...) and those that the caller adds.
+///
+/// Its data consists of maps, lists, strings, numbers, booleans, nulls, [Row] and [TemplateFunction].
+public final class GoTemplate {
+    private final String text;
+    private final List<TemplatePart> parts;
+    private final Map<String, List<TemplatePart>> definitions;
+    private final Map<String, TemplateFunction> added;
+
+    private GoTemplate(String text, Map<String, TemplateFunction> added) {
+        var parser = new Parser(text, added.keySet());
+        this.text = text;
+        this.parts = parser.parse();
+        this.definitions = parser.definitions();
+        this.added = added;
+    }
+
+    /// @param added further functions, which replace Go's of the same names
+    /// @throws TemplateFailure with Go's message if the template is invalid
+    public static GoTemplate parse(String text, Map<String, TemplateFunction> added) {
+        return new GoTemplate(text, added);
+    }
+
+    /// Renders a template that a client has sent, with limited time and memory. A missing key is an error.
+    ///
+    /// @return empty if the template is invalid, does not match the data, or needs too much
+    public static Optional<String> bounded(String text, Map<String, TemplateFunction> added, Row data) {
+        try {
+            return Optional.of(parse(text, added).text(data, Run.Manner.STRICT));
+        } catch (TemplateFailure | IllegalArgumentException | IndexOutOfBoundsException | NoSuchElementException _) {
+            // The JDK reports invalid escapes, invalid widths and missing arguments in these ways.
+            return Optional.empty();
+        }
+    }
+
+    /// @throws TemplateFailure if the template does not match the data
+    public String render(@Nullable Object data) {
+        return text(data, Run.Manner.PLAIN);
+    }
+
+    /// The column headers. Functions that would change the text have no effect.
+    public String renderHeader(Row headers) {
+        return text(headers, Run.Manner.HEADER);
+    }
+
+    private String text(@Nullable Object data, Run.Manner manner) {
+        try {
+            return new Run(definitions, added, data, manner).text(parts);
+        } catch (TemplateFailure unfit) {
+            throw unfit.isUnreadable() ? unfit : unfit.in(text);
+        }
+    }
+}
