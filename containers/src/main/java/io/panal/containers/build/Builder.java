@@ -69,7 +69,7 @@ public final class Builder {
         try (FileSet context = FileSet.open(build.context())) {
             Dockerfile.Read read = Dockerfile.read(build.dockerfile());
             BuildPlan plan = BuildPlan.of(read.instructions(), build.options());
-            Checks.of(read, plan).tell(telling);
+            Checks.of(read, plan).withArguments(build.options().arguments()).tell(telling);
             context.leaveOut(Globs.Exclusions.of(build.ignored()));
             return new Builder(build, here, telling, plan).run(context);
         } catch (BuildException failed) {

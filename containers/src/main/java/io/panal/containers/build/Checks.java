@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -105,6 +106,11 @@ record Checks(List<Found> found, String directive) {
                         each.line()));
             }
         }
+    }
+
+    /// The build argument `BUILDKIT_DOCKERFILE_CHECK` takes the place of `# check=`.
+    Checks withArguments(Map<String, String> arguments) {
+        return new Checks(found, arguments.getOrDefault("BUILDKIT_DOCKERFILE_CHECK", directive));
     }
 
     /// Reports the mistakes, except those of the rules in `# check=skip=...`.

@@ -183,8 +183,9 @@ final class StageCommands {
             case "locked" -> Build.Sharing.LOCKED;
             default -> Build.Sharing.SHARED;
         };
+        String namespace = builder.build().options().arguments().getOrDefault("BUILDKIT_CACHE_MOUNT_NS", "");
         return new Build.Mount.Cache(
-                wish.field("id").isEmpty() ? target : wish.field("id"),
+                namespace + "/" + (wish.field("id").isEmpty() ? target : wish.field("id")),
                 target,
                 wish.isSet("readonly"),
                 sharing,

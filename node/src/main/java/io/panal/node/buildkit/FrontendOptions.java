@@ -42,7 +42,8 @@ record FrontendOptions(Map<String, String> attributes) {
     /// An attestation that is switched off, or that buildx adds by itself.
     private static final String UNASKED = "(.*,)?disabled=true(,.*)?|mode=min,inline-only=true";
 
-    private static final Set<String> REFUSED = Set.of("contextsubdir", "hostname");
+    private static final Set<String> REFUSED =
+            Set.of("build-arg:BUILDKIT_SANDBOX_HOSTNAME", "contextsubdir", "hostname");
 
     private static final List<String> GROUPS = List.of(
             "attest:", "build-arg:", "context:", "input-metadata:", "label:", "local-sessionid:", "sharedkey:", "vcs:");

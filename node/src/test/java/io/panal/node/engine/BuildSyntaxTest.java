@@ -107,6 +107,8 @@ class BuildSyntaxTest {
                 .doesNotContain("\nkept\n");
         assertThat(build(dockerfile, "--no-cache")).contains("\nkept\n");
         assertThat(build(dockerfile, "-t", "mounts:1")).doesNotContain("Running in");
+        assertThat(build(dockerfile, "--no-cache", "--build-arg", "BUILDKIT_CACHE_MOUNT_NS=other"))
+                .doesNotContain("\nkept\n");
         assertThat(host.docker.run("run", "--rm", "mounts:1", "ls", "/").out())
                 .contains("bin")
                 .doesNotContain("kept", "context", "deep", "memory", "own");

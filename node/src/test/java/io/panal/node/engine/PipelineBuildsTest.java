@@ -186,6 +186,15 @@ class PipelineBuildsTest extends OnOneEngine {
     }
 
     @Test
+    void anArgumentMayTurnWarningsIntoErrors() throws Exception {
+        String context = context("FROM busybox\nMAINTAINER me\n").toString();
+
+        assertThat(buildx.run("build", "--build-arg", "BUILDKIT_DOCKERFILE_CHECK=error=true", context)
+                        .err())
+                .contains("lint violation found for rules: MaintainerDeprecated");
+    }
+
+    @Test
     void aPruneToASizeKeepsTheYoungestSteps() throws Exception {
         succeeds(buildx, "builder prune -f");
         String dockerfile = "FROM busybox\nRUN head -c 3000000 /dev/zero >/%s\nRUN touch /done\n";

@@ -73,8 +73,8 @@ class BridgeNetworkIT {
     void containersFindEachOtherByNameAndAreReachedThroughTheirPorts(@TempDir Path context) throws IOException {
         Files.writeString(
                 context.resolve("Dockerfile"), "FROM %s\nRUN ping -c 1 store\n".formatted(cluster.image("busybox")));
-        String built =
-                docker("build", "-q", "--network", "app", context.toString()).must();
+        String built = place.classicBuild(HOST, "-q", "--network", "app", context.toString())
+                .must();
         docker("rmi", built.strip()).must();
         for (String name : List.of("web", "store", "web.app", "10.77.0.50")) {
             assertThat(ping("client", name).must()).contains("10.77.0.50");

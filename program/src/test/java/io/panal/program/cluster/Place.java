@@ -97,6 +97,13 @@ final class Place implements AutoCloseable {
         return Commands.run(surroundings(machine), line);
     }
 
+    /// Runs `docker build` with the classic builder, also on a host that has buildx.
+    Ran classicBuild(String machine, String... words) {
+        List<String> line = new ArrayList<>(List.of("env", "DOCKER_BUILDKIT=0", docker.toString(), "build"));
+        line.addAll(List.of(words));
+        return Commands.run(surroundings(machine), line);
+    }
+
     /// Runs panal's own client in the same way.
     Ran panal(String machine, String... words) {
         return here(surroundings(machine), List.of(words));

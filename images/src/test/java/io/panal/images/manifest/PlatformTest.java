@@ -1,0 +1,28 @@
+package io.panal.images.manifest;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class PlatformTest {
+    @ParameterizedTest(name = "{0} takes {2} of {1}")
+    @CsvSource(delimiter = '|', textBlock = """
+            amd64    | amd64/v3 amd64          | amd64
+            amd64/v3 | amd64 amd64/v2 amd64/v4 | amd64/v2
+            arm/v7   | arm/v5 arm/v7 arm/v6    | arm/v7
+            arm/v6   | arm/v7 arm64            | none
+            arm64    | amd64 arm64/v8          | arm64/v8
+            """)
+    void theNewestVariantThatRunsIsChosen(String wanted, String offered, String chosen) {
+        Optional<String> best = linux(wanted).best(List.of(offered.split(" ")), each -> Optional.of(linux(each)));
+
+        assertThat(best.orElse("none")).isEqualTo(chosen);
+    }
+
+    private static Platform linux(String architecture) {
+        return Platform.parse("linux/" + architecture, Platform.here());
+    }
+}
