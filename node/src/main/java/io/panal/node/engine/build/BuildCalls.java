@@ -12,7 +12,6 @@ import io.panal.core.host.HostConfig;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
-import io.panal.images.manifest.Platform;
 import io.panal.images.reference.Reference;
 import io.panal.images.transfer.PullProgress;
 import io.panal.node.buildkit.BaseImages;
@@ -136,11 +135,13 @@ public final class BuildCalls {
                             ? "[Warning] the build uses this host's cache, not the layers of --cache-from\n"
                             : "[Warning] this host has no image of --cache-from: the build uses no cache\n");
         }
+        // An invalid platform gets the status 400, not a line in the build's output.
+        var _ = Platforms.asked(call);
         var options = new Build.Options(
                 arguments(source),
                 order.result().labels(),
                 source.target(),
-                Platforms.asked(call).map(Platform::toString).orElse(""),
+                source.platform(),
                 hasCache && !source.nocache(),
                 Set.of(),
                 BuildHistory.CLASSIC);
