@@ -23,6 +23,7 @@ class PlatformTest {
     }
 
     private static Platform linux(String architecture) {
-        return Platform.parse("linux/" + architecture, Platform.here());
+        String[] parts = (architecture + "/").split("/", -1);
+        return new Platform("linux", parts[0], parts[1]);
     }
 }
