@@ -130,7 +130,8 @@ class StackFaultsTest {
         succeeds(file.formatted("app:1"));
         client.deploy(file.formatted("bad:2"), "--detach");
 
-        assertThat(fails(file.formatted("bad:2"))).contains("rolled back");
+        assertThat(fails(file.formatted("bad:2")))
+                .contains("rolled back", "shop_app.1: failed, task: non-zero exit (7)");
 
         succeeds(file.formatted("app:1"));
     }

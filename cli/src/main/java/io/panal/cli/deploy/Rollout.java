@@ -269,6 +269,9 @@ public final class Rollout {
             JsonObject service = seen.services().getOrDefault(entry.getKey(), JsonObject.empty());
             if (!entry.getValue().isDone()) {
                 lines.addAll(reasons.of(service, entry.getValue()));
+                if (changed.contains(entry.getKey()) && isRolledBack(service)) {
+                    reasons.ofRollback(service).ifPresent(lines::add);
+                }
             } else if (!isStable(service, entry.getValue())) {
                 lines.add(entry.getKey() + ": its tasks run, but their monitoring period has not ended");
             }

@@ -9,8 +9,11 @@ import io.panal.core.model.TaskStatus;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
 
 /// Explains why tasks of a service do not run.
 public final class Reasons {
@@ -50,6 +53,17 @@ public final class Reasons {
             lines.addAll(nodes(service));
         }
         return lines;
+    }
+
+    /// The error of the newest task that has failed. The tasks that cause a rollback are not of the present
+    /// specification, so no other line names them.
+    public Optional<String> ofRollback(JsonObject service) throws IOException {
+        RequestPath all = RequestPath.of("/tasks").filters(Map.of("service", List.of(service.text("ID"))));
+        return engine.list(all.toString()).stream()
+                .filter(task -> States.actual(task) > States.COMPLETE
+                        && !task.text("Status.Err").isEmpty())
+                .max(Comparator.comparing(task -> Instant.parse(task.text("Status.Timestamp"))))
+                .map(task -> service.text("Spec.Name") + placeOf(task) + ": " + reason(List.of(task)));
     }
 
     /// The end of a task's name; empty for a job's first task while it has no node.
