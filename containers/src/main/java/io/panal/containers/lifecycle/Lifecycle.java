@@ -32,6 +32,7 @@ final class Lifecycle {
     private final ContainerTasks tasks;
     private final VolumeMounts volumes;
     private final DeviceInjection devices;
+    private final LinkVariables links;
     private final TrackedContainers tracked;
     private final Consumer<ContainerEvent> tell;
     private final Semaphore restarts = new Semaphore(RESTARTS_AT_ONCE, true);
@@ -51,6 +52,7 @@ final class Lifecycle {
         this.tasks = tasks;
         this.volumes = volumes;
         this.devices = new DeviceInjection(settings, records);
+        this.links = new LinkVariables(settings, records);
         this.tracked = tracked;
         this.tell = tell;
     }
@@ -147,6 +149,7 @@ final class Lifecycle {
         mountVolumes(container);
         SharedNamespaces.enter(container.plan(), settings, this::pid);
         devices.give(container.plan());
+        links.give(container.id(), supervisor.links(container.view()));
         return tasks.create(container);
     }
 

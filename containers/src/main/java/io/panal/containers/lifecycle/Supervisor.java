@@ -2,6 +2,7 @@ package io.panal.containers.lifecycle;
 
 import io.panal.containers.plan.Container;
 import java.io.IOException;
+import java.util.List;
 
 /// The steps in a container's life that need the rest of the daemon. See [Containers#supervise].
 ///
@@ -30,6 +31,17 @@ public interface Supervisor {
 
     /// Attaches the container to its networks before each start. The start fails with the exception.
     void connect(Container container) throws IOException;
+
+    /// A container that another one links to on the default network.
+    ///
+    /// @param name `/container/alias`
+    /// @param ports those that it exposes, as `number/protocol`
+    record Link(String name, String otherId, String address, List<String> ports) {}
+
+    /// Read after [#connect].
+    default List<Link> links(Container container) throws IOException {
+        return List.of();
+    }
 
     /// Undoes [#connect], or the part of it that has succeeded. Must be safe to repeat.
     void disconnect(Container container) throws IOException;

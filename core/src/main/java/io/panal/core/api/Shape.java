@@ -202,7 +202,7 @@ final class Shape {
                     place.below(name),
                     fields.holder(name)
                             .map(holder -> "it belongs in " + place.below(holder))
-                            .orElse("the API has no such field"));
+                            .orElse("this request has no such field"));
         } else if (!ignored.option().isEmpty()) {
             place.warn(ignored.option(), ignored.because());
         }

@@ -87,10 +87,10 @@ class HostRequestsTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "{'Sandbox':'strict'} | Sandbox is ignored: the API has no such field.",
+                "{'Sandbox':'strict'} | Sandbox is ignored: this request has no such field.",
                 "{'Dns':['192.0.2.1']} | Dns is ignored: it belongs in HostConfig.",
                 "{'memory':67108864} | memory is ignored: it belongs in HostConfig.",
-                "{'HostConfig':{'LxcConf':{'a':'b'}}} | HostConfig.LxcConf is ignored: the API has no such field.",
+                "{'HostConfig':{'LxcConf':{'a':'b'}}} | HostConfig.LxcConf is ignored: this request has no such field.",
                 "{'hostConfig':{'restartPolicy':{'names':'always'}}} | HostConfig.RestartPolicy.names is ignored",
                 "{'NetworkingConfig':{'EndpointsConfig':{'a':{'Speed':1},'b':{'Speed':2}}}} | NetworkingConfig.EndpointsConfig.Speed is ignored",
             })

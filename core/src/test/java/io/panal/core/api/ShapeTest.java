@@ -60,8 +60,8 @@ class ShapeTest {
                         .valueStream()
                         .map(JsonNode::asString))
                 .containsExactly(
-                        "Mode.mode is ignored: the API has no such field.",
-                        "TaskTemplate.Resources.Reservation is ignored: the API has no such field.");
+                        "Mode.mode is ignored: this request has no such field.",
+                        "TaskTemplate.Resources.Reservation is ignored: this request has no such field.");
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.panal.network.local.InvalidNetworkException;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
@@ -163,21 +164,38 @@ public final class ContainerStarts implements Supervisor {
         if (holdsThem || !details.isOnBridges() || (asked.portBindings().isEmpty() && !asked.publishAllPorts())) {
             return container;
         }
-        String image = containers
-                .images()
-                .nameOf(container.image())
-                .orElse(container.plan().image());
-        List<String> exposed = containers
-                .images()
-                .findWhole(image)
-                .map(stored -> stored.configuration().ports())
-                .orElse(List.of());
-        var chosen = ports.choose(container, exposed);
+        var chosen = ports.choose(container, portsOfImage(container));
         if (chosen.equals(details.ports())) {
             return container;
         }
         containers.describe(container.id(), details.publishing(chosen).origin());
         return containers.find(container.id()).orElse(container);
+    }
+
+    private List<String> portsOfImage(Container container) throws IOException {
+        String image = containers
+                .images()
+                .nameOf(container.image())
+                .orElse(container.plan().image());
+        return containers
+                .images()
+                .findWhole(image)
+                .map(stored -> stored.configuration().ports())
+                .orElse(List.of());
+    }
+
+    @Override
+    public List<Link> links(Container container) throws IOException {
+        List<Link> all = new ArrayList<>();
+        for (LinkNames.Linked link : new LinkNames(new ContainerLookup(containers)).of(container)) {
+            Container other = link.other();
+            List<String> exposed = new ArrayList<>(portsOfImage(other));
+            exposed.addAll(ContainerDetails.of(other).config().exposedPorts().keySet());
+            links.address(other)
+                    .ifPresent(address ->
+                            all.add(new Link(LinkNames.name(container, link), other.id(), address, exposed)));
+        }
+        return all;
     }
 
     /// Removes a link on the default network.

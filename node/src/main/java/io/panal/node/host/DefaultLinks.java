@@ -79,7 +79,7 @@ final class DefaultLinks {
         return lines;
     }
 
-    private Optional<String> address(Container container) {
+    Optional<String> address(Container container) {
         String network = networks.local()
                 .find(LocalNetwork.DEFAULT)
                 .map(LocalNetwork::id)

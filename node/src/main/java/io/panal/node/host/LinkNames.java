@@ -51,7 +51,7 @@ public final class LinkNames {
                 .toList();
     }
 
-    private static String name(Container container, Linked link) {
+    static String name(Container container, Linked link) {
         return "/%s/%s".formatted(container.plan().name(), link.alias());
     }
 

@@ -169,8 +169,10 @@ class BridgeNetworkIT {
 
     @Test
     void aLinkOnTheDefaultNetworkLeadsToWhereTheOtherIsNow() {
-        run("old");
-        run("asks", "--link", "old:db");
+        run("old", "--expose", "7", "--env", "ROLE=store", "--env", "SIZE=1");
+        run("asks", "--link", "old:db", "--env", "DB_ENV_SIZE=own");
+        assertThat(docker("exec", "asks", "env").must())
+                .contains("DB_NAME=/asks/db", "DB_PORT_7_TCP_PORT=7", "DB_ENV_ROLE=store", "DB_ENV_SIZE=own");
         assertThat(ping("asks", "db").isWell()).isTrue();
 
         docker("stop", "-t", "0", "old").must();
