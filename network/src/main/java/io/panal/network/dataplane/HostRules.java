@@ -117,7 +117,8 @@ final class HostRules {
         for (String device : entry.networks().devices()) {
             table.rule("local_clients", all(outgoing(true, device), one(Expression.masquerade())));
         }
-        if (entry.address() instanceof Inet4Address) {
+        // A swarm of one node may advertise 127.0.0.1, to which a task could not reply.
+        if (entry.address() instanceof Inet4Address && !entry.address().isLoopbackAddress()) {
             table.rule(
                     "local_clients",
                     all(
