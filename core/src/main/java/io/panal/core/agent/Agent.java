@@ -47,8 +47,8 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
             case AgentEvent.Ordered(String of, Assignments orders) -> obey(of, orders, now);
             case AgentEvent.Connected(String of, long made) -> acknowledge(of, made);
             case AgentEvent.Dismissed _ -> dismiss(now);
-            case AgentEvent.Prepared(Id<Task> id, String container, List<PortConfig> ports) ->
-                arrive(id, LocalTask.Phase.PREPARING, local(id).prepared(container, ports), now);
+            case AgentEvent.Prepared(Id<Task> id, String container, List<PortConfig> ports, String digest) ->
+                arrive(id, LocalTask.Phase.PREPARING, local(id).prepared(container, ports, digest), now);
             case AgentEvent.Started(Id<Task> id, long pid) ->
                 arrive(
                         id,

@@ -27,9 +27,15 @@ public sealed interface AgentEvent {
     /// The image, the networks and the container are ready.
     ///
     /// @param ports of this node that lead only to this task, with their numbers
-    record Prepared(Id<Task> task, String containerId, List<PortConfig> ports) implements AgentEvent {
+    /// @param imageDigest of the image that a tag has meant; empty if the task's spec has a digest
+    record Prepared(Id<Task> task, String containerId, List<PortConfig> ports, String imageDigest)
+            implements AgentEvent {
         public Prepared {
             ports = List.copyOf(ports);
+        }
+
+        public Prepared(Id<Task> task, String containerId, List<PortConfig> ports) {
+            this(task, containerId, ports, "");
         }
     }
 

@@ -27,6 +27,7 @@ import java.util.function.UnaryOperator;
 /// @param onHost whether the container uses the node's own network instead of a network namespace
 /// @param files secrets and configs by id, base 64
 /// @param registryAuth base 64, as the client sent it; empty if none
+/// @param managerDigest as in [io.panal.core.model.Revision]
 /// @param volumes the pinned volumes that it mounts; the same orders give them to the node
 public record Assignment(
         Id<Task> task,
@@ -41,6 +42,7 @@ public record Assignment(
         boolean onHost,
         Map<String, String> files,
         String registryAuth,
+        String managerDigest,
         List<Claim> volumes) {
     public Assignment {
         hostPorts = List.copyOf(hostPorts);
@@ -74,6 +76,7 @@ public record Assignment(
                 onHost,
                 files,
                 registryAuth,
+                "",
                 List.of());
     }
 
@@ -92,6 +95,7 @@ public record Assignment(
                 onHost,
                 files,
                 registryAuth,
+                managerDigest,
                 volumes);
     }
 
@@ -110,6 +114,7 @@ public record Assignment(
                 onHost,
                 files,
                 registryAuth,
+                managerDigest,
                 volumes);
     }
 
@@ -133,6 +138,7 @@ public record Assignment(
                 onHost,
                 changed,
                 registryAuth,
+                managerDigest,
                 volumes);
     }
 

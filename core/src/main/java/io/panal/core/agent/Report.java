@@ -18,6 +18,7 @@ public record Report(Id<Task> task, TaskStatus status) {
     private static final int ERROR_CHARACTERS_MAX = 1024;
     private static final int MESSAGE_CHARACTERS_MAX = 256;
     private static final int ID_CHARACTERS_MAX = 64;
+    private static final int DIGEST_CHARACTERS_MAX = 71;
 
     private static final int PORTS_BYTES_MAX = 1 << 20;
     private static final int PORT_BYTES = 64;
@@ -36,15 +37,17 @@ public record Report(Id<Task> task, TaskStatus status) {
                 .map(container -> new ContainerStatus(
                         Printable.lines(container.containerId(), ID_CHARACTERS_MAX),
                         container.pid(),
-                        container.exitCode()))
+                        container.exitCode(),
+                        Printable.lines(container.imageDigest(), DIGEST_CHARACTERS_MAX)))
                 .map(status::inContainer)
                 .orElse(status);
     }
 
     /// The memory that its texts and ports take. A port without values has only two bytes in a message.
     public long bytes() {
-        int container =
-                status.containerStatus().map(own -> own.containerId().length()).orElse(0);
+        int container = status.containerStatus()
+                .map(own -> own.containerId().length() + own.imageDigest().length())
+                .orElse(0);
         return 2L
                         * (task.value().length()
                                 + status.message().length()

@@ -55,7 +55,7 @@ public record VolumeOrder(Id<Volume> volume, String name, Map<String, String> la
     /// The node is the target of a transfer.
     ///
     /// @param images of the volume's services, to pull before they stop
-    public record Receive(String transfer, Volume.Phase phase, Source source, List<Image> images) implements Role {
+    public record Receive(String transfer, Volume.Phase phase, Source source, List<TaskImage> images) implements Role {
         public Receive {
             images = List.copyOf(images);
         }
@@ -72,9 +72,6 @@ public record VolumeOrder(Id<Volume> volume, String name, Map<String, String> la
     /// @param volume the name under which it was saved
     /// @param snapshot its id, or `latest`
     public record FromBackup(String repository, String volume, String snapshot) implements Source {}
-
-    /// @param registryAuth base 64; empty if none
-    public record Image(String reference, String registryAuth) {}
 
     /// The node was the owner. It keeps its copy unchanged until the new owner has confirmed its own.
     public record Hold() implements Role {}

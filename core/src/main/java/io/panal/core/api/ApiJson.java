@@ -154,6 +154,9 @@ public final class ApiJson {
         task.nodeId().ifPresent(id -> node.put("NodeID", id.value()));
         node.set("Status", Codec.JSON.tree(task.status()));
         omitNoPorts(node.path("Status"));
+        if (node.path("Status").path("ContainerStatus") instanceof ObjectNode container) {
+            container.remove("ImageDigest");
+        }
         node.put("DesiredState", task.desiredState().word());
         if (task.isWanted() && task.pace().crashes() > 1) {
             // Docker has no such field.

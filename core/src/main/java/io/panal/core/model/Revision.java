@@ -5,11 +5,13 @@ import java.util.Optional;
 
 /// The settings of a service's tasks at one version of its spec. Tasks refer to it by id instead of copying it.
 ///
-/// It exists while the service or one of its tasks refers to it. Only the registry's credentials can change.
+/// It exists while the service or one of its tasks refers to it. Only the ways to get the image can change.
 ///
 /// @param hostPorts ports that each task publishes on its own node
 /// @param extensions settings of tasks beyond Docker's specification
 /// @param registryAuth for pulling the image; base 64, as the client sent it; empty if none
+/// @param managerDigest of the image that a manager had under the spec's tag, for nodes that get none from a registry;
+///     empty if the spec has a digest or the manager had no such image
 public record Revision(
         Id<Revision> id,
         Meta meta,
@@ -17,7 +19,8 @@ public record Revision(
         TaskSpec spec,
         List<PortConfig> hostPorts,
         Optional<TaskExtensions> extensions,
-        String registryAuth)
+        String registryAuth,
+        String managerDigest)
         implements Stored<Revision> {
     public Revision {
         hostPorts = List.copyOf(hostPorts);
@@ -31,7 +34,7 @@ public record Revision(
             TaskSpec spec,
             List<PortConfig> hostPorts,
             String registryAuth) {
-        this(id, meta, serviceId, spec, hostPorts, Optional.empty(), registryAuth);
+        this(id, meta, serviceId, spec, hostPorts, Optional.empty(), registryAuth, "");
     }
 
     /// Whether tasks of this revision also match another spec of the service.
@@ -41,12 +44,27 @@ public record Revision(
                 && extensions.equals(other.extensions().ofTask());
     }
 
+    /// Whether a rollback needs this revision, because nothing else says which image its tag meant.
+    public boolean isKeptForRollbackOf(Service service) {
+        return !managerDigest.isEmpty()
+                && service.previousSpec().filter(this::serves).isPresent();
+    }
+
+    /// The image's name as the spec has it; empty if there is none.
+    public String imageName() {
+        return spec.containerSpec().map(ContainerSpec::image).orElse("");
+    }
+
     public Revision authorised(String credentials) {
-        return new Revision(id, meta, serviceId, spec, hostPorts, extensions, credentials);
+        return new Revision(id, meta, serviceId, spec, hostPorts, extensions, credentials, managerDigest);
+    }
+
+    public Revision withManagerDigest(String digest) {
+        return new Revision(id, meta, serviceId, spec, hostPorts, extensions, registryAuth, digest);
     }
 
     @Override
     public Revision stamped(Meta stamp) {
-        return new Revision(id, stamp, serviceId, spec, hostPorts, extensions, registryAuth);
+        return new Revision(id, stamp, serviceId, spec, hostPorts, extensions, registryAuth, managerDigest);
     }
 }

@@ -21,9 +21,22 @@ public record TaskStatus(
     public static final String NO_SUITABLE_NODE = "no suitable node";
 
     /// @param exitCode 0 while the container is running
-    public record ContainerStatus(String containerId, long pid, int exitCode) {
+    /// @param imageDigest of the container's image; empty if the task's spec has it. Clients do not see it
+    public record ContainerStatus(
+            String containerId,
+            long pid,
+            int exitCode,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) String imageDigest) {
         public ContainerStatus {
             containerId = containerId == null ? "" : containerId;
+        }
+
+        public ContainerStatus(String containerId, long pid, int exitCode) {
+            this(containerId, pid, exitCode, "");
+        }
+
+        public ContainerStatus withImageDigest(String digest) {
+            return new ContainerStatus(containerId, pid, exitCode, digest);
         }
     }
 
@@ -64,6 +77,11 @@ public record TaskStatus(
 
     public TaskStatus inContainer(ContainerStatus container) {
         return new TaskStatus(timestamp, state, message, err, Optional.of(container), portStatus);
+    }
+
+    /// As in [ContainerStatus]; empty without a container.
+    public String imageDigest() {
+        return containerStatus.map(ContainerStatus::imageDigest).orElse("");
     }
 
     /// Whether the container's process has been started. In the state `starting`, that may still fail.

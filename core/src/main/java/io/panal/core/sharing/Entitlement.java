@@ -1,10 +1,9 @@
 package io.panal.core.sharing;
 
-import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import io.panal.core.model.Revision;
 import io.panal.core.model.Task;
-import io.panal.core.model.TaskSpec;
 import io.panal.core.model.TaskState;
 import io.panal.core.store.View;
 import io.panal.core.volume.VolumeClaims;
@@ -13,18 +12,16 @@ import io.panal.core.volume.VolumeClaims;
 final class Entitlement {
     private Entitlement() {}
 
-    /// Whether the node has a task, to run or to prepare, that names this image by its digest; or receives the
+    /// Whether the node has a task, to run or to prepare, that uses the image with this digest; or receives the
     /// volume of such a task.
     static boolean covers(View view, Id<Node> node, String image) {
-        return view.tasksOn(node).stream()
-                        .anyMatch(task ->
-                                isToCome(task) && isOf(view.revisionOf(task).spec(), image))
+        return view.tasksOn(node).stream().anyMatch(task -> isToCome(task) && isOf(view.revisionOf(task), image))
                 || view.volumesOn(node).stream()
                         .filter(volume -> volume.transfer()
                                 .filter(own -> own.target().equals(node))
                                 .isPresent())
                         .flatMap(volume -> VolumeClaims.users(volume.name(), view).stream())
-                        .anyMatch(service -> isOf(service.spec().taskTemplate(), image));
+                        .anyMatch(service -> isOf(view.revisions().require(service.revision()), image));
     }
 
     private static boolean isToCome(Task task) {
@@ -32,10 +29,8 @@ final class Entitlement {
                 && !task.status().state().isTerminal();
     }
 
-    private static boolean isOf(TaskSpec spec, String image) {
-        return spec.containerSpec()
-                .map(ContainerSpec::image)
-                .filter(name -> name.endsWith("@" + image))
-                .isPresent();
+    private static boolean isOf(Revision revision, String image) {
+        return revision.imageName().endsWith("@" + image)
+                || (!image.isEmpty() && revision.managerDigest().equals(image));
     }
 }

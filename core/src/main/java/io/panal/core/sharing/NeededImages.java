@@ -34,12 +34,16 @@ public final class NeededImages {
         }
         // A paused update leaves tasks of older revisions.
         for (Revision revision : view.revisions().all()) {
-            boolean isCurrent = view.services()
-                    .find(revision.serviceId())
-                    .filter(own -> own.revision().equals(revision.id()))
-                    .isPresent();
-            if (!isCurrent && view.tasksOf(revision.serviceId()).stream().anyMatch(task -> isOf(revision, task))) {
+            boolean isInUse = view.services()
+                            .find(revision.serviceId())
+                            .filter(own -> own.revision().equals(revision.id()) || revision.isKeptForRollbackOf(own))
+                            .isPresent()
+                    || view.tasksOf(revision.serviceId()).stream().anyMatch(task -> isOf(revision, task));
+            if (isInUse) {
                 add(revision.spec(), revision.extensions(), keys);
+            }
+            if (isInUse && !revision.managerDigest().isEmpty()) {
+                keys.add(revision.managerDigest());
             }
         }
         return keys;

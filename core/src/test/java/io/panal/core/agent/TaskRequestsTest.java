@@ -43,6 +43,7 @@ class TaskRequestsTest {
                 false,
                 Map.of(),
                 "",
+                "",
                 List.of());
         return TaskRequests.of(
                 order,

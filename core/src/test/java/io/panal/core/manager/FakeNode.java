@@ -30,6 +30,8 @@ final class FakeNode {
     boolean acknowledges = true;
     /// Whether its tasks stop when they are ordered to.
     boolean ends = true;
+    /// Of the image that its tasks run; empty if it does not say.
+    String imageDigest = "";
     private final Map<Id<Task>, TaskStatus> tasks = new TreeMap<>();
 
     FakeNode(Id<Node> id, String session, String address, Node.Description description) {
@@ -81,6 +83,9 @@ final class FakeNode {
                 TaskStatus status = TaskStatus.of(now, state, state.word());
                 if (state == TaskState.STARTING && image(assignment).startsWith("warming")) {
                     status = status.inContainer(new TaskStatus.ContainerStatus("container", 7, 0));
+                }
+                if (state == TaskState.RUNNING && !imageDigest.isEmpty()) {
+                    status = status.inContainer(new TaskStatus.ContainerStatus("container", 7, 0, imageDigest));
                 }
                 tasks.put(assignment.task(), status);
                 reports.add(new Report(assignment.task(), status));

@@ -18,6 +18,7 @@ import io.panal.node.engine.build.BuildkitBuilds;
 import io.panal.node.engine.cluster.BackupCalls;
 import io.panal.node.engine.cluster.ClusterCalls;
 import io.panal.node.engine.cluster.InvitationCalls;
+import io.panal.node.engine.cluster.ManagerDigests;
 import io.panal.node.engine.cluster.MembershipCalls;
 import io.panal.node.engine.cluster.MovedTags;
 import io.panal.node.engine.cluster.RemoteTasks;
@@ -102,7 +103,11 @@ public final class Engine implements Handler, AutoCloseable {
         ContainerServices shared = host.services();
         var services = new ServiceImages(parts.swarm(), host.images());
         var registries = new RegistryCalls(parts.registries(), services);
-        var cluster = new ClusterCalls(parts.swarm(), shared.networks().local(), new MovedTags(registries::resolve));
+        var cluster = new ClusterCalls(
+                parts.swarm(),
+                shared.networks().local(),
+                new MovedTags(registries::resolve),
+                new ManagerDigests(services::digestOf));
         router = new Router(cluster::otherwise);
         new VersionCalls(parts.facts(), parts.swarm()).routes(router);
         new MembershipCalls(parts.swarm(), new FormerSwarmNetworks(shared.containers(), shared.networks()))

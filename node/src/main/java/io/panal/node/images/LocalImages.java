@@ -7,6 +7,7 @@ import io.panal.containers.store.ImageImport;
 import io.panal.containers.store.ImageLayer;
 import io.panal.containers.store.ImageStore;
 import io.panal.containers.store.StoredImage;
+import io.panal.core.agent.TaskImage;
 import io.panal.core.codec.Codec;
 import io.panal.images.client.RegistryClient;
 import io.panal.images.client.RegistryCredentials;
@@ -197,19 +198,64 @@ public final class LocalImages implements TaskWork.ImageSource {
         }
     }
 
-    /// Provides a task's image like dockerd: a stored digest is not requested again; a tag is, and the stored
-    /// image is used if no registry has it. Images with a digest also come from other nodes of the swarm.
+    /// A tag that no registry has means the image that the manager had under it, if it had one.
     @Override
+    public String ensure(TaskImage wanted) throws IOException, InterruptedException {
+        if (wanted.managerDigest().isEmpty()) {
+            return ensure(wanted.reference(), wanted.registryAuth());
+        }
+        Reference tag = reference(wanted.reference());
+        if (obtain(tag, wanted.registryAuth()).isEmpty()) {
+            return tag.storeName();
+        }
+        String pinned = tag.name() + "@" + wanted.managerDigest();
+        Optional<StoredImage> own = store.findWhole(tag.storeName());
+        if (own.isEmpty()) {
+            return ensure(pinned, wanted.registryAuth());
+        }
+        // A registry that is down must not replace what it gave this node by the manager's older copy.
+        boolean isPulled = store.has(tag.name() + "@" + own.get().digest());
+        if (isPulled || own.get().digest().equals(wanted.managerDigest())) {
+            return tag.storeName();
+        }
+        Reference managers = reference(pinned);
+        boolean isUsable = obtain(managers, wanted.registryAuth()).isEmpty()
+                && store.find(managers.storeName())
+                        .filter(other -> architecture(other).equals(architecture(own.get())))
+                        .isPresent();
+        return (isUsable ? managers : tag).storeName();
+    }
+
+    private static String architecture(StoredImage image) {
+        return image.configuration().architecture();
+    }
+
+    /// Provides an image like dockerd: a stored digest is not requested again; a tag is, and the stored
+    /// image is used if no registry has it. Images with a digest also come from other nodes of the swarm.
     public String ensure(String text, String registryAuth) throws IOException, InterruptedException {
-        Reference name;
+        Reference name = reference(text);
+        Optional<String> refusal = obtain(name, registryAuth);
+        if (refusal.isPresent() && !store.has(name.storeName())) {
+            throw new IOException("No such image: %s (%s)".formatted(name.familiar(), refusal.get()));
+        }
+        return name.storeName();
+    }
+
+    private static Reference reference(String text) throws IOException {
         try {
-            name = Reference.parse(text).taggedByDefault();
+            return Reference.parse(text).taggedByDefault();
         } catch (InvalidReferenceException invalid) {
             throw new IOException(invalid.getMessage(), invalid);
         }
+    }
+
+    /// Pulls an image, unless its digest is here.
+    ///
+    /// @return why that failed; empty if it did not
+    private Optional<String> obtain(Reference name, String registryAuth) throws IOException, InterruptedException {
         String key = name.storeName();
         if (name.digest().isPresent() && isHere(name.digest().get(), key)) {
-            return key;
+            return Optional.empty();
         }
         ReentrantLock lock = pulling.computeIfAbsent(key, _ -> new ReentrantLock());
         lock.lockInterruptibly();
@@ -219,11 +265,7 @@ public final class LocalImages implements TaskWork.ImageSource {
                 answer = new Answer(Stopwatch.started(), refusal(name, registryAuth));
                 answers.put(key, answer);
             }
-            if (answer.refusal().isPresent() && !store.has(key)) {
-                throw new IOException("No such image: %s (%s)"
-                        .formatted(name.familiar(), answer.refusal().get()));
-            }
-            return key;
+            return answer.refusal();
         } finally {
             lock.unlock();
             answers.values().removeIf(old -> !old.isFresh());

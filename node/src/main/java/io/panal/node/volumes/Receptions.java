@@ -2,6 +2,7 @@ package io.panal.node.volumes;
 
 import static java.lang.System.Logger.Level.INFO;
 
+import io.panal.core.agent.TaskImage;
 import io.panal.core.agent.VolumeOrder;
 import io.panal.core.agent.VolumeReports;
 import io.panal.core.model.Volume;
@@ -66,9 +67,9 @@ final class Receptions {
 
     private void first(VolumeOrder order, VolumeOrder.Receive receive, Path incoming, Progress progress)
             throws IOException, InterruptedException {
-        for (VolumeOrder.Image image : receive.images()) {
+        for (TaskImage image : receive.images()) {
             try {
-                String _ = parts.images().ensure(image.reference(), image.registryAuth());
+                String _ = parts.images().ensure(image);
             } catch (IOException failed) {
                 throw new IOException(
                         "the target cannot get image %s (%s): push it to a registry, or choose another node"

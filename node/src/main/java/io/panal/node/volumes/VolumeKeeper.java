@@ -5,6 +5,7 @@ import static java.lang.System.Logger.Level.WARNING;
 import io.panal.containers.specification.Volumes;
 import io.panal.core.agent.Assignment;
 import io.panal.core.agent.Custody;
+import io.panal.core.agent.TaskImage;
 import io.panal.core.agent.VolumeOrder;
 import io.panal.core.agent.VolumeReports;
 import io.panal.core.model.Id;
@@ -75,7 +76,7 @@ public final class VolumeKeeper implements ContainerVolumes.Pins, AutoCloseable 
     /// Pulls images.
     public interface Images {
         /// @return the image's name in the store
-        String ensure(String reference, String registryAuth) throws IOException, InterruptedException;
+        String ensure(TaskImage image) throws IOException, InterruptedException;
     }
 
     /// @param id of a transfer or a backup

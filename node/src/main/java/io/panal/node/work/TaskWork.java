@@ -17,6 +17,7 @@ import io.panal.core.agent.AgentEffect;
 import io.panal.core.agent.AgentEvent;
 import io.panal.core.agent.Assignment;
 import io.panal.core.agent.NetworkOrders;
+import io.panal.core.agent.TaskImage;
 import io.panal.core.agent.TaskRequests;
 import io.panal.core.host.CreateContainer;
 import io.panal.core.model.Id;
@@ -25,6 +26,7 @@ import io.panal.core.model.ServiceExtensions.Hook;
 import io.panal.core.model.ServiceExtensions.Hooks;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskExtensions;
+import io.panal.core.text.ImageNames;
 import io.panal.network.dataplane.Dataplane;
 import io.panal.network.dataplane.FreePort;
 import io.panal.network.local.LocalNetworks;
@@ -75,9 +77,8 @@ public final class TaskWork implements AutoCloseable {
     public interface ImageSource {
         /// Returns the image's name in the store; pulls the image if it is missing.
         ///
-        /// @param registryAuth base 64 as a client sends it; may be empty
         /// @throws IOException with the registry's reason, for the user
-        String ensure(String reference, String registryAuth) throws IOException, InterruptedException;
+        String ensure(TaskImage image) throws IOException, InterruptedException;
     }
 
     /// @param agent receives the results
@@ -224,13 +225,20 @@ public final class TaskWork implements AutoCloseable {
     private void prepare(Assignment order) {
         Id<Task> task = order.task();
         try {
-            String image = images.ensure(TaskRequests.container(order).image(), order.registryAuth());
+            String image = images.ensure(
+                    new TaskImage(TaskRequests.container(order).image(), order.registryAuth(), order.managerDigest()));
             Assignment hooked = withHookImages(order);
             volumes.await(order.volumes());
             runtime.enter();
             try {
                 Assignment numbered = withPorts(hooked);
-                agent.accept(new AgentEvent.Prepared(task, create(numbered, image), numbered.hostPorts()));
+                String container = create(numbered, image);
+                boolean isPinned =
+                        ImageNames.hasDigest(TaskRequests.container(order).image());
+                String digest = isPinned
+                        ? ""
+                        : containers.find(container).map(Container::image).orElse("");
+                agent.accept(new AgentEvent.Prepared(task, container, numbered.hostPorts(), digest));
             } finally {
                 runtime.leave();
             }
@@ -252,7 +260,10 @@ public final class TaskWork implements AutoCloseable {
         }
         List<Hook> before = new ArrayList<>();
         for (Hook hook : wanted.orElse(Hooks.NONE).preStart()) {
-            before.add(hook.image().isEmpty() ? hook : hook.from(images.ensure(hook.image(), order.registryAuth())));
+            before.add(
+                    hook.image().isEmpty()
+                            ? hook
+                            : hook.from(images.ensure(new TaskImage(hook.image(), order.registryAuth(), ""))));
         }
         return order.hooked(wanted.orElse(Hooks.NONE).startingWith(before));
     }

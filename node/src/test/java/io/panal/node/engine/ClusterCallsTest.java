@@ -14,6 +14,7 @@ import io.panal.http.HttpServer;
 import io.panal.http.Router;
 import io.panal.network.local.LocalNetworks;
 import io.panal.node.engine.cluster.ClusterCalls;
+import io.panal.node.engine.cluster.ManagerDigests;
 import io.panal.node.engine.cluster.MovedTags;
 import io.panal.node.swarm.Swarm;
 import java.io.IOException;
@@ -138,9 +139,13 @@ class ClusterCallsTest {
     }
 
     private int post(Swarm swarm, String target, String body) throws IOException, InterruptedException {
-        var calls = new ClusterCalls(swarm, LocalNetworks.withoutDataplane(directory), new MovedTags((name, _) -> {
-            throw new IOException("no registry has " + name);
-        }));
+        var calls = new ClusterCalls(
+                swarm,
+                LocalNetworks.withoutDataplane(directory),
+                new MovedTags((name, _) -> {
+                    throw new IOException("no registry has " + name);
+                }),
+                new ManagerDigests(_ -> Optional.empty()));
         try (var server = new HttpServer(new Router(calls::otherwise)::handle, ClientLimits.standard(), Map.of());
                 var client = HttpClient.newBuilder()
                         .version(HttpClient.Version.HTTP_1_1)

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.panal.containers.store.ImageLayer;
 import io.panal.containers.store.StoredImage;
+import io.panal.core.agent.TaskImage;
 import io.panal.core.model.Id;
 import io.panal.core.sharing.LeaderWord;
 import io.panal.images.client.RegistryCredentials;
@@ -79,6 +80,31 @@ class SharedImagesTest {
             assertWhole(member, image, NAME + "@" + image.digest());
         }
         assertThat(builder.images.ensure(pinned, "")).isEqualTo(NAME + "@" + image.digest());
+    }
+
+    @Test
+    void aTagAloneMeansTheManagersImageUnlessARegistryHasGivenAnother() throws Exception {
+        SharingCluster.Member manager = town.join("manager");
+        SharingCluster.Member worker = town.join("worker");
+        String name;
+        try (RegistryServer registry = registry()) {
+            name = "127.0.0.1:" + registry.address().getPort() + "/app";
+            push(worker, name);
+        }
+        var pulled = new TaskImage(name, "", manager.build(name, 5, 1).digest());
+        town.order(pulled);
+        assertThat(worker.images.ensure(pulled)).isEqualTo(name + ":latest");
+
+        for (int build = 6; build <= 7; build++) {
+            StoredImage image = manager.build(NAME, build, 1);
+            var wanted = new TaskImage(NAME, "", image.digest());
+            town.order(wanted);
+
+            assertWhole(worker, image, worker.images.ensure(wanted));
+            assertThat(manager.images.ensure(wanted)).isEqualTo(NAME + ":latest");
+            // The next build meets another image under its tag.
+            worker.build(NAME, 8, 1);
+        }
     }
 
     @Test

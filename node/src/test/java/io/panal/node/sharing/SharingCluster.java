@@ -15,6 +15,7 @@ import io.panal.containers.store.ImageImport;
 import io.panal.containers.store.ImageLayer;
 import io.panal.containers.store.ImageStore;
 import io.panal.containers.store.StoredImage;
+import io.panal.core.agent.TaskImage;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Cluster.ClusterSpec;
@@ -105,10 +106,17 @@ final class SharingCluster implements AutoCloseable {
 
     /// Makes all members run the image.
     void order(String image) {
+        order(new TaskImage(image, "", ""));
+    }
+
+    void order(TaskImage image) {
         TaskSpec spec = Codec.JSON.read(
-                "{\"ContainerSpec\":{\"Image\":\"%s\"}}".formatted(image).getBytes(StandardCharsets.UTF_8),
+                "{\"ContainerSpec\":{\"Image\":\"%s\"}}"
+                        .formatted(image.reference())
+                        .getBytes(StandardCharsets.UTF_8),
                 TaskSpec.class);
-        put(new Change.Put(new Revision(REVISION, Meta.UNSTAMPED, new Id<>("service"), spec, List.of(), "")));
+        put(new Change.Put(new Revision(REVISION, Meta.UNSTAMPED, new Id<>("service"), spec, List.of(), "")
+                .withManagerDigest(image.managerDigest())));
         for (String id : members.keySet()) {
             Task.Origin origin = new Task.Origin(new Id<Service>("service"), 1, REVISION, 0);
             put(new Change.Put(Task.created(new Id<>("task-" + id), origin, TaskState.RUNNING, Instant.now())

@@ -158,6 +158,29 @@ class ImageIT {
                 .isEqualTo(id);
     }
 
+    /// Tools send no digest, and force an update after each build.
+    @Test
+    void eachBuildOfATagReachesAWorkerThoughTheServiceHasNoDigest() throws IOException {
+        Path context = Files.createDirectory(place.storage().resolve("tagged"));
+        String create =
+                "service create -d --no-resolve-image --constraint node.role==worker --stop-signal KILL --name %s by-tag";
+        for (String command : List.of(create, "service update -d --force %s")) {
+            String word = "built-to-" + command.split(" ")[1];
+            Files.writeString(
+                    context.resolve("Dockerfile"),
+                    "FROM %s%nCMD echo %s; sleep 1000%n".formatted(cluster.image("busybox"), word));
+            place.docker("manager-2", "build", "-t", "by-tag", context.toString())
+                    .must();
+
+            place.docker("manager-2", command.formatted(NAME).split(" ")).must();
+
+            Eventually.holds(
+                    "the task's output",
+                    () -> cluster.docker("service", "logs", NAME).out(),
+                    said -> said.contains(word));
+        }
+    }
+
     @Test
     void aTaskWithoutItsImageIsRejectedWithTheReason() {
         String missing = cluster.image("none") + ":9";

@@ -57,12 +57,31 @@ public sealed interface Command {
     record RemoveNode(Id<Node> id, boolean force) implements Command {}
 
     /// @param registryAuth base 64, as the client sent it; empty if none
-    record CreateService(Id<Service> id, ServiceSpec spec, String registryAuth) implements Command {}
+    /// @param managerDigest as in [io.panal.core.model.Revision]
+    record CreateService(Id<Service> id, ServiceSpec spec, String registryAuth, String managerDigest)
+            implements Command {
+        public CreateService(Id<Service> id, ServiceSpec spec, String registryAuth) {
+            this(id, spec, registryAuth, "");
+        }
+
+        public CreateService withManagerDigest(String digest) {
+            return new CreateService(id, spec, registryAuth, digest);
+        }
+    }
 
     /// @param version of the service on which the spec is based
     /// @param rollback whether to return to the previous spec; `spec` is then ignored
-    record UpdateService(Id<Service> id, long version, ServiceSpec spec, boolean rollback, String registryAuth)
-            implements Command {}
+    record UpdateService(
+            Id<Service> id, long version, ServiceSpec spec, boolean rollback, String registryAuth, String managerDigest)
+            implements Command {
+        public UpdateService(Id<Service> id, long version, ServiceSpec spec, boolean rollback, String registryAuth) {
+            this(id, version, spec, rollback, registryAuth, "");
+        }
+
+        public UpdateService withManagerDigest(String digest) {
+            return new UpdateService(id, version, spec, rollback, registryAuth, digest);
+        }
+    }
 
     record RemoveService(Id<Service> id) implements Command {}
 

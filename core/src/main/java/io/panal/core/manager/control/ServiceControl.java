@@ -35,7 +35,8 @@ final class ServiceControl {
                     "rpc error: code = AlreadyExists desc = name conflicts with an existing object: service %s already exists"
                             .formatted(spec.name()));
         }
-        Revisions.Choice revision = Revisions.forSpec(command.id(), spec, command.registryAuth(), turn.view(), turn);
+        var access = new Revisions.Access(command.registryAuth(), command.managerDigest());
+        Revisions.Choice revision = Revisions.forSpec(command.id(), spec, access, turn);
         Service service = Service.created(command.id(), spec, revision.id(), turn.now());
         return stored(
                 spec.extensions().schedule().isPresent() ? service.scheduled(turn.shown()) : service, revision, turn);
@@ -96,7 +97,8 @@ final class ServiceControl {
         if (refusal.isPresent()) {
             return refusal.get();
         }
-        Revisions.Choice revision = Revisions.forSpec(service.id(), spec, command.registryAuth(), turn.view(), turn);
+        var access = new Revisions.Access(command.registryAuth(), command.managerDigest());
+        Revisions.Choice revision = Revisions.forSpec(service.id(), spec, access, turn);
         return stored(again(service.respecified(spec, revision.id()), turn), revision, turn);
     }
 
@@ -141,7 +143,7 @@ final class ServiceControl {
             return refusal.get();
         }
         Revisions.Choice revision =
-                Revisions.forSpec(service.id(), former.get(), command.registryAuth(), turn.view(), turn);
+                Revisions.forSpec(service.id(), former.get(), new Revisions.Access(command.registryAuth(), ""), turn);
         revision.fresh().ifPresent(turn::put);
         UpdateStatus status = new UpdateStatus(
                 UpdateState.ROLLBACK_STARTED, Optional.of(turn.now()), Optional.empty(), "manually requested rollback");

@@ -169,13 +169,22 @@ final class Inbox {
         Optional<Task> task = tasks.find(report.task())
                 .filter(own -> own.nodeId().filter(node::equals).isPresent() && own.isAssigned());
         task.ifPresent(known -> {
-            Task seen =
-                    known.seen(inOurTime(ofOrderedPorts(report.status(), known, tasks.before()), known, turn.now()));
+            TaskStatus news = withKnownImage(ofOrderedPorts(report.status(), known, tasks.before()), known);
+            Task seen = known.seen(inOurTime(news, known, turn.now()));
             if (!isSame(seen.status(), known.status())) {
                 tasks.changed().put(seen.id(), seen);
                 turn.put(seen);
             }
         });
+    }
+
+    /// A node names a container's image only until its daemon restarts.
+    private static TaskStatus withKnownImage(TaskStatus news, Task known) {
+        String digest = known.status().imageDigest();
+        return news.containerStatus()
+                .filter(_ -> !digest.isEmpty())
+                .map(container -> news.inContainer(container.withImageDigest(digest)))
+                .orElse(news);
     }
 
     /// Keeps no more ports than the task was ordered to publish: a compromised node could fill the state with them.

@@ -84,6 +84,7 @@ final class Orders {
                                 .isPresent()),
                 task.isLive() ? TaskPayloads.of(task, revision, view) : Map.of(),
                 revision.registryAuth(),
+                revision.managerDigest(),
                 claims(task, view));
     }
 

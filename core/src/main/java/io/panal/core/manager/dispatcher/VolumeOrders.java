@@ -1,5 +1,6 @@
 package io.panal.core.manager.dispatcher;
 
+import io.panal.core.agent.TaskImage;
 import io.panal.core.agent.VolumeOrder;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
@@ -80,11 +81,11 @@ final class VolumeOrders {
                                 owner.id(), owner.status().addr())));
     }
 
-    private static List<VolumeOrder.Image> images(Volume volume, View view) {
+    private static List<TaskImage> images(Volume volume, View view) {
         return VolumeClaims.users(volume.name(), view).stream()
                 .map(service -> view.revisions().require(service.revision()))
-                .flatMap(revision -> revision.spec().containerSpec().stream()
-                        .map(container -> new VolumeOrder.Image(container.image(), revision.registryAuth())))
+                .filter(revision -> revision.spec().containerSpec().isPresent())
+                .map(TaskImage::of)
                 .distinct()
                 .toList();
     }

@@ -1,5 +1,6 @@
 package io.panal.core.manager.orchestrator;
 
+import io.panal.core.codec.Codec;
 import io.panal.core.manager.allocator.Attachments;
 import io.panal.core.manager.scheduler.Constraint;
 import io.panal.core.model.Id;
@@ -11,11 +12,14 @@ import io.panal.core.model.Task;
 import io.panal.core.model.TaskSpec;
 import io.panal.core.model.TaskState;
 import io.panal.core.store.View;
+import io.panal.core.text.ImageNames;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
 
 /// Decides whether a task differs from its service's present spec.
 public final class Outdated {
@@ -62,7 +66,8 @@ public final class Outdated {
         }
         boolean differs = view.revisions()
                 .find(task.origin().revision())
-                .filter(own -> withoutPlacement(own.spec()).equals(withoutPlacement(current.spec()))
+                .filter(own -> (withoutPlacement(own.spec()).equals(withoutPlacement(current.spec()))
+                                || isOnlyPinned(task, own))
                         && own.hostPorts().equals(current.hostPorts())
                         && own.extensions().equals(current.extensions()))
                 .isEmpty();
@@ -71,6 +76,23 @@ public final class Outdated {
         }
         Optional<Node> node = task.nodeId().flatMap(at -> view.nodes().find(at));
         return node.isEmpty() || !Constraint.allMatch(constraints, node.get());
+    }
+
+    /// Whether the service has only got the digest of the image that this task runs by its tag.
+    private boolean isOnlyPinned(Task task, Revision own) {
+        String digest = task.status().imageDigest();
+        return !digest.isEmpty()
+                && ImageNames.full(current.imageName())
+                        .equals(ImageNames.full(ImageNames.tagged(own.imageName())) + "@" + digest)
+                && withoutImage(own.spec()).equals(withoutImage(current.spec()));
+    }
+
+    private static JsonNode withoutImage(TaskSpec spec) {
+        JsonNode tree = Codec.JSON.tree(withoutPlacement(spec));
+        if (tree.path("ContainerSpec") instanceof ObjectNode container) {
+            container.remove("Image");
+        }
+        return tree;
     }
 
     private boolean isOnOtherNetworks(Task task) {

@@ -121,11 +121,11 @@ final class Reaper {
         View view = turn.view();
         Plan.Builder plan = turn.plan();
         for (Revision revision : view.revisionsOf(service)) {
-            boolean isCurrent = view.services()
+            boolean isKept = view.services()
                     .find(service)
-                    .filter(known -> known.revision().equals(revision.id()))
+                    .filter(known -> known.revision().equals(revision.id()) || revision.isKeptForRollbackOf(known))
                     .isPresent();
-            if (!isCurrent && !view.loads().isUsed(revision.id())) {
+            if (!isKept && !view.loads().isUsed(revision.id())) {
                 plan.delete(Kind.REVISION, revision.id());
             }
         }

@@ -16,37 +16,38 @@ public final class Revisions {
 
     private Revisions() {}
 
-    /// Uses the registry credentials of the service's present tasks.
-    public static Choice forSpec(Id<Service> service, ServiceSpec spec, View view, Turn turn) {
-        return forSpec(service, spec, "", view, turn);
+    /// What a request says about getting a spec's image. An empty text keeps what the service has.
+    ///
+    /// @param managerDigest as in [Revision]
+    public record Access(String registryAuth, String managerDigest) {
+        static final Access UNCHANGED = new Access("", "");
     }
 
-    /// @param registryAuth if empty, the credentials of the service's present tasks
-    public static Choice forSpec(Id<Service> service, ServiceSpec spec, String registryAuth, View view, Turn turn) {
+    public static Choice forSpec(Id<Service> service, ServiceSpec spec, Access access, Turn turn) {
+        View view = turn.view();
         Optional<Revision> known = view.revisionsOf(service).stream()
                 .filter(revision -> revision.serves(spec))
                 .findFirst();
-        String former = view.services()
-                .find(service)
-                .flatMap(found -> view.revisions().find(found.revision()))
-                .map(Revision::registryAuth)
-                .orElse("");
-        String credentials = registryAuth.isEmpty() ? former : registryAuth;
-        return known.map(revision -> new Choice(
-                        revision.id(),
-                        revision.registryAuth().equals(credentials)
-                                ? Optional.empty()
-                                : Optional.of(revision.authorised(credentials))))
-                .orElseGet(() -> {
-                    Revision fresh = new Revision(
-                            turn.newId(),
-                            Meta.UNSTAMPED,
-                            service,
-                            spec.taskTemplate(),
-                            spec.hostPorts(),
-                            spec.extensions().ofTask(),
-                            credentials);
-                    return new Choice(fresh.id(), Optional.of(fresh));
-                });
+        Optional<Revision> present =
+                view.services().find(service).flatMap(found -> view.revisions().find(found.revision()));
+        Revision plain = known.orElseGet(() -> new Revision(
+                turn.newId(),
+                Meta.UNSTAMPED,
+                service,
+                spec.taskTemplate(),
+                spec.hostPorts(),
+                spec.extensions().ofTask(),
+                "",
+                ""));
+        // The manager that got this request may not be the one that has the image.
+        Optional<Revision> ofSameTag = present.filter(own -> own.imageName().equals(plain.imageName()));
+        Revision chosen = plain.authorised(firstOf(access.registryAuth(), present.map(Revision::registryAuth)))
+                .withManagerDigest(firstOf(
+                        access.managerDigest(), known.or(() -> ofSameTag).map(Revision::managerDigest)));
+        return new Choice(chosen.id(), known.equals(Optional.of(chosen)) ? Optional.empty() : Optional.of(chosen));
+    }
+
+    private static String firstOf(String sent, Optional<String> stored) {
+        return sent.isEmpty() ? stored.orElse("") : sent;
     }
 }

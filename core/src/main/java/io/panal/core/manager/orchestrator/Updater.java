@@ -392,7 +392,7 @@ final class Updater {
                 && !back
                 && service.previousSpec().filter(this::isAllowed).isPresent()) {
             ServiceSpec former = service.previousSpec().orElseThrow();
-            Revisions.Choice choice = Revisions.forSpec(service.id(), former, view, turn);
+            Revisions.Choice choice = Revisions.forSpec(service.id(), former, Revisions.Access.UNCHANGED, turn);
             choice.fresh().ifPresent(plan::put);
             plan.put(service.rolledBack(
                     former,

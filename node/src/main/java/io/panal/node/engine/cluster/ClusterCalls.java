@@ -28,8 +28,10 @@ public final class ClusterCalls {
     private final ClusterApi api;
     private final ServiceBodies services;
     private final MovedTags tags;
+    private final ManagerDigests digests;
 
-    public ClusterCalls(Swarm swarm, LocalNetworks local, MovedTags tags) {
+    public ClusterCalls(Swarm swarm, LocalNetworks local, MovedTags tags, ManagerDigests digests) {
+        this.digests = digests;
         this.swarm = swarm;
         this.tags = tags;
         services = new ServiceBodies(random, local);
@@ -86,7 +88,7 @@ public final class ClusterCalls {
         if (!(api.handle(completed, view, swarm.standing()) instanceof ApiResult.Submit submit)) {
             return Optional.empty();
         }
-        Answer answer = swarm.submit(submit.command());
+        Answer answer = swarm.submit(digests.added(submit.command()));
         return ServiceBodies.hasLostItsName(request, completed, answer)
                 ? Optional.empty()
                 : Optional.of(submit.outcome(answer));
@@ -108,7 +110,7 @@ public final class ClusterCalls {
             case ApiResult.Listed listed ->
                 JsonBodies.list(call, listed.elements().iterator());
             case ApiResult.Submit submit -> {
-                Answer answer = swarm.submit(submit.command());
+                Answer answer = swarm.submit(digests.added(submit.command()));
                 if (ServiceBodies.hasLostItsName(request, completed, answer)) {
                     answerFromNewestState(call, request);
                 } else {

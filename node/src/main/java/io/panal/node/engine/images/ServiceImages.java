@@ -39,6 +39,10 @@ public final class ServiceImages {
         return Optional.of(new Puller.Resolved(images.descriptor(here.get()), platforms));
     }
 
+    public Optional<String> digestOf(Reference tag) throws IOException {
+        return images.store().findWhole(tag.storeName()).map(StoredImage::digest);
+    }
+
     /// The keys of the images that services and their rollbacks need: this may be the only node that has them.
     Set<String> needed() {
         return swarm.copy().<Set<String>>map(NeededImages::of).orElse(Set.of());

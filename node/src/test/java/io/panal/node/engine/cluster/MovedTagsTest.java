@@ -23,7 +23,6 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -116,8 +115,7 @@ class MovedTagsTest {
     private static View view(String image) {
         ServiceSpec spec = spec(body(image));
         Service web = Service.created(new Id<>("one"), spec, new Id<>("first"), Instant.EPOCH);
-        var revision = new Revision(
-                web.revision(), Meta.UNSTAMPED, web.id(), spec.taskTemplate(), List.of(), Optional.empty(), "stored");
+        var revision = new Revision(web.revision(), Meta.UNSTAMPED, web.id(), spec.taskTemplate(), List.of(), "stored");
         return View.EMPTY.after(new Batch(Instant.EPOCH, List.of(new Change.Put(revision), new Change.Put(web))));
     }
 }

@@ -1,0 +1,102 @@
+package io.panal.core.manager;
+
+import static io.panal.core.manager.FakeCluster.replicated;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.agent.Assignment;
+import io.panal.core.manager.control.Command;
+import io.panal.core.model.Id;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskState;
+import io.panal.core.sharing.NeededImages;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Services that name their image by its tag alone.
+class ManagerDigestTest {
+    private static final String FIRST = "sha256:1";
+    private static final String SECOND = "sha256:2";
+
+    private final FakeCluster cluster = FakeCluster.of(1);
+
+    private Id<Service> create(ServiceSpec spec, String digest) {
+        var command = (Command.CreateService) cluster.creating(spec);
+        cluster.ask(command.withManagerDigest(digest));
+        cluster.settle();
+        return command.id();
+    }
+
+    private void update(Id<Service> id, ServiceSpec spec, boolean rollback, String digest) {
+        cluster.ask(new Command.UpdateService(
+                id, cluster.service(id).meta().version().index(), spec, rollback, "", digest));
+        cluster.advance(Duration.ofSeconds(20));
+    }
+
+    private List<String> ordered() {
+        return cluster.nodes.values().stream()
+                .flatMap(node -> node.told.stream())
+                .flatMap(orders -> orders.tasks().stream())
+                .filter(order -> order.desired() == TaskState.RUNNING)
+                .map(Assignment::managerDigest)
+                .toList();
+    }
+
+    @Test
+    void aNewBuildAloneReplacesNoTaskButLaterTasksGetIt() {
+        Id<Service> web = create(replicated("web", 1, "app"), FIRST);
+        Id<Task> task = cluster.running(web).getFirst().id();
+        assertThat(ordered()).containsExactly(FIRST);
+
+        update(web, replicated("web", 2, "app"), false, SECOND);
+
+        assertThat(cluster.running(web)).extracting(Task::id).contains(task);
+        assertThat(ordered()).containsExactly(SECOND, SECOND);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"app, " + FIRST, "other, ''"})
+    void aManagerWithoutTheImageKeepsTheDigestOfTheSameTagOnly(String image, String digest) {
+        Id<Service> web = create(replicated("web", 1, "app"), FIRST);
+
+        update(web, withVariable(image), false, "");
+
+        assertThat(ordered()).containsExactly(digest);
+    }
+
+    private static ServiceSpec withVariable(String image) {
+        return replicated("web", 1, image + "\", \"Env\": [\"A=b\"], \"Dir\": \"/");
+    }
+
+    @Test
+    void aRollbackReturnsToTheFormerBuildThoughNoTaskRunsIt() {
+        Id<Service> web = create(replicated("web", 0, "app"), FIRST);
+        update(web, withVariable("app"), false, SECOND);
+        assertThat(NeededImages.of(cluster.view)).contains(FIRST, SECOND);
+
+        update(web, withVariable("app"), true, SECOND);
+        update(web, replicated("web", 1, "app"), false, "");
+
+        assertThat(ordered()).containsExactly(FIRST);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "app:latest@" + FIRST + ", true",
+        "app:latest@" + SECOND + ", false",
+        "other:latest@" + FIRST + ", false"
+    })
+    void theDigestOfTheImageThatATaskRunsDoesNotReplaceIt(String pinned, boolean stays) {
+        cluster.nodes.values().forEach(node -> node.imageDigest = FIRST);
+        Id<Service> web = create(replicated("web", 1, "app"), "");
+        Id<Task> task = cluster.running(web).getFirst().id();
+
+        update(web, replicated("web", 1, pinned), false, "");
+
+        assertThat(cluster.running(web)).singleElement().matches(own -> own.id().equals(task) == stays);
+    }
+}
