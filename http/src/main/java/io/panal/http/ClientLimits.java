@@ -29,7 +29,8 @@ public record ClientLimits(int lineBytes, int headerBytes, int bodyBytes, Connec
         return new ClientLimits(
                 // The request line contains build arguments.
                 KIB * KIB,
-                64 * KIB,
+                // dockerode sends a service's whole spec as its login, and Docker takes that much.
+                areTrusted ? KIB * KIB : 64 * KIB,
                 8 * KIB * KIB,
                 new Connections(1024, 4096, areTrusted),
                 new Timeouts(

@@ -1,0 +1,146 @@
+package io.panal.program;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.codec.Codec;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.StringJoiner;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// Sends requests to a daemon as tools do, and runs commands in its network.
+///
+/// @param version the beginning of each path, such as `/v1.44`; may be empty
+record ToolClient(DaemonProcess daemon, Path place, String version) {
+    record Answer(int status, String body) {
+        JsonNode json() {
+            assertThat(status).as(body).isBetween(200, 299);
+            return Codec.JSON.parse((body.isEmpty() ? "{}" : body).getBytes(StandardCharsets.UTF_8));
+        }
+
+        String text() {
+            assertThat(status).as(body).isBetween(200, 299);
+            return body;
+        }
+    }
+
+    /// @param json may have apostrophes in place of quotation marks
+    static ObjectNode object(String json) {
+        return (ObjectNode) Codec.JSON.parse(json.replace('\'', '"').getBytes(StandardCharsets.UTF_8));
+    }
+
+    Answer get(String path) {
+        return send(path, List.of());
+    }
+
+    Answer post(String path, JsonNode body, String... headers) {
+        List<String> options = new ArrayList<>(List.of("-H", "Content-Type: application/json"));
+        options.addAll(List.of("--data-binary", "@" + written(body.toString())));
+        Stream.of(headers).forEach(header -> options.addAll(List.of("-H", header)));
+        return send(path, options);
+    }
+
+    /// dockerode sends the options of most requests twice: as the query and as the body.
+    Answer postTwice(String path, ObjectNode options, String... headers) {
+        return post(path + query(options), options, headers);
+    }
+
+    Answer postArchive(String path, Path archive) {
+        return send(
+                path,
+                List.of(
+                        "-H",
+                        "Content-Type: application/tar",
+                        "-H",
+                        "Transfer-Encoding: chunked",
+                        "--data-binary",
+                        "@" + archive));
+    }
+
+    static String query(ObjectNode options) {
+        var query = new StringJoiner("&", "?", "");
+        options.properties().forEach(option -> {
+            JsonNode value = option.getValue();
+            String text = value.isValueNode() ? value.asString() : value.toString();
+            query.add(option.getKey() + "="
+                    + URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20"));
+        });
+        return query.toString();
+    }
+
+    static String login(JsonNode credentials) {
+        return "X-Registry-Auth: "
+                + Base64.getUrlEncoder().encodeToString(credentials.toString().getBytes(StandardCharsets.UTF_8));
+    }
+
+    private Answer send(String path, List<String> options) {
+        List<String> words = new ArrayList<>(List.of("curl", "-sSg", "-m", "180", "-w", "%{http_code}"));
+        words.addAll(List.of("-H", "Expect:", "--unix-socket", daemon.socket().toString()));
+        words.addAll(options);
+        words.add("http://localhost" + version + path);
+        String said = run(words);
+        int end = said.length() - 3;
+        return new Answer(Integer.parseInt(said.substring(end)), said.substring(0, end));
+    }
+
+    private Path written(String text) {
+        try {
+            return Files.writeString(place.resolve("body"), text);
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    /// Runs a script in the daemon's network; it must succeed.
+    String shell(String script) {
+        return run(Stream.concat(daemon.inItsNetwork().stream(), Stream.of("sh", "-ec", script))
+                        .toList())
+                .strip();
+    }
+
+    private String run(List<String> words) {
+        var builder = new ProcessBuilder(words).directory(place.toFile()).redirectErrorStream(true);
+        builder.environment().keySet().removeIf(name -> name.startsWith("DOCKER_") || name.matches("(?i).*_proxy"));
+        builder.environment().put("DOCKER_HOST", "unix://" + daemon.socket());
+        builder.environment().put("DOCKER_BUILDKIT", "0");
+        try {
+            Process process = builder.start();
+            String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+            assertThat(process.onExit().join().exitValue()).as(words + said).isZero();
+            return said;
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    /// Waits until the service's only wanted task runs.
+    ///
+    /// @return the task's container
+    String container(String service) throws InterruptedException {
+        String path = "/tasks"
+                + query(object("{'filters': {'service': ['%s'], 'desired-state': ['running']}}".formatted(service)));
+        await(
+                () -> {
+                    JsonNode tasks = get(path).json();
+                    return tasks.size() == 1 ? tasks.get(0).path("Status").toString() : "";
+                },
+                "\"State\":\"running\"");
+        return get(path).json().at("/0/Status/ContainerStatus/ContainerID").asString();
+    }
+
+    static void await(Supplier<String> text, String wanted) throws InterruptedException {
+        if (!DaemonProcess.holds(() -> text.get().contains(wanted))) {
+            assertThat(text.get()).contains(wanted);
+        }
+    }
+}

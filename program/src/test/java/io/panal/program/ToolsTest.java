@@ -1,0 +1,355 @@
+package io.panal.program;
+
+import static io.panal.program.ToolClient.await;
+import static io.panal.program.ToolClient.login;
+import static io.panal.program.ToolClient.object;
+import static io.panal.program.ToolClient.query;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// CapRover, Dokploy and Portainer install themselves and deploy an app.
+///
+/// The requests have the fields, the spelling and the order that these tools give them: CapRover and Dokploy of August
+/// 2026 with dockerode 4, and Portainer of October 2024. A web server stands in for each of their images.
+class ToolsTest {
+    private static final String STAND_IN = "127.0.0.1:5077/stand-in:1";
+
+    private static final String IMAGE = """
+            mkdir -p root/bin root/www && echo stand-in >root/www/index.html
+            cp "$(command -v busybox)" root/bin/ && for name in sh httpd wget cat ls test; do ln -s busybox root/bin/$name; done
+            tar -C root -c . | docker import -c 'CMD ["httpd", "-f", "-h", "/www"]' -c 'STOPSIGNAL KILL' - %s
+            printf 'version: 0.1\\nstorage: {inmemory: {}}\\nhttp: {addr: "127.0.0.1:5077"}\\n' >registry.yml
+            """.formatted(STAND_IN);
+
+    @TempDir
+    private static Path place;
+
+    private static DaemonProcess daemon;
+    private static Process registry;
+    private static ToolClient host;
+
+    @BeforeAll
+    static void start() throws Exception {
+        daemon = new DaemonProcess(place, Map.of(), List.of(), List.of());
+        assertThat(DaemonProcess.holds(() -> Files.exists(daemon.socket()))).isTrue();
+        host = new ToolClient(daemon, place, "");
+        host.shell(IMAGE);
+        var serve = new ProcessBuilder("docker-registry", "serve", "registry.yml");
+        serve.command().addAll(0, daemon.inItsNetwork());
+        registry = serve.directory(place.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .start();
+        await(() -> page("5077/v2/"), "{}");
+        host.shell("docker push %1$s; docker rmi %1$s".formatted(STAND_IN));
+    }
+
+    @AfterEach
+    void leave() {
+        host.shell("docker swarm leave --force; for id in $(docker ps -aq); do docker rm -f $id || :; done");
+    }
+
+    @AfterAll
+    static void stop() throws IOException {
+        try {
+            registry.destroyForcibly();
+        } finally {
+            daemon.closeWithContainers();
+        }
+    }
+
+    private static String page(String portAndPath) {
+        return host.shell("curl -s -m 10 http://127.0.0.1:%s || :".formatted(portAndPath));
+    }
+
+    /// Runs a script in a container, as CapRover does.
+    private static String inside(String container, String script) {
+        ObjectNode exec = object("{'AttachStdin': false, 'AttachStdout': true, 'AttachStderr': true, 'Tty': true}");
+        exec.putArray("Cmd").add("sh").add("-c").add(script);
+        String id = host.post("/containers/%s/exec".formatted(container), exec)
+                .json()
+                .path("Id")
+                .asString();
+        return host.post("/exec/%s/start".formatted(id), object("{'Detach': false, 'Tty': true}"))
+                .text();
+    }
+
+    private static void pull(ToolClient tool) {
+        assertThat(tool.postTwice("/images/create", object("{'fromImage': '127.0.0.1:5077/stand-in', 'tag': '1'}"))
+                        .text())
+                .contains("Digest: sha256:")
+                .doesNotContain("errorDetail");
+    }
+
+    /// A context whose image serves the build argument WORD.
+    private static void writeApp() {
+        host.shell("""
+                mkdir -p app; printf 'FROM %s\\nARG WORD\\nRUN echo $WORD >/www/index.html\\n' >app/Dockerfile
+                tar -C app -cf app.tar .
+                """.formatted(STAND_IN));
+    }
+
+    /// dockerode takes a service's options for its login too.
+    private static void create(ToolClient tool, ObjectNode service) {
+        assertThat(tool.post("/services/create", service, login(service)).json().has("ID"))
+                .isTrue();
+    }
+
+    private static ObjectNode capRoverService(String name, String node, String ports) {
+        return object("""
+                {'name': '%s', 'Labels': {'com.caprover.managed': 'true'},
+                 'TaskTemplate': {
+                   'ContainerSpec': {'Image': '%s'},
+                   'Resources': {'Reservation': {'MemoryBytes': 104857600}},
+                   'Placement': {'Constraints': ['node.id == %s']},
+                   'LogDriver': {'Name': 'json-file', 'Options': {'max-size': '512m'}}},
+                 'EndpointSpec': {'Ports': [%s]}}
+                """.formatted(name, STAND_IN, node, ports));
+    }
+
+    /// CapRover sends back what it has inspected, with a label that replaces the task and an empty login.
+    private static void capRoverUpdate(ToolClient tool, String name, Consumer<ObjectNode> change) {
+        JsonNode service = tool.get("/services/" + name).json();
+        ObjectNode spec = (ObjectNode) service.path("Spec");
+        spec.set("version", service.at("/Version/Index"));
+        spec.withObject("/TaskTemplate/ContainerSpec/Labels").set("randomLabelForceUpdate", service.path("UpdatedAt"));
+        change.accept(spec);
+        String nobody = login(object("{'username': '', 'password': '', 'serveraddress': 'docker.io/v1'}"));
+        tool.postTwice("/services/%s/update".formatted(name), spec, nobody).json();
+    }
+
+    /// Waits until a task has replaced the one with this container.
+    private static String successor(ToolClient tool, String service, String former) throws InterruptedException {
+        await(() -> host.get("/containers/%s/json".formatted(former)).body(), "\"Status\":\"exited\"");
+        return tool.container(service);
+    }
+
+    @Test
+    void capRoverInstallsItselfAndDeploysAnAppThatItBuilds() throws Exception {
+        var tool = new ToolClient(daemon, place, "/v1.44");
+        assertThat(tool.get("/version").json().path("ApiVersion").asString()).isGreaterThanOrEqualTo("1.44");
+        assertThat(tool.get("/info").json().path("MemTotal").asLong()).isPositive();
+        pull(tool);
+        tool.post(
+                        "/swarm/init",
+                        object(
+                                "{'ListenAddr': '0.0.0.0:2377', 'AdvertiseAddr': '127.0.0.1:2377', 'ForceNewCluster': false}"))
+                .json();
+        JsonNode leader = tool.get("/nodes").json().get(0);
+        assertThat(leader.at("/ManagerStatus/Leader").asBoolean()).isTrue();
+        String node = leader.path("ID").asString();
+        ObjectNode captain = capRoverService(
+                "captain-captain",
+                node,
+                "{'Protocol': 'tcp', 'TargetPort': 80, 'PublishedPort': 3000, 'PublishMode': 'host'}");
+        captain.withArray("/TaskTemplate/ContainerSpec/Mounts")
+                .add(object(
+                        "{'Source': '%s', 'Target': '/var/run/docker.sock', 'Type': 'bind', 'ReadOnly': false, 'Consistency': 'default'}"
+                                .formatted(daemon.socket())));
+        create(tool, captain);
+        String first = tool.container("captain-captain");
+        await(() -> page("3000"), "stand-in");
+
+        assertThat(tool.get("/networks/captain-overlay-network").status()).isEqualTo(404);
+        ObjectNode overlay = object(
+                "{'Name': 'captain-overlay-network', 'CheckDuplicate': true, 'Driver': 'overlay', 'Attachable': true}");
+        String network =
+                tool.postTwice("/networks/create", overlay).json().path("Id").asString();
+        tool.postTwice("/secrets/create", object("{'Name': 'captain-salt', 'Labels': {}, 'Data': 'c2FsdHk='}"))
+                .json();
+        String salt = tool.get("/secrets?name=captain-salt").json().at("/0/ID").asString();
+        capRoverUpdate(tool, "captain-captain", spec -> {
+            spec.withArray("/TaskTemplate/Networks").addObject().put("Target", network);
+            spec.withArray("/TaskTemplate/ContainerSpec/Secrets").add(object("""
+                    {'File': {'Name': 'captain-salt', 'UID': '0', 'GID': '0', 'Mode': 292},
+                     'SecretID': '%s', 'SecretName': 'captain-salt'}
+                    """.formatted(salt)));
+        });
+        String installed = successor(tool, "captain-captain", first);
+        assertThat(inside(installed, "test -S /var/run/docker.sock && cat /run/secrets/captain-salt"))
+                .isEqualTo("salty");
+
+        ObjectNode app = capRoverService("shop", node, "");
+        app.withObject("/TaskTemplate").remove("Resources");
+        create(tool, app);
+        String placeholder = tool.container("shop");
+        writeApp();
+        String build =
+                "/build" + query(object("{'t': 'img-captain-shop', 'buildargs': {'WORD': 'built'}, 'version': '2'}"));
+        assertThat(tool.postArchive(build, place.resolve("app.tar")).text()).doesNotContain("errorDetail");
+        tool.postTwice("/images/img-captain-shop/tag", object("{'tag': '1', 'repo': 'img-captain-shop'}"))
+                .json();
+        capRoverUpdate(tool, "shop", spec -> {
+            spec.withObject("/TaskTemplate/ContainerSpec").put("Image", "img-captain-shop:1");
+            spec.withArray("/TaskTemplate/Networks")
+                    .add(object("{'Target': 'captain-overlay-network', 'Aliases': ['srv-captain--shop']}"));
+            spec.withArray("/EndpointSpec/Ports");
+            spec.withObject("/UpdateConfig").put("Order", "start-first");
+        });
+        successor(tool, "shop", placeholder);
+        await(() -> inside(installed, "wget -qO - http://srv-captain--shop/"), "built");
+        tool.post("/containers/prune", object("{}")).json();
+        assertThat(tool.get("/containers/%s/json".formatted(placeholder)).status())
+                .isEqualTo(404);
+        tool.get("/services/shop/logs?tail=500&follow=false&timestamps=true&stdout=true&stderr=true")
+                .text();
+    }
+
+    /// Dokploy sends the whole spec anew, by the same tag. It repeats the spec in its query or as its login.
+    private static void dokployDeploy(ToolClient tool, String word) {
+        host.shell("docker build -q -t blog -f app/Dockerfile --build-arg WORD=%s app".formatted(word));
+        ObjectNode spec = object("""
+                {'Name': 'blog',
+                 'TaskTemplate': {
+                   'ContainerSpec': {'Image': 'blog:latest', 'Env': ['LONG=%s'], 'Mounts': [],
+                                     'HealthCheck': {'Test': ['CMD', 'ls'], 'Interval': 200000000, 'Timeout': 60000000000}},
+                   'Networks': [{'Target': 'dokploy-network'}], 'Placement': {'Constraints': []},
+                   'Resources': {'Limits': {}, 'Reservations': {}}},
+                 'Mode': {'Replicated': {'Replicas': 1}},
+                 'RollbackConfig': {'Parallelism': 1, 'Order': 'start-first'},
+                 'EndpointSpec': {'Ports': []},
+                 'UpdateConfig': {'Parallelism': 1, 'Order': 'start-first', 'FailureAction': 'rollback'}}
+                """.formatted("x".repeat(60_000)));
+        ToolClient.Answer present = tool.get("/services/blog");
+        if (present.status() == 404) {
+            create(tool, spec);
+            return;
+        }
+        spec.set("version", present.json().at("/Version/Index"));
+        spec.withObject("/TaskTemplate")
+                .put(
+                        "ForceUpdate",
+                        present.json().at("/Spec/TaskTemplate/ForceUpdate").asInt() + 1);
+        tool.postTwice("/services/blog/update", spec).json();
+    }
+
+    @Test
+    void dokployInstallsItselfAndDeploysEachBuildOfOneTag() throws Exception {
+        ToolClient tool = host;
+        assertThat(tool.get("/swarm").status()).isEqualTo(503);
+        tool.post("/swarm/init", object("{'AdvertiseAddr': '127.0.0.1', 'ListenAddr': '0.0.0.0'}"))
+                .json();
+        tool.postTwice(
+                        "/networks/create",
+                        object("{'Attachable': true, 'Name': 'dokploy-network', 'Driver': 'overlay'}"))
+                .json();
+        pull(tool);
+        create(tool, object("""
+                {'Name': 'dokploy-postgres',
+                 'TaskTemplate': {
+                   'ContainerSpec': {'Image': '%s', 'Env': ['POSTGRES_USER=dokploy'],
+                                     'Mounts': [{'Type': 'volume', 'Source': 'dokploy-postgres', 'Target': '/data'}]},
+                   'Networks': [{'Target': 'dokploy-network'}], 'Placement': {'Constraints': ['node.role==manager']}},
+                 'Mode': {'Replicated': {'Replicas': 1}}}
+                """.formatted(STAND_IN)));
+        tool.postTwice("/containers/create", object("""
+                {'name': 'dokploy-traefik', 'Image': '%s',
+                 'NetworkingConfig': {'EndpointsConfig': {'dokploy-network': {}}},
+                 'ExposedPorts': {'80/tcp': {}, '443/udp': {}},
+                 'HostConfig': {'RestartPolicy': {'Name': 'always'}, 'Binds': ['%s:/var/run/docker.sock'],
+                                'PortBindings': {'80/tcp': [{'HostPort': '80'}], '443/udp': [{'HostPort': '443'}]}}}
+                """.formatted(STAND_IN, daemon.socket())))
+                .json();
+        tool.post("/containers/dokploy-traefik/start", object("{}")).json();
+        await(() -> page("80"), "stand-in");
+        await(() -> inside("dokploy-traefik", "wget -qO - http://dokploy-postgres/"), "stand-in");
+
+        writeApp();
+        for (String word : List.of("first", "second")) {
+            dokployDeploy(tool, word);
+            await(() -> inside("dokploy-traefik", "wget -qO - http://blog/"), word);
+        }
+
+        assertThat(tool.get("/services/blog")
+                        .json()
+                        .at("/Spec/TaskTemplate/ContainerSpec/Image")
+                        .asString())
+                .isEqualTo("blog:latest");
+        assertThat(tool.get("/tasks").text()).doesNotContain("ImageDigest");
+        // The tag still means the second build.
+        host.shell("docker service rollback --detach blog");
+        await(() -> inside("dokploy-traefik", "wget -qO - http://blog/"), "first");
+    }
+
+    @Test
+    void portainerInstallsItsAgentAndDeploysAServiceFromItsFormAndAStack() throws Exception {
+        host.shell("""
+                docker swarm init --advertise-addr 127.0.0.1
+                docker network create --driver overlay portainer_agent_network
+                docker service create --detach --name portainer_agent --network portainer_agent_network -p 9001:80/tcp \\
+                    --mode global --constraint 'node.platform.os == linux' \\
+                    --mount type=bind,src=/%s,dst=/var/run/docker.sock --mount type=bind,src=//,dst=/host %s
+                """.formatted(daemon.socket(), STAND_IN));
+        var tool = new ToolClient(daemon, place, "/v1.45");
+        String agent = tool.container("portainer_agent");
+        await(() -> page("9001"), "stand-in");
+        await(
+                () -> inside(
+                        agent,
+                        "test -S /var/run/docker.sock -a -d /host/etc && wget -qO - http://tasks.portainer_agent/"),
+                "stand-in");
+        assertThat(tool.get("/info").json().at("/Swarm/ControlAvailable").asBoolean())
+                .isTrue();
+        for (String list : List.of("/nodes", "/services", "/containers/json?all=1", "/images/json", "/networks")) {
+            assertThat(tool.get(list).json()).as(list).isNotEmpty();
+        }
+
+        // The form names networks beside the template, and sends a volume's empty settings as null.
+        tool.post("/services/create", object("""
+                {'Name': 'form',
+                 'TaskTemplate': {
+                   'ContainerSpec': {
+                     'Image': '%s', 'Env': [], 'Labels': {}, 'Configs': [], 'Secrets': [], 'Hosts': ['192.0.2.7 db'],
+                     'Mounts': [{'Target': '/data', 'Source': 'form', 'Type': 'volume', 'ReadOnly': false,
+                                 'VolumeOptions': {'Labels': null, 'DriverConfig': {'Name': 'local', 'Options': null}}}]},
+                   'Placement': {'Constraints': [], 'Preferences': []}, 'Resources': {'Limits': {}, 'Reservations': {}},
+                   'RestartPolicy': {'Condition': 'any', 'Delay': 5000000000, 'MaxAttempts': 0, 'Window': 0}},
+                 'Mode': {'Replicated': {'Replicas': 1}}, 'Labels': {},
+                 'EndpointSpec': {'Ports': [{'Protocol': 'tcp', 'PublishMode': 'ingress', 'TargetPort': 80, 'PublishedPort': 8080}]},
+                 'Networks': [{'Target': 'portainer_agent_network'}],
+                 'UpdateConfig': {'Parallelism': 1, 'Delay': 0, 'FailureAction': 'pause', 'Order': 'stop-first'}}
+                """.formatted(STAND_IN)), login(object("{}")))
+                .json();
+        String first = tool.container("form");
+        await(() -> page("8080"), "stand-in");
+        await(() -> inside(agent, "wget -qO - http://form/"), "stand-in");
+        inside(first, "echo kept >/data/file");
+
+        // Its webhook sends back the spec with Docker's defaults, and with the digest that Go's client has asked for.
+        JsonNode service = tool.get("/services/form?insertDefaults=true").json();
+        ObjectNode spec = (ObjectNode) service.path("Spec");
+        JsonNode found = tool.get("/distribution/%s/json".formatted(STAND_IN)).json();
+        spec.withObject("/TaskTemplate").put("ForceUpdate", 1);
+        spec.withObject("/TaskTemplate/ContainerSpec")
+                .put("Image", STAND_IN + "@" + found.at("/Descriptor/digest").asString());
+        tool.post(
+                        "/services/%s/update?version=%s"
+                                .formatted(service.path("ID").asString(), service.at("/Version/Index")),
+                        spec)
+                .json();
+        assertThat(inside(successor(tool, "form", first), "cat /data/file /etc/hosts"))
+                .contains("kept", "192.0.2.7");
+
+        Files.writeString(place.resolve("stack.yml"), "services: {web: {image: '%s'}}".formatted(STAND_IN));
+        host.shell("docker stack deploy --with-registry-auth --resolve-image=never --compose-file stack.yml shop");
+        String task = tool.container("shop_web");
+        host.shell("docker stack deploy --prune --with-registry-auth --compose-file stack.yml shop");
+        assertThat(tool.get("/services/shop_web").text()).contains(STAND_IN + "@sha256:");
+        assertThat(tool.container("shop_web"))
+                .as("the digest of what a task runs does not replace it")
+                .isEqualTo(task);
+    }
+}
