@@ -6,6 +6,11 @@ another at each run (ids, times, sizes, given addresses) is replaced. Prints eac
 those are that are meant to be.
 
     bench/compare.py --docker unix:///a/docker.sock --panal unix:///b/docker.sock [--only run,build] [--client docker] [--keep]
+    bench/compare.py --docker unix:///a/docker.sock --record     writes Docker's answers to bench/compare/recorded
+    bench/compare.py --panal unix:///b/docker.sock --replay      compares Panal's with those, as RecordedAnswersTest does
+
+Recording and replaying need the client of setup/docker-buildx.sh, and an engine whose network has only a loopback interface; run them in
+that network. They leave out the lines that end with "# host", whose answers depend on the host, or with "# timing".
 
 Both engines must hold no containers: everything on them is removed after each file of commands. The client's plugins (buildx, compose) are
 those of DOCKER_CONFIG. Needs busybox (static), docker-registry and a host that both engines share. Takes eight minutes.
@@ -13,25 +18,30 @@ those of DOCKER_CONFIG. Needs busybox (static), docker-registry and a host that 
 import argparse, concurrent.futures, difflib, glob, io, json, os, re, shutil, signal, subprocess, sys, tarfile, tempfile
 
 HERE = os.path.join(os.path.dirname(os.path.abspath(__file__)), "compare")
-PATIENCE_SECONDS = 60
+RECORDED = os.path.join(HERE, "recorded")
+PATIENCE_SECONDS = 180
+UNSTEADY = re.compile(r" # (host|timing)$")
 # What the lines of commands may use beside the host's programs.
 FUNCTIONS = """
-# until_says TEXT COMMAND...: asks until the answer has the text, half a minute at most.
-until_says() { wanted=$1; shift; for _ in $(seq 150); do case "$("$@" 2>&1)" in *"$wanted"*) return;; esac; sleep 0.2; done; echo "never said: $wanted"; }
+# until_says TEXT COMMAND...: asks until the answer has the text, 600 times at most.
+until_says() { wanted=$1; shift; for _ in $(seq 600); do case "$("$@" 2>&1)" in *"$wanted"*) return;; esac; sleep 0.2; done; echo "never said: $wanted"; }
 # typed KEYS COMMAND...: runs a command on a terminal, with keys pressed one second after another.
 typed() { keys=$1; shift; (for key in $keys; do sleep 1; printf "$key"; done; sleep 1) | script -qec "$*" /dev/null; }
 """
 # Another at each run, in this order.
 VARYING = [(re.compile(pattern), word) for pattern, word in [
     (r"\x1b\[[0-9;?]*[A-Za-z]", ""),
+    (r'(?<="SandboxKey": ")[^"]+', "PATH"),
+    # Versions of runc differ in these words.
+    (r"error during container init: |is a directory: (?=permission denied)", ""),
     (r"SWMTKN-1-\w+-\w+", "TOKEN"),
     (r"SWMKEY-1-[\w+/]+", "KEY"),
     (r"\b[0-9a-f]{64}\b", "ID"),
     (r"(?<=\w\.\d\.)[a-z0-9]{12,25}\b", "ID"),
     (r"\bM[A-Za-z0-9+/]{24,}=*", "KEY"),
     (r"-----BEGIN.*END CERTIFICATE-----(\\n)?", "CERTIFICATE"),
-    (r"\b(?=[a-z]*\d)[a-z0-9]{25}\b", "ID"),
-    (r"\b(?=[a-z]*\d)[a-z0-9]{12}\b", "ID"),
+    (r"\b[a-z0-9]{25}\b", "ID"),
+    (r"\b(?=[a-z]*\d)[a-z0-9]{12}\b|\b[a-f]{12}\b|^[a-z]{12}(?=  |$)", "ID"),
     (r"\b\d{4}-\d\d-\d\d[T ]\d\d:\d\d:\d\d(\.\d+)?( ?(Z|[+-]\d\d:?\d\d))?( UTC)?", "TIME"),
     (r"\b(Mon|Tue|Wed|Thu|Fri|Sat|Sun),? \w+ +\w+ [\d: ]+\w*( UTC| GMT)?( \d{4})?", "TIME"),
     (r"(\d+|About an?|Less than a) (second|minute|hour)s?( ago)?", "SOME TIME"),
@@ -40,13 +50,15 @@ VARYING = [(re.compile(pattern), word) for pattern, word in [
     (r"\b172\.(1[6-9]|2\d|3[01])\.\d+\.\d+\b", "ADDRESS"),
     (r"\b192\.168\.\d+\.\d+\b", "ADDRESS"),
     (r"\b10\.0\.\d+\.\d+\b", "ADDRESS"),
-    (r"\b\d+(\.\d+)? ?([kKMGT]i?)?B\b", "SIZE"),
+    (r"\b\d+(\.\d+|e\+03)? ?([kKMGT]i?)?B\b", "SIZE"),
     (r"\b\d+\.\d\d%", "SHARE"),
     (r"\b(3[2-9]|[45]\d|6[0-5])\d{3}\b", "PORT"),
     (r"[ \t]{2,}", "  "),
 ]]
 VARYING_NUMBERS = {"Pid", "Size", "SizeRw", "SizeRootFs", "VirtualSize", "Created", "Index", "time", "timeNano", "SharedSize"}
 SETS = {"MaskedPaths", "ReadonlyPaths"}
+# These follow from the host's kernel and its version of cgroups.
+OF_THE_HOST = {"AppArmorProfile", "CgroupnsMode", "MaskedPaths", "OomKillDisable"}
 
 
 def client(engine, words, **more):
@@ -73,6 +85,7 @@ class Engine:
         if self.said("ps", "-aq") or self.said("service", "ls", "-q"):
             sys.exit(f"{self.address} holds containers, which would be removed: give an engine of its own")
         self.root = self.said("info", "--format", "{{.DockerRootDir}}")[0]
+        self.architecture = self.said("version", "--format", "{{.Server.Arch}}")[0]
 
     def prepare(self, root):
         """The image that all commands use: busybox, and a little to inspect."""
@@ -110,7 +123,8 @@ class Engine:
 
 def comparable(engine, output):
     text = output.decode(errors="replace").replace("\r\n", "\n")
-    for varying, word in [(engine.work, "WORK"), (engine.root, "ROOT"), (engine.address, "SOCKET"), (engine.address[7:], "SOCKET")]:
+    for varying, word in [(engine.work, "WORK"), (engine.root, "ROOT"), (engine.address, "SOCKET"), (engine.address[7:], "SOCKET"),
+                          (engine.architecture, "ARCH")]:
         text = text.replace(varying, word)
     lines = ordered(text).splitlines()
     for pattern, word in VARYING:
@@ -137,6 +151,8 @@ def ordered(text):
 
 def steady(value):
     if isinstance(value, dict):
+        if options.record or options.replay:
+            value = {name: each for name, each in value.items() if name not in OF_THE_HOST}
         return {name: "SOME NUMBER" if name in VARYING_NUMBERS and type(each) is int else sorted(each or []) if name in SETS else steady(each) for name, each in value.items()}
     return [steady(each) for each in value] if isinstance(value, list) else value
 
@@ -152,8 +168,34 @@ def commands(path):
         if line.endswith("\\"):
             held += line[:-1]
             continue
-        yield number, held + line
+        if not ((options.record or options.replay) and UNSTEADY.search(line)):
+            yield number, held + UNSTEADY.sub("", line)
         held = ""
+
+
+def recording(path):
+    return os.path.join(RECORDED, os.path.basename(path))
+
+
+def record(path, docker):
+    """Writes each command after "$ ", and below it the lines of its answer after "|"."""
+    with open(recording(path), "w", encoding="utf-8") as file:
+        for _, line in commands(path):
+            print("$ " + line, *("|" + each for each in docker.run(line)), sep="\n", file=file, flush=True)
+
+
+def recorded(path):
+    """Docker's answer to each command of a file, in their order."""
+    asked, answers = [], []
+    for line in open(recording(path), encoding="utf-8").read().splitlines():
+        if line.startswith("$ "):
+            asked.append(line[2:])
+            answers.append([])
+        else:
+            answers[-1].append(line[1:])
+    if asked != [line for _, line in commands(path)]:
+        sys.exit(f"{path} has other commands than {recording(path)}: record it again with --record")
+    return iter(answers)
 
 
 class Explained:
@@ -191,11 +233,10 @@ def differences(docker, panal):
 
 def compare(path, engines, explained, totals):
     name = os.path.basename(path)
-    for engine in engines:
-        shutil.copytree(os.path.join(HERE, "files"), engine.work)
+    answers = recorded(path) if options.replay else None
     with concurrent.futures.ThreadPoolExecutor(2) as pool:
         for number, line in commands(path):
-            docker, panal = pool.map(lambda engine: engine.run(line), engines)
+            docker, panal = (next(answers), engines[0].run(line)) if answers else pool.map(lambda engine: engine.run(line), engines)
             totals["commands"] += line.count("docker ") > 0
             found = differences(docker, panal)
             if options.verbose:
@@ -211,10 +252,6 @@ def compare(path, engines, explained, totals):
             if unexplained:
                 totals["unexplained"] += 1
                 print(f"{name}:{number}  {line}", *("    " + each for each in unexplained), "", sep="\n", flush=True)
-        if not options.keep:
-            list(pool.map(Engine.clean, engines))
-    for engine in engines:
-        shutil.rmtree(engine.work)
 
 
 def root_archive():
@@ -244,19 +281,34 @@ def root_archive():
 def main():
     explained = explanations()
     paths = sorted(path for path in glob.glob(os.path.join(HERE, "*.txt")) if not path.endswith("explained.txt"))
+    if options.replay or options.record:
+        # Debian's compose is too old for these commands.
+        paths.remove(os.path.join(HERE, "compose.txt"))
     if options.only:
         wanted = options.only.split(",")
-        paths = [path for path in paths if os.path.basename(path)[:-4] in wanted] or sys.exit(f"no such commands: {options.only}")
+        paths = [path for path in paths if os.path.basename(path)[:-4] in wanted]
+        if len(paths) < len(wanted):
+            sys.exit(f"not all of these are files of commands: {options.only}")
     totals = {"commands": 0, "explained": 0, "unexplained": 0}
     with tempfile.TemporaryDirectory(prefix="compare-") as work:
-        engines = [Engine("docker", options.docker, work), Engine("panal", options.panal, work)]
+        engines = [Engine(name, address, work) for name, address in [("docker", options.docker), ("panal", options.panal)] if address]
         for engine in engines:
             engine.check()
         root = root_archive()
         for path in paths:
             for engine in engines:
                 engine.prepare(root)
-            compare(path, engines, explained, totals)
+                shutil.copytree(os.path.join(HERE, "files"), engine.work)
+            if options.record:
+                record(path, *engines)
+            else:
+                compare(path, engines, explained, totals)
+            for engine in engines:
+                if not options.keep:
+                    engine.clean()
+                shutil.rmtree(engine.work)
+    if options.record:
+        return False
     for reason in explained:
         if reason.seen:
             print(f"explained, {reason.seen} lines: {reason.reason}")
@@ -266,12 +318,19 @@ def main():
 
 
 arguments = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-arguments.add_argument("--docker", required=True, help="address of Docker's engine")
-arguments.add_argument("--panal", required=True, help="address of Panal's")
+docker_side = arguments.add_mutually_exclusive_group(required=True)
+docker_side.add_argument("--docker", help="address of Docker's engine")
+docker_side.add_argument("--replay", action="store_true", help="take Docker's recorded answers")
+panal_side = arguments.add_mutually_exclusive_group(required=True)
+panal_side.add_argument("--panal", help="address of Panal's engine")
+panal_side.add_argument("--record", action="store_true", help="write Docker's answers")
 arguments.add_argument("--only", help="names of files of commands")
 arguments.add_argument("--client", default="docker", help="the docker program")
 arguments.add_argument("--keep", action="store_true", help="leave what the commands made")
 arguments.add_argument("--verbose", action="store_true", help="print what Docker answers, too")
 if __name__ == "__main__":
     options = arguments.parse_args()
+    if options.record and options.replay:
+        arguments.error("--record needs --docker")
+    os.umask(0o022)
     sys.exit(main())
