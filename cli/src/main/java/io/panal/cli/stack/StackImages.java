@@ -66,7 +66,7 @@ final class StackImages {
 
     private static void build(ImageBuild build, Session session, boolean quiet) throws CommandFailure, IOException {
         RequestPath query = RequestPath.of("/v" + session.engine().version() + "/build");
-        query.with("q", quiet);
+        query.with("q", quiet).with("forcerm", true).with("likebuildkit", true);
         String headers = "Content-Type: application/x-tar\r\n" + RegistryLogin.headerOfAll(session.configuration());
         Path archive = Files.createTempFile("panal-build-", ".tar");
         try (var connection = new HttpConnection(session.endpoint());

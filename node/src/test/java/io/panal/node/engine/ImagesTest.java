@@ -2,6 +2,7 @@ package io.panal.node.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -103,6 +104,16 @@ class ImagesTest extends OnOneEngine {
                 .contains("81/tcp", "\"/v\"", "\"CMD-SHELL\",\"true\"", "\"Retries\":7", "A=1", "B=2", "[\"env\"]");
         docker("rm", "-v", "set");
         docker("rmi", "set");
+    }
+
+    @Test
+    void aBuildForAStackSkipsTheStagesThatItsImageDoesNotNeed() throws Exception {
+        Files.writeString(directory.resolve("Dockerfile"), "FROM busybox\nCOPY missing /\nFROM busybox\n");
+        Process tar = new ProcessBuilder("tar", "-cC", directory.toString(), "Dockerfile").start();
+        String context = new String(tar.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1);
+
+        assertThat(SdkCallsTest.ask("POST", "/build?likebuildkit=1", context)).contains("Successfully built");
+        assertThat(SdkCallsTest.ask("POST", "/build", context)).contains("COPY failed");
     }
 
     @Test

@@ -144,7 +144,8 @@ public final class BuildCalls {
                 source.platform(),
                 hasCache && !source.nocache(),
                 Set.of(),
-                BuildHistory.CLASSIC);
+                // `panal stack deploy` wants the stages and the history that compose gets, with the classic output.
+                call.query().isSet("likebuildkit") ? BuildHistory.BUILDKIT : BuildHistory.CLASSIC);
         Build build = new Build(
                 Builder.dockerfile(upload.archive(), file),
                 upload.archive(),
