@@ -12,6 +12,8 @@ import io.panal.containers.store.Containerd;
 import io.panal.containers.store.ImageImport;
 import io.panal.containers.store.ImageLayer;
 import io.panal.containers.store.LayerFiles;
+import io.panal.kernel.system.HostMounts;
+import io.panal.kernel.system.KernelException;
 import io.panal.kernel.system.NetworkNamespace;
 import io.panal.kernel.system.PrivateRoot;
 import java.io.IOException;
@@ -27,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -106,7 +109,31 @@ final class RootFiles {
 
     /// The files that a commit would contain: read-only and without volumes.
     <T> T own(TrackedContainer container, NetworkNamespace.Work<T> work) throws IOException {
-        return mounted(frozen(active(container.id())), Map.of(), work);
+        Optional<T> done = container.state().isRunning() ? ofTask(container.id(), work) : Optional.empty();
+        return done.isPresent() ? done.get() : mounted(frozen(active(container.id())), Map.of(), work);
+    }
+
+    /// Uses the task's own mount: the kernel warns of a second overlay over a layer that is being written to.
+    ///
+    /// @return empty if the task's files are not mounted, for example because it has just ended
+    private <T> Optional<T> ofTask(String id, NetworkNamespace.Work<T> work) throws IOException {
+        Path files = containerd.taskRoot(id);
+        var root = Files.createTempDirectory(Files.createDirectories(settings.run()), "root-");
+        try {
+            Object unmounted = Files.getAttribute(root, "unix:dev");
+            var isMounted = new AtomicBoolean();
+            PrivateRoot.Mounting bind = () -> {
+                try {
+                    HostMounts.mount("none", files.toString(), root, List.of("bind", "ro"));
+                    isMounted.set(!Files.getAttribute(root, "unix:dev").equals(unmounted));
+                } catch (KernelException refused) {
+                    refused.unless(KernelException.ENOENT);
+                }
+            };
+            return PrivateRoot.after(bind, root, () -> isMounted.get() ? Optional.of(work.run()) : Optional.empty());
+        } finally {
+            Files.deleteIfExists(root);
+        }
     }
 
     /// The files of an image, read-only.

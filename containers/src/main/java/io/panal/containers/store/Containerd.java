@@ -116,6 +116,11 @@ public final class Containerd implements AutoCloseable {
         return socket;
     }
 
+    /// Where a container's root is mounted on this host while it has a task.
+    public Path taskRoot(String id) {
+        return socket.resolveSibling(Path.of("io.containerd.runtime.v2.task", NAMESPACE, id, "rootfs"));
+    }
+
     /// The version that containerd reports.
     public String version() throws ContainersException {
         return call(() -> patient(VersionGrpc.newBlockingStub(channel))

@@ -146,7 +146,10 @@ public final class ContainerCreation {
                     prepared.name(),
                     stored.isPresent()
                             ? prepared.image()
-                            : image.names().stream().findFirst().orElse(image.digest()),
+                            : ImageNames.storedName(prepared.image())
+                                    .filter(image.names()::contains)
+                                    .or(() -> image.names().stream().findFirst())
+                                    .orElse(image.digest()),
                     process(body.config(), details.hostConfig(), image),
                     host(prepared, details, image),
                     mounts.of(details, prepared.mounts(), image.configuration()),
@@ -369,7 +372,7 @@ public final class ContainerCreation {
                 return own;
             }
             if (!(other.state() instanceof ContainerState.Running running)) {
-                throw ContainersException.conflict("cannot join network of a non running container: " + other.id());
+                throw ContainerStarts.unjoinable(other);
             }
             return new NetworkPlan.Joined("/proc/%d/ns/net".formatted(running.pid()));
         }

@@ -5,6 +5,7 @@ import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.lifecycle.LifePolicy;
 import io.panal.containers.lifecycle.Supervisor;
 import io.panal.containers.plan.Container;
+import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.NamesPlan;
 import io.panal.core.host.HostConfig;
@@ -131,10 +132,19 @@ public final class ContainerStarts implements Supervisor {
         if (mode.startsWith("container:")) {
             Container other = new ContainerLookup(containers).require(mode.substring("container:".length()));
             if (!other.state().isRunning()) {
-                throw ContainersException.conflict("cannot join network of a non running container: " + other.id());
+                throw unjoinable(other);
             }
             containers.name(container.id(), other.plan().host().names());
         }
+    }
+
+    /// Says in dockerd's words that a container's network cannot be shared, because it does not run.
+    static ContainersException unjoinable(Container other) {
+        return ContainersException.conflict(
+                "cannot join network namespace of a non running container: container %s is %s"
+                        .formatted(
+                                other.plan().name(),
+                                other.state() instanceof ContainerState.Created ? "created" : "exited"));
     }
 
     /// The namespace was created with the container; its interfaces and published ports are added now.

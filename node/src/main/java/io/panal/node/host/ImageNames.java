@@ -68,7 +68,7 @@ public final class ImageNames {
         return name.isEmpty() ? Optional.empty() : store.find(name.get());
     }
 
-    private static Optional<String> storedName(String text) {
+    static Optional<String> storedName(String text) {
         try {
             return Optional.of(Reference.parse(text).storeName());
         } catch (InvalidReferenceException noName) {

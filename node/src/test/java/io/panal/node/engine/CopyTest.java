@@ -55,6 +55,19 @@ class CopyTest extends OnOneEngine {
     }
 
     @Test
+    void anExportOfARunningContainerHasItsFilesButNotItsVolumes() throws Exception {
+        docker("run", "-d", "--name", "exported", "-v", "/data", "busybox", "sleep", "999");
+        docker("exec", "exported", "touch", "/own-file", "/data/of-volume");
+
+        String archive = SdkCallsTest.ask("GET", "/containers/exported/export", "");
+
+        assertThat(archive.contains("own-file")).isTrue();
+        assertThat(archive.contains("of-volume")).isFalse();
+        assertThat(docker("exec", "exported", "touch", "/still-writable")).isEmpty();
+        docker("rm", "-fv", "exported");
+    }
+
+    @Test
     void filesCopiedBeforeTheStartDoNotHideMounts() throws Exception {
         Path file = Files.writeString(directory.resolve("app.conf"), "of the host\n");
         docker(

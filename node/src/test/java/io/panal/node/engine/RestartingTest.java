@@ -96,6 +96,10 @@ class RestartingTest extends OnOneEngine {
         assertThat(SdkCallsTest.ask("POST", "/containers/waits/start", "")).contains(" 304 ");
         assertThat(SdkCallsTest.ask("POST", "/containers/waits/pause", ""))
                 .contains(" 409 ", "Container %s is restarting, wait until the container is running".formatted(id));
+        for (String call : List.of("attach", "exec")) {
+            assertThat(SdkCallsTest.ask("POST", "/containers/waits/" + call, "{\"Cmd\":[\"true\"]}"))
+                    .contains(" 409 ", "is restarting, wait");
+        }
         assertThat(SdkCallsTest.ask("DELETE", "/containers/waits", "")).contains(" 409 ", "container is restarting");
         assertThat(SdkCallsTest.ask("POST", "/containers/prune", "")).doesNotContain(id);
         try (var stops = host.events.listen(Instant.MAX)) {

@@ -99,7 +99,8 @@ class BridgeNetworkIT {
         containers.addAll(List.of("aside", "linked", "second"));
         docker("create", "--name", "aside", "--network", "container:web", cluster.image("busybox"), "sleep", "600")
                 .must();
-        assertThat(docker("start", "aside").said()).contains("cannot join network of a non running container");
+        assertThat(docker("start", "aside").said())
+                .contains("cannot join network namespace of a non running container");
         docker("start", "web").must();
         docker("start", "aside").must();
         Eventually.is(

@@ -58,6 +58,11 @@ public final class AttachCalls {
             throw new HttpRefusal(
                     409, "container %s is paused, unpause the container before attach".formatted(call.name("name")));
         }
+        if (container.restarts().pending()) {
+            throw new HttpRefusal(
+                    409,
+                    "container %s is restarting, wait until the container is running".formatted(call.name("name")));
+        }
         boolean terminal = container.plan().process().terminal();
         byte[] keys = terminal ? asked : new byte[0];
         String media = LogFrames.mediaType(terminal, call.version().isAtLeast(42));
