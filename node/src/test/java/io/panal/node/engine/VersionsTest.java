@@ -28,7 +28,7 @@ class VersionsTest extends OnOneEngine {
     @CsvSource(delimiter = '|', textBlock = """
             /images/busybox/json        | /VirtualSize                        |    | 43
             /images/busybox/json        | /ContainerConfig                    |    | 44
-            /images/busybox/json        | /Descriptor/digest                  | 48 |
+            /images/busybox/json?manifests=1 | /Descriptor/digest                  | 48 |
             /images/busybox/json?manifests=1 | /Manifests/0/ImageData/Platform/os | 48 |
             /images/busybox/json        | /Config/Hostname                    |    | 49
             /images/busybox/json        | /Config/Volumes                     |    | 51
@@ -85,7 +85,7 @@ class VersionsTest extends OnOneEngine {
 
     @ParameterizedTest(name = "{0} {1}: {2}")
     @CsvSource(delimiter = '|', textBlock = """
-            GET    | /images/busybox/json?platform=ARM              | image with reference busybox was found but does not provide the specified platform (linux/arm64)
+            GET    | /images/busybox/json?platform=ARM              | image with reference busybox:latest was found but its platform
             GET    | /images/busybox/history?platform=ARM           | image with reference busybox:latest was found but does not provide
             GET    | /images/busybox/get?platform=ARM               | image with reference busybox:latest was found but does not provide
             DELETE | /images/busybox?platforms=ARM                  | does not provide the specified platform
