@@ -17,10 +17,10 @@ import io.panal.kernel.system.KernelException;
 import io.panal.kernel.system.NetworkNamespace;
 import io.panal.kernel.system.PrivateRoot;
 import java.io.IOException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -68,9 +68,10 @@ final class RootFiles {
         Path folder = Path.of("/etc");
         if (Files.isDirectory(folder, LinkOption.NOFOLLOW_LINKS) && Files.isWritable(folder)) {
             for (String name : HostFiles.NAMES) {
-                if (!Files.exists(folder.resolve(name), LinkOption.NOFOLLOW_LINKS)) {
-                    Files.write(
-                            folder.resolve(name), new byte[0], StandardOpenOption.CREATE, LinkOption.NOFOLLOW_LINKS);
+                try {
+                    Files.createFile(folder.resolve(name));
+                } catch (FileAlreadyExistsException _) {
+                    // The image or an earlier start has brought it.
                 }
             }
         }

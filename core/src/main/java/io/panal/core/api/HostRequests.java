@@ -44,6 +44,10 @@ public final class HostRequests {
                 fitted.putObject(part);
             }
         }
+        if (fitted.path("NetworkDisabled").asBoolean(false)) {
+            fitted.withObjectProperty(HOST).put("NetworkMode", "none");
+            fitted.putObject(NETWORKING);
+        }
         List<String> warnings = new ArrayList<>(read.warnings());
         warnings.addAll(OlderVersions.warnings(fitted, minor));
         OlderVersions.adapt(fitted, minor);

@@ -16,12 +16,12 @@ import java.util.Optional;
 /// @param exposedPorts `number/protocol`, each with an empty object
 /// @param volumes      paths in the container, each with an empty object
 /// @param macAddress   on the network in its network mode
+/// @param networkDisabled means the network mode `none`, whatever the request says of networks
 @JsonInclude(Include.NON_DEFAULT)
 @Ignored(
         fields = {"OnBuild", "Shell"},
         because = "only images use it")
 @Ignored(fields = "ArgsEscaped", because = "only Windows containers use it")
-@Refused(field = "NetworkDisabled", option = "NetworkDisabled", instead = "use --network none")
 public record ContainerConfig(
         String image,
         String hostname,
@@ -32,6 +32,7 @@ public record ContainerConfig(
         Map<String, Map<String, String>> volumes,
         Map<String, String> labels,
         String macAddress,
+        boolean networkDisabled,
         Optional<ContainerSpec.HealthConfig> healthcheck) {
 
     /// Empty fields use the image's values.

@@ -75,7 +75,6 @@ class HostRequestsTest {
                 "{'HostConfig':{'StorageOpt':{'size':'1G'}}} | --storage-opt is not supported",
                 "{'HostConfig':{'UsernsMode':'remap'}} | --userns remap is not supported",
                 "{'HostConfig':{'Isolation':'hyperv'}} | --isolation hyperv is not supported",
-                "{'NetworkDisabled':true} | NetworkDisabled is not supported: use --network none",
                 "{'HostConfig':{'CpuRealtimePeriod':1000}} | --cpu-rt-period 1000 is not supported",
             })
     void whatCannotBeHadIsRefusedByItsOption(String body, String text) {

@@ -357,6 +357,9 @@ public final class ContainerJson {
         node.put("Tty", plan.process().terminal());
         node.put("OpenStdin", plan.process().stdin());
         node.put("StdinOnce", details.isStdinOnce());
+        if (details.config().networkDisabled()) {
+            node.put("NetworkDisabled", true);
+        }
         node.set("Env", Codec.JSON.tree(environment(plan, image)));
         node.set(
                 "Cmd",
