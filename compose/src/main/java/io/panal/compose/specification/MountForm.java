@@ -41,7 +41,9 @@ final class MountForm {
             Optional<Mapping> more = with(mount, option, scalar);
             if (more.isEmpty()) {
                 complaint.remark(
-                        scalar.place(), "`%s` is not an option of volumes, and has no effect".formatted(option));
+                        scalar.place(),
+                        "`%s` is not an option of volumes, and has no effect: remove it, or write `ro` or `rw`"
+                                .formatted(option));
             }
             mount = more.orElse(mount);
         }

@@ -31,6 +31,8 @@ public final class ServiceRules {
     private static final long LEAST_MEMORY = 4L << 20;
     private static final int MOST_SWAPPINESS = 100;
 
+    private static final String PLACEHOLDERS = "use placeholders such as {{.Task.Slot}}, or {{\"{{\"}} for two braces";
+
     private ServiceRules() {}
 
     /// Returns a manager's error message for a spec before it is sent; empty if the spec is valid.
@@ -189,11 +191,11 @@ public final class ServiceRules {
     private static void checkTemplates(ContainerSpec container, Map<String, String> labels) {
         TaskTemplate template = TaskTemplate.ofAny(labels);
         if (template.expand(container.hostname()).isEmpty()) {
-            throw ApiRefusal.invalid("expanding hostname failed: %s".formatted(container.hostname()));
+            throw ApiRefusal.invalid("expanding hostname failed: %s; %s".formatted(container.hostname(), PLACEHOLDERS));
         }
         for (String variable : container.env()) {
             if (template.expand(variable).isEmpty()) {
-                throw ApiRefusal.invalid("expanding env failed: %s".formatted(variable));
+                throw ApiRefusal.invalid("expanding env failed: %s; %s".formatted(variable, PLACEHOLDERS));
             }
         }
     }

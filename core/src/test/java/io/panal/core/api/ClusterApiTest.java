@@ -285,8 +285,8 @@ class ClusterApiTest {
             "Mode": "vip"      | "Ports": [{"TargetPort": 0, "PublishedPort": 80}] | 400 | InvalidArgument desc = EndpointSpec: invalid target port 0: must be from 1 to 65535
             "Mode": "vip"      | "Ports": [{"TargetPort": 1, "PublishedPort": 80}, {"TargetPort": 2, "PublishedPort": 80}] | 400 | InvalidArgument desc = EndpointSpec: duplicate published ports provided
             "Mode": "vip"      | "Ports": [{"Protocol": "sctp", "TargetPort": 80}] | 400 | InvalidArgument desc = EndpointSpec: port 80/sctp cannot be published, only tcp and udp can
-            "Init": false      | "Hostname": "{{.Node.Name}}"          | 400 | InvalidArgument desc = expanding hostname failed: {{.Node.Name}}
-            "Init": false      | "Env": ["A={{.Task.Slot}}", "B={{b}}"] | 400 | InvalidArgument desc = expanding env failed: B={{b}}
+            "Init": false      | "Hostname": "{{.Node.Name}}"          | 400 | InvalidArgument desc = expanding hostname failed: {{.Node.Name}}; use placeholders such as {{.Task.Slot}}, or {{"{{"}} for two braces
+            "Init": false      | "Env": ["A={{.Task.Slot}}", "B={{b}}"] | 400 | InvalidArgument desc = expanding env failed: B={{b}}; use placeholders such as {{.Task.Slot}}, or {{"{{"}} for two braces
             "Init": false      | "Mounts": [{"Type": "bind", "Target": "/y"}, {"Type": "bind", "Target": "/y"}] | 400 | InvalidArgument desc = ContainerSpec: duplicate mount point: /y
             "Init": false      | "Secrets": [{"SecretID": "a", "SecretName": "a"}] | 400 | InvalidArgument desc = malformed secret reference, no target provided
             "Init": false      | "Secrets": [{"SecretID": "a", "SecretName": "a", "File": {"Name": "t"}}, {"SecretID": "b", "SecretName": "b", "File": {"Name": "t"}}] | 400 | InvalidArgument desc = secret references 'a' and 'b' have a conflicting target: 't'
