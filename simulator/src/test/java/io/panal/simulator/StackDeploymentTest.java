@@ -233,6 +233,20 @@ class StackDeploymentTest {
     }
 
     @Test
+    void aPortOfAServiceOutsideTheStackIsRefusedBeforeAnythingChanges() {
+        assertThat(client.panal("service", "create", "-d", "--name", "other", "-p", "8080:80", "web:1"))
+                .isZero();
+        client.changes();
+        String port = ", \"EndpointSpec\": {\"Ports\": [{\"TargetPort\": 80, \"PublishedPort\": 8080}]}";
+
+        assertThat(client.deploy(files("one", "x").service("web", "web:1", port).target()))
+                .isEqualTo(1);
+
+        assertThat(client.printed()).contains("service shop_web: port 8080 is already in use by service other");
+        assertThat(client.changes()).isEmpty();
+    }
+
+    @Test
     void onlyPruneRemovesWhatTheFileNoLongerHas() {
         client.deploy(shop("one", "x", "web:1"));
         TargetStack less = new StackText().service("web", "web:1", "").target();

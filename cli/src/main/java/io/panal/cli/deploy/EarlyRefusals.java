@@ -4,6 +4,7 @@ import io.panal.cli.client.ParallelRequests;
 import io.panal.cli.json.JsonObject;
 import io.panal.compose.stack.StackPlan;
 import io.panal.core.model.Cluster.ClusterSpec;
+import io.panal.core.model.PortConfig;
 import io.panal.core.model.ServiceExtensions;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -98,6 +99,41 @@ final class EarlyRefusals {
             refusals.add("To allow it, type: panal swarm update --allow " + String.join(",", all));
         }
         return refusals;
+    }
+
+    /// Finds the ports that services outside the stack already publish. Within the stack, ports may change hands.
+    ///
+    /// @return a line for each
+    static List<String> ports(ParallelRequests requests, CurrentStack present, List<DeploymentStep> services)
+            throws IOException {
+        if (services.stream().noneMatch(step -> step.spec().has("EndpointSpec.Ports"))) {
+            return List.of();
+        }
+        ParallelRequests.Work<List<JsonObject>> all = engine -> engine.list("/services");
+        List<String> refusals = new ArrayList<>();
+        for (JsonObject other : requests.<List<JsonObject>>all(List.of(all)).getFirst()) {
+            String name = other.text("Spec.Name");
+            List<PortConfig> taken = present.services().containsKey(name) ? List.of() : ports(other, "Endpoint.Ports");
+            for (DeploymentStep step : services) {
+                ports(step.spec(), "EndpointSpec.Ports").stream()
+                        .filter(port -> taken.stream().anyMatch(port::excludes))
+                        .forEach(port -> refusals.add(
+                                "%s: port %d is already in use by service %s; publish another port, or remove it there"
+                                        .formatted(step.subject(), port.publishedPort(), name)));
+            }
+        }
+        return refusals;
+    }
+
+    private static List<PortConfig> ports(JsonObject object, String path) {
+        return object.trees(path).stream()
+                .map(port -> new PortConfig(
+                        port.text("Name"),
+                        PortConfig.Protocol.of(port.text("Protocol")),
+                        (int) port.number("TargetPort"),
+                        (int) port.number("PublishedPort"),
+                        PortConfig.PublishMode.of(port.text("PublishMode"))))
+                .toList();
     }
 
     /// Harmless differences that cannot be applied.

@@ -33,8 +33,9 @@ record StackChanges(
         Changes changes = Changes.between(present, target, holders, pinned.specs(), prune);
         VolumeNotes volumes = VolumeNotes.of(requests, target, changes);
         warnings.addAll(volumes.warnings());
-        return new StackChanges(
-                present, changes, EarlyRefusals.rights(requests, changes.services()), warnings, volumes.facts());
+        List<String> ofServices = new ArrayList<>(EarlyRefusals.ports(requests, present, changes.services()));
+        ofServices.addAll(EarlyRefusals.rights(requests, changes.services()));
+        return new StackChanges(present, changes, ofServices, warnings, volumes.facts());
     }
 
     /// Fills in the secrets and configs, and keeps the counter of `service update --force`.

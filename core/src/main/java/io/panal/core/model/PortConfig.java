@@ -71,6 +71,11 @@ public record PortConfig(
                         || address().equals(other.address()));
     }
 
+    /// Whether two services cannot have both ports. In host mode they can, on different nodes.
+    public boolean excludes(PortConfig other) {
+        return overlaps(other) && (publishMode != PublishMode.HOST || other.publishMode != PublishMode.HOST);
+    }
+
     /// The transport protocol.
     public enum Protocol {
         TCP,

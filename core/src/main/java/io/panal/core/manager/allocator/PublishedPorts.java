@@ -95,8 +95,7 @@ public final class PublishedPorts {
             List<PortConfig> own = new ArrayList<>(service.spec().ports());
             own.addAll(service.endpoint().ports());
             for (PortConfig port : own) {
-                boolean isShared = port.publishMode() == PublishMode.HOST && wanted.publishMode() == PublishMode.HOST;
-                if (port.overlaps(wanted) && !isShared) {
+                if (port.excludes(wanted)) {
                     return Optional.of(new Holder(service, port.publishMode()));
                 }
             }
