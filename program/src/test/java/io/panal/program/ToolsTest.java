@@ -233,7 +233,11 @@ class ToolsTest {
                 .put(
                         "ForceUpdate",
                         present.json().at("/Spec/TaskTemplate/ForceUpdate").asInt() + 1);
-        tool.postTwice("/services/blog/update", spec).json();
+        assertThat(tool.postTwice("/services/blog/update", spec)
+                        .json()
+                        .path("Warnings")
+                        .toString())
+                .doesNotContain("version is ignored");
     }
 
     @Test

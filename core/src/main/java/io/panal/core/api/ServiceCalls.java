@@ -93,7 +93,8 @@ final class ServiceCalls {
     }
 
     private static ApiResult update(Ask ask, String name) {
-        Shape.Fitted body = Bodies.fitted(ask.request(), ServiceSpec.class);
+        // dockerode sends its one object both as the query and as the body.
+        Shape.Fitted body = Bodies.fitted(ask.request(), ServiceSpec.class).besideParameter("version");
         long version = Bodies.version(ask.request(), "service");
         String rollback = ask.query().text("rollback").toLowerCase(Locale.ROOT);
         if (!rollback.isEmpty() && !rollback.equals("previous") && !rollback.equals("none")) {

@@ -34,10 +34,20 @@ import tools.jackson.databind.node.ObjectNode;
 final class Shape {
     private static final int WARNINGS_MAX = 20;
     private static final int PATH_CHARACTERS_MAX = 200;
+    private static final String IGNORED = " is ignored: ";
 
     /// @param tree the body with the record's spelling of names; unknown fields stay in it
     /// @param warnings for the client, about fields that have a value and no effect
-    record Fitted(ObjectNode tree, List<String> warnings) {}
+    record Fitted(ObjectNode tree, List<String> warnings) {
+        /// Drops the warning about a field of the body that repeats a parameter, which does have an effect.
+        Fitted besideParameter(String name) {
+            return new Fitted(
+                    tree,
+                    warnings.stream()
+                            .filter(line -> !line.startsWith(name + IGNORED))
+                            .toList());
+        }
+    }
 
     /// The position of a value in a body.
     ///
@@ -52,8 +62,7 @@ final class Shape {
 
         void warn(String name, String why) {
             if (warnings.size() < WARNINGS_MAX) {
-                warnings.add("%s is ignored: %s."
-                        .formatted(name.substring(0, Math.min(name.length(), PATH_CHARACTERS_MAX)), why));
+                warnings.add(name.substring(0, Math.min(name.length(), PATH_CHARACTERS_MAX)) + IGNORED + why + ".");
             }
         }
 
@@ -88,8 +97,7 @@ final class Shape {
     /// Matches a body. `null` counts as an empty one.
     ///
     /// @throws ApiRefusal 400, in Go's words, if a value has the wrong type; 400 for a field that Docker
-    ///   honours and
-    ///     Panal does not
+    ///     honours and Panal does not
     static Fitted fit(JsonNode tree, Class<? extends Record> type) {
         GoName name = type.getAnnotation(GoName.class);
         var place = new Place(name == null ? "" : name.value(), "", false, new LinkedHashSet<>());
