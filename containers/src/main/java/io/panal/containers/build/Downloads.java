@@ -21,7 +21,8 @@ import java.util.HexFormat;
 /// Downloads files for `ADD`, and contexts.
 final class Downloads {
     private static final Duration LONGEST_CONNECTING = Duration.ofSeconds(30);
-    private static final int NOT_FOUND = 400;
+    private static final int FIRST_REDIRECT = 300;
+    private static final int FIRST_ERROR = 400;
     private static final long LOOK_AGAIN_BYTES = 16 << 20;
 
     private Downloads() {}
@@ -57,9 +58,14 @@ final class Downloads {
                     HttpRequest.newBuilder(uri).timeout(DownloadLimit.SILENCE).build(),
                     _ -> new TimedBody(DownloadLimit.SILENCE));
             try (InputStream body = answer.body()) {
-                if (answer.statusCode() >= NOT_FOUND) {
+                if (answer.statusCode() >= FIRST_ERROR) {
                     throw new BuildException(
                             "invalid response status %d of %s".formatted(answer.statusCode(), address));
+                }
+                if (answer.statusCode() >= FIRST_REDIRECT) {
+                    throw new BuildException(
+                            "%s redirects too often, or from HTTPS to HTTP (status %d): use the file's final address"
+                                    .formatted(address, answer.statusCode()));
                 }
                 String digest = "sha256:" + write(body, file, allowance);
                 if (!checksum.isEmpty() && !checksum.equals(digest)) {

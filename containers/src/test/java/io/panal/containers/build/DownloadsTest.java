@@ -65,6 +65,18 @@ class DownloadsTest {
     }
 
     @Test
+    void aRedirectThatIsNotFollowedIsNotTheFile() {
+        server.createContext("/endless", exchange -> {
+            exchange.getResponseHeaders().add("Location", address);
+            exchange.sendResponseHeaders(302, -1);
+            exchange.close();
+        });
+
+        assertThatThrownBy(() -> Downloads.fetch(address, "", directory.resolve("file")))
+                .hasMessageContaining("redirects too often");
+    }
+
+    @Test
     void aFileWithoutEndIsGivenUpAfterItsTime() throws Exception {
         assertThatThrownBy(() -> Downloads.fetch(
                         address,
