@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -34,6 +35,12 @@ final class Repositories {
         boolean isSsh() {
             return remote.startsWith("ssh:") || remote.startsWith("git@");
         }
+
+        /// The address without the user and password of HTTP, for messages and for `.git`, which may enter an image.
+        String withoutLogin() {
+            Matcher server = SERVER.matcher(remote);
+            return server.lookingAt() ? server.replaceFirst("$1$2/") : remote;
+        }
     }
 
     static Optional<Address> address(String word) {
@@ -56,13 +63,13 @@ final class Repositories {
         Path place = Files.createTempDirectory(archive.getParent(), "repository-");
         try {
             Path clone = Files.createDirectory(place.resolve("files"));
-            Git git = new Git(place, clone, credentials(address, lent), DownloadLimit.of(address.remote()));
+            Git git = new Git(place, clone, credentials(address, lent), DownloadLimit.of(address.withoutLogin()));
             String wanted = address.reference().isEmpty() ? "HEAD" : address.reference();
             if (wanted.startsWith("-")) {
                 throw new BuildException("invalid reference of git: " + wanted);
             }
             git.run("init", "--quiet", "--template=", ".");
-            git.run("remote", "add", "origin", address.remote());
+            git.run("remote", "add", "origin", address.withoutLogin());
             git.run("checkout", "--quiet", "--detach", fetch(git, wanted), "--");
             git.run("submodule", "--quiet", "update", "--init", "--recursive", "--depth=1");
             String head = git.run("rev-parse", "HEAD").strip();
@@ -91,7 +98,7 @@ final class Repositories {
         }
     }
 
-    /// The variables that give git the client's agent, or its token for this server alone.
+    /// The variables that give git the client's agent, or its login or token for this server alone.
     ///
     /// Source: Docker's manual, "Git authentication for remote contexts".
     private static Map<String, String> credentials(Address address, Build.Entrusted lent) throws IOException {
@@ -101,7 +108,15 @@ final class Repositories {
                     .orElse(Map.of());
         }
         Matcher server = SERVER.matcher(address.remote());
-        for (String suffix : server.lookingAt() ? List.of("." + server.group(2), "") : List.<String>of()) {
+        if (!server.lookingAt()) {
+            return Map.of();
+        }
+        String site = server.group(1) + server.group(2) + "/";
+        Map<String, String> variables = new HashMap<>(Map.of(
+                "GIT_CONFIG_COUNT", "1",
+                "GIT_CONFIG_KEY_0", "url.%s.insteadOf".formatted(server.group()),
+                "GIT_CONFIG_VALUE_0", site));
+        for (String suffix : List.of("." + server.group(2), "")) {
             Optional<String> header = text(lent, "GIT_AUTH_HEADER" + suffix);
             if (header.isEmpty()) {
                 header = text(lent, "GIT_AUTH_TOKEN" + suffix)
@@ -109,16 +124,13 @@ final class Repositories {
                         .map(login -> "basic " + Base64.getEncoder().encodeToString(login));
             }
             if (header.isPresent()) {
-                return Map.of(
-                        "GIT_CONFIG_COUNT",
-                        "1",
-                        "GIT_CONFIG_KEY_0",
-                        "http.%s%s/.extraheader".formatted(server.group(1), server.group(2)),
-                        "GIT_CONFIG_VALUE_0",
-                        "Authorization: " + header.get());
+                variables.put("GIT_CONFIG_COUNT", "2");
+                variables.put("GIT_CONFIG_KEY_1", "http.%s.extraheader".formatted(site));
+                variables.put("GIT_CONFIG_VALUE_1", "Authorization: " + header.get());
+                break;
             }
         }
-        return Map.of();
+        return variables;
     }
 
     private static Optional<String> text(Build.Entrusted lent, String secret) throws IOException {

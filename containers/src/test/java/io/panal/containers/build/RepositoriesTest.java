@@ -2,9 +2,13 @@ package io.panal.containers.build;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.BasicAuthenticator;
+import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.SimpleFileServer;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -31,6 +35,37 @@ class RepositoriesTest {
     private static int free() throws IOException {
         try (ServerSocket any = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return any.getLocalPort();
+        }
+    }
+
+    @Test
+    void aPasswordInTheAddressReachesTheServerAndNotTheFiles() throws Exception {
+        Path served = Files.createDirectory(directory.resolve("served"));
+        git("init", "--quiet");
+        git("commit", "--quiet", "--allow-empty", "-m", "all");
+        git("update-server-info");
+        HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        server.createContext("/", SimpleFileServer.createFileHandler(served))
+                .setAuthenticator(new BasicAuthenticator("git") {
+                    @Override
+                    public boolean checkCredentials(String user, String password) {
+                        return password.equals("marker-word");
+                    }
+                });
+        Files.move(served.resolve(".git"), served.resolve("own.git"));
+        server.start();
+        try {
+            Path archive = directory.resolve("files.tar");
+            String remote = "127.0.0.1:%d/own.git".formatted(server.getAddress().getPort());
+            var address = Repositories.address("http://me:marker-word@" + remote);
+
+            Repositories.fetch(address.orElseThrow(), true, "", Build.Entrusted.NOTHING, archive);
+
+            assertThat(Files.readString(archive, StandardCharsets.ISO_8859_1))
+                    .contains("url = http://" + remote)
+                    .doesNotContain("marker-word");
+        } finally {
+            server.stop(0);
         }
     }
 
