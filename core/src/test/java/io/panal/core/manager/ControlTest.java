@@ -503,12 +503,16 @@ class ControlTest {
     }
 
     private static ServiceSpec publishing(String service, String portName) {
+        return publishing(service, portName, 8080);
+    }
+
+    private static ServiceSpec publishing(String service, String portName, int published) {
         return FakeCluster.replicated(
                 service,
                 1,
                 "web:1",
-                ", \"EndpointSpec\": {\"Ports\": [{\"Name\": \"%s\", \"TargetPort\": 80, \"PublishedPort\": 8080}]}"
-                        .formatted(portName));
+                ", \"EndpointSpec\": {\"Ports\": [{\"Name\": \"%s\", \"TargetPort\": 80, \"PublishedPort\": %d}]}"
+                        .formatted(portName, published));
     }
 
     @Test
@@ -535,6 +539,7 @@ class ControlTest {
 
         assertThat(cluster.update(web, publishing("web", "")).toString())
                 .contains("port 8080/tcp is published only on 127.0.0.1");
+        assertThat(cluster.update(web, publishing("web", "", 8081)).toString()).contains("would open it");
         assertThat(cluster.update(web, publishing("web", "@0.0.0.0"))).isInstanceOf(Answer.Done.class);
         assertThat(cluster.update(web, publishing("web", ""))).isInstanceOf(Answer.Done.class);
     }

@@ -15,7 +15,7 @@ final class PortAddressChecks {
     static Optional<String> refusal(ServiceSpec former, ServiceSpec next) {
         return former.ports().stream()
                 .filter(port ->
-                        !port.address().isEmpty() && next.ports().stream().anyMatch(own -> opens(own, port, former)))
+                        !port.address().isEmpty() && next.ports().stream().anyMatch(own -> opens(own, port, former, next)))
                 .findFirst()
                 .map(port -> ("port %s is published only on %s, and this update would open it on all addresses: to keep"
                                 + " the address, use `panal stack deploy` or `panal service update`; to open the port,"
@@ -23,10 +23,14 @@ final class PortAddressChecks {
                         .formatted(number(port), port.address(), PortConfig.ALL_ADDRESSES));
     }
 
-    private static boolean opens(PortConfig next, PortConfig limited, ServiceSpec former) {
-        return next.writtenAddress().isEmpty()
-                && number(next).equals(number(limited))
-                && !former.ports().contains(next);
+    /// A port takes the place of another if it has its number, or its target while the other one is removed.
+    private static boolean opens(PortConfig port, PortConfig limited, ServiceSpec former, ServiceSpec next) {
+        boolean isMoved = port.targetPort() == limited.targetPort()
+                && port.protocol() == limited.protocol()
+                && !next.ports().contains(limited);
+        return port.writtenAddress().isEmpty()
+                && (isMoved || number(port).equals(number(limited)))
+                && !former.ports().contains(port);
     }
 
     /// The published port, or the target of one whose number the swarm chooses.
