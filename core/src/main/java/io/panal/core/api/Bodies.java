@@ -1,7 +1,6 @@
 package io.panal.core.api;
 
 import io.panal.core.codec.Codec;
-import java.nio.charset.StandardCharsets;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -50,10 +49,6 @@ final class Bodies {
         SyntaxErrors.of(text).ifPresent(wrong -> {
             throw new ApiRefusal(400, prefix + wrong);
         });
-        try {
-            return Shape.fit(Codec.JSON.parse(text.getBytes(StandardCharsets.UTF_8)), type);
-        } catch (Codec.Malformed malformed) {
-            throw new ApiRefusal(400, String.valueOf(malformed.getMessage()));
-        }
+        return Shape.fit(FieldNames.parse(text), type);
     }
 }

@@ -1,13 +1,64 @@
 package io.panal.core.api;
 
+import io.panal.core.codec.Codec;
+import java.nio.charset.StandardCharsets;
 import java.util.TreeMap;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.JsonToken;
+import tools.jackson.databind.DeserializationFeature;
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
 /// Prepares a client's JSON for code that looks up fields by name, because clients write names in any case.
 public final class FieldNames {
+    private static final ObjectReader VALUES = Codec.JSON.reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+
     private FieldNames() {}
+
+    /// Parses a body in which [SyntaxErrors] has found nothing. Repeated fields count as in [#add].
+    ///
+    /// @throws ApiRefusal 400 if a value exceeds the parser's limits
+    public static JsonNode parse(String text) {
+        try (JsonParser parser = VALUES.createParser(text.getBytes(StandardCharsets.UTF_8))) {
+            parser.nextToken();
+            return value(parser);
+        } catch (JacksonException malformed) {
+            throw new ApiRefusal(400, "invalid JSON: " + malformed.getOriginalMessage());
+        }
+    }
+
+    private static JsonNode value(JsonParser parser) {
+        if (parser.hasToken(JsonToken.START_ARRAY)) {
+            var list = JsonNodeFactory.instance.arrayNode();
+            while (parser.nextToken() != JsonToken.END_ARRAY) {
+                list.add(value(parser));
+            }
+            return list;
+        }
+        if (!parser.hasToken(JsonToken.START_OBJECT)) {
+            return VALUES.readTree(parser);
+        }
+        ObjectNode object = JsonNodeFactory.instance.objectNode();
+        for (String name = parser.nextName(); name != null; name = parser.nextName()) {
+            parser.nextToken();
+            add(object, name, value(parser));
+        }
+        return object;
+    }
+
+    /// Sets a field that the object may have already, as Go does: two objects are joined, and `null` leaves a text,
+    /// number or boolean as it is. So a second `HostConfig` does not lift the limits of the first.
+    static void add(ObjectNode object, String name, JsonNode later) {
+        JsonNode earlier = object.path(name);
+        if (earlier instanceof ObjectNode joined && later.isObject()) {
+            later.properties().forEach(field -> add(joined, field.getKey(), field.getValue()));
+        } else if (!later.isNull() || earlier.isMissingNode() || earlier.isContainer()) {
+            object.set(name, later);
+        }
+    }
 
     /// Returns the tree with the record's spelling of names, at every depth. Unknown fields stay in it.
     ///
@@ -19,7 +70,7 @@ public final class FieldNames {
     /// Returns an object whose own fields are found by their names in any case; empty if the tree is no object.
     public static ObjectNode caseless(JsonNode tree) {
         var object = new ObjectNode(JsonNodeFactory.instance, new TreeMap<>(String.CASE_INSENSITIVE_ORDER));
-        tree.properties().forEach(field -> object.set(field.getKey(), field.getValue()));
+        tree.properties().forEach(field -> add(object, field.getKey(), field.getValue()));
         return object;
     }
 }

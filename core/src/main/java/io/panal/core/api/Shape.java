@@ -190,7 +190,7 @@ final class Shape {
                 refuse(refused, entry.getValue());
             }
             if (component.isPresent()) {
-                fitted.set(Codec.nameOf(component.get()), held(entry.getValue(), component.get(), place));
+                FieldNames.add(fitted, Codec.nameOf(component.get()), held(entry.getValue(), component.get(), place));
             } else {
                 passOver(entry.getKey(), entry.getValue(), fields, place);
                 fitted.set(entry.getKey(), entry.getValue());
@@ -251,7 +251,7 @@ final class Shape {
                 passOver(name, entry.getValue(), RecordFields.NONE, place);
                 fitted.set(name, entry.getValue());
             } else {
-                fitted.set(name, value(entry.getValue(), kind, place.in(type, name, false)));
+                FieldNames.add(fitted, name, value(entry.getValue(), kind, place.in(type, name, false)));
             }
         });
         return fitted;

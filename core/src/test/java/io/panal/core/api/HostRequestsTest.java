@@ -55,6 +55,20 @@ class HostRequestsTest {
         return HostRequests.read(body.replace('\'', '"'), type).body();
     }
 
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{'HostConfig':{'ReadonlyRootfs':true,'CapDrop':['A']},'HostConfig':{'CapDrop':['ALL']}}",
+                "{'HostConfig':{'ReadonlyRootfs':true},'hostconfig':{'capdrop':['ALL']}}",
+                "{'HostConfig':{'ReadonlyRootfs':true,'readonlyrootfs':null,'CapDrop':['ALL']}}"
+            })
+    void aRepeatedFieldLiftsNoLimitOfTheFirst(String body) {
+        HostConfig read = creation(body).hostConfig();
+
+        assertThat(read.files().readonlyRootfs()).isTrue();
+        assertThat(read.rights().capDrop()).containsExactly("ALL");
+    }
+
     @Test
     void whatClientsSendUnaskedIsTaken() {
         HostRequests.Read<CreateContainer> read = creation(OF_DOCKER_RUN, NEWEST);

@@ -42,9 +42,9 @@ final class ServiceBodies {
             return request;
         }
         try {
-            JsonNode tree = Codec.JSON.parse(request.body().getBytes(StandardCharsets.UTF_8));
+            JsonNode tree = FieldNames.parse(request.body());
             return request.withBody(FieldNames.spelled(tree, ServiceSpec.class).toString());
-        } catch (Codec.Malformed | ApiRefusal _) {
+        } catch (ApiRefusal _) {
             return request;
         }
     }

@@ -143,18 +143,11 @@ public final class JsonBodies {
         if (wrong.isPresent()) {
             throw new HttpRefusal(400, "invalid JSON: " + wrong.get());
         }
-        try {
-            JsonNode tree = Codec.JSON.parse(text.getBytes(StandardCharsets.UTF_8));
-            if (tree instanceof ObjectNode object) {
-                return FieldNames.caseless(object);
-            }
-            if (tree.isNull()) {
-                return object();
-            }
+        JsonNode tree = FieldNames.parse(text);
+        if (!tree.isObject() && !tree.isNull()) {
             throw new HttpRefusal(400, "the body must be a JSON object");
-        } catch (Codec.Malformed malformed) {
-            throw new HttpRefusal(400, String.valueOf(malformed.getMessage()));
         }
+        return FieldNames.caseless(tree);
     }
 
     public static List<String> texts(JsonNode list) {
