@@ -122,7 +122,7 @@ public record RuntimeSpecification(
         }
         MountPlan.outerFirst(plan.mounts()).forEach(mount -> mount(mounts, mount));
         if (plan.host().init()) {
-            mount(mounts, InitProgram.INSIDE, "bind", InitProgram.path(), List.of("bind", "ro"));
+            mount(mounts, InitProgram.INSIDE, "bind", InitProgram.path(), List.of("bind", "ro", "rprivate"));
         }
     }
 
