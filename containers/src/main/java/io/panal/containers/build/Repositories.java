@@ -36,7 +36,8 @@ final class Repositories {
             return remote.startsWith("ssh:") || remote.startsWith("git@");
         }
 
-        /// The address without the user and password of HTTP, for messages and for `.git`, which may enter an image.
+        /// The address without the user and password of HTTP, for messages and for `.git`, which may enter
+        /// an image.
         String withoutLogin() {
             Matcher server = SERVER.matcher(remote);
             return server.lookingAt() ? server.replaceFirst("$1$2/") : remote;
@@ -113,9 +114,12 @@ final class Repositories {
         }
         String site = server.group(1) + server.group(2) + "/";
         Map<String, String> variables = new HashMap<>(Map.of(
-                "GIT_CONFIG_COUNT", "1",
-                "GIT_CONFIG_KEY_0", "url.%s.insteadOf".formatted(server.group()),
-                "GIT_CONFIG_VALUE_0", site));
+                "GIT_CONFIG_COUNT",
+                "1",
+                "GIT_CONFIG_KEY_0",
+                "url.%s.insteadOf".formatted(server.group()),
+                "GIT_CONFIG_VALUE_0",
+                site));
         for (String suffix : List.of("." + server.group(2), "")) {
             Optional<String> header = text(lent, "GIT_AUTH_HEADER" + suffix);
             if (header.isEmpty()) {

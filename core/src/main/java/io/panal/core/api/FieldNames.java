@@ -14,7 +14,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// Prepares a client's JSON for code that looks up fields by name, because clients write names in any case.
 public final class FieldNames {
-    private static final ObjectReader VALUES = Codec.JSON.reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
+    private static final ObjectReader VALUES =
+            Codec.JSON.reader().without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS);
 
     private FieldNames() {}
 

@@ -14,8 +14,8 @@ final class PortAddressChecks {
     /// service's ports do.
     static Optional<String> refusal(ServiceSpec former, ServiceSpec next) {
         return former.ports().stream()
-                .filter(port ->
-                        !port.address().isEmpty() && next.ports().stream().anyMatch(own -> opens(own, port, former, next)))
+                .filter(port -> !port.address().isEmpty()
+                        && next.ports().stream().anyMatch(own -> opens(own, port, former, next)))
                 .findFirst()
                 .map(port -> ("port %s is published only on %s, and this update would open it on all addresses: to keep"
                                 + " the address, use `panal stack deploy` or `panal service update`; to open the port,"
