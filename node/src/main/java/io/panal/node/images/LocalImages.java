@@ -232,7 +232,15 @@ public final class LocalImages implements TaskWork.ImageSource {
 
     /// Provides an image like dockerd: a stored digest is not requested again; a tag is, and the stored
     /// image is used if no registry has it. Images with a digest also come from other nodes of the swarm.
+    /// An image's id means that image on this node, and no registry is asked for it.
     public String ensure(String text, String registryAuth) throws IOException, InterruptedException {
+        if (text.matches("sha256:[0-9a-f]{64}")) {
+            return store.list().stream()
+                    .filter(image -> image.configuration().id().equals(text))
+                    .findFirst()
+                    .orElseThrow(() -> new IOException("No such image: " + text))
+                    .lastingName();
+        }
         Reference name = reference(text);
         Optional<String> refusal = obtain(name, registryAuth);
         if (refusal.isPresent() && !store.has(name.storeName())) {

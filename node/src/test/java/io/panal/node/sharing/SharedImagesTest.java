@@ -83,6 +83,14 @@ class SharedImagesTest {
     }
 
     @Test
+    void aTaskFindsAnImageOfItsNodeByItsId() throws Exception {
+        SharingCluster.Member builder = town.join("builder");
+        StoredImage image = builder.build(NAME);
+
+        assertThat(builder.images.ensure(image.configuration().id(), "")).isIn(image.names());
+    }
+
+    @Test
     void aTagAloneMeansTheManagersImageUnlessARegistryHasGivenAnother() throws Exception {
         SharingCluster.Member manager = town.join("manager");
         SharingCluster.Member worker = town.join("worker");
