@@ -113,13 +113,13 @@ class DockerMessagesTest extends OnOneEngine {
     }
 
     @Test
-    void aBuildOnAUsersNetworkIsRefused() throws Exception {
+    void aBuildOnAMissingNetworkIsRefused() throws Exception {
         byte[] dockerfile = "FROM busybox\nRUN true\n".getBytes(StandardCharsets.UTF_8);
 
         assertThat(host.docker
                         .runWith(dockerfile, "build", "--network", "some", "-")
                         .err())
-                .contains("a build on network some is not supported");
+                .contains("network some not found");
     }
 
     @Test
