@@ -49,6 +49,7 @@ public final class Epoll implements AutoCloseable {
     private final MemorySegment drained = arena.allocate(JAVA_LONG);
     private final int epoll;
     private final int wake;
+    private boolean isClosed;
 
     public Epoll() throws KernelException {
         epoll = Bindings.call("epoll_create1", (_, state) -> (int) CREATE.invokeExact(state, CLOSE_ON_EXEC));
@@ -119,13 +120,16 @@ public final class Epoll implements AutoCloseable {
         }
     }
 
-    /// Makes [#await] return.
-    public void wake() throws KernelException {
-        int _ = NamedPipes.write(wake, one);
+    /// Makes [#await] return. Does nothing after [#close], when the descriptor's number may be another file's.
+    public synchronized void wake() throws KernelException {
+        if (!isClosed) {
+            int _ = NamedPipes.write(wake, one);
+        }
     }
 
     @Override
-    public void close() {
+    public synchronized void close() {
+        isClosed = true;
         NamedPipes.close(wake);
         NamedPipes.close(epoll);
         arena.close();

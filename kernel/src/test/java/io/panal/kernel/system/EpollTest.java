@@ -1,0 +1,15 @@
+package io.panal.kernel.system;
+
+import static org.assertj.core.api.Assertions.assertThatCode;
+
+import org.junit.jupiter.api.Test;
+
+class EpollTest {
+    @Test
+    void aThreadThatWakesTooLateDoesNothing() throws KernelException {
+        var epoll = new Epoll();
+        epoll.close();
+
+        assertThatCode(epoll::wake).doesNotThrowAnyException();
+    }
+}
