@@ -108,8 +108,7 @@ public final class ActorLoop<E, F> implements AutoCloseable {
     }
 
     /// Adds an event of a client or another node to the mailbox; waits while too many of these are in it. The
-    /// caller
-    /// must be no actor, and must hold no lock that an actor needs.
+    /// caller must be no actor, and must hold no lock that an actor needs.
     ///
     /// @param bytes what the event takes in memory; 0 if it is unknown
     /// @return false if there was no room in time; the actor then never gets the event

@@ -55,8 +55,7 @@ public sealed interface MountPlan {
         }
 
         /// The propagation in force. A private copy of the daemon's own mounts would keep them busy for
-        /// ever, so
-        /// such a mount follows the host.
+        /// ever, so such a mount follows the host.
         public String mode() {
             String usual = overlapsDaemon.orElse(false) ? "rslave" : "rprivate";
             return propagation.isEmpty() ? usual : propagation;

@@ -176,8 +176,7 @@ public record Node(
         }
 
         /// Requests to join must be small, and a host can have thousands of routes. The node reports them
-        /// when it
-        /// connects.
+        /// when it connects.
         public Description withoutSubnets() {
             return new Description(hostname, platform, resources, engine, tlsInfo, List.of());
         }

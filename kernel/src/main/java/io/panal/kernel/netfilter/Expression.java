@@ -9,8 +9,7 @@ import java.util.Arrays;
 /// One expression of an nf_tables rule, such as loading a value into a register, comparing it, or a verdict.
 ///
 /// Registers: [#FIRST] and those after it have four bytes each, and a longer value continues in the next one. An
-/// interface's
-/// name uses a register of 16 bytes. Source: `linux/netfilter/nf_tables.h`.
+/// interface's name uses a register of 16 bytes. Source: `linux/netfilter/nf_tables.h`.
 ///
 /// @param name the kernel's name of the expression's type
 public record Expression(String name, NetlinkMessage.Part data) {

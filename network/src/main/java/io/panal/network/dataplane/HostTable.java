@@ -34,9 +34,9 @@ import java.util.stream.Stream;
 /// The host's nf_tables table `inet panal`: published ports, the containers' access to the outside, and filters.
 ///
 /// The rules of [HostRules] change only with [RuleInputs]; each published port is an element of a map of its
-/// [PortScope],
-/// and leads to a chain that balances its tasks. A new daemon replaces the whole table in one transaction. Existing
-/// connections continue, because the kernel translates addresses only by a connection's first packet.
+/// [PortScope], and leads to a chain that balances its tasks. A new daemon replaces the whole table in one
+/// transaction. Existing connections continue, because the kernel translates addresses only by a connection's first
+/// packet.
 final class HostTable {
     static final String INGRESS = "ingress0";
     static final String GATEWAY = "docker_gwbridge";

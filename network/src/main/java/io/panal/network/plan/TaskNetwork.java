@@ -162,8 +162,7 @@ public record TaskNetwork(
     public record Link(String networkId, String name, String target) {}
 
     /// A name of the task's service in an overlay. For this task alone it resolves to the task's own addresses
-    /// while
-    /// no ready task has the name, so that a health check can call it.
+    /// while no ready task has the name, so that a health check can call it.
     ///
     /// @param isAlways whether it also does while other tasks are ready
     public record OwnName(String networkId, String name, boolean isAlways) {}

@@ -125,8 +125,7 @@ public final class Scheduler {
     }
 
     /// The nodes without the address of a host port. They come last instead of being refused, because a node
-    /// may have
-    /// got the address since it connected.
+    /// may have got the address since it connected.
     private List<Node> lackingAddress(Id<Revision> revision) {
         List<String> addresses = turn.view().revisions().require(revision).hostPorts().stream()
                 .map(PortConfig::address)
