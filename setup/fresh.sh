@@ -5,6 +5,7 @@
 #   setup/fresh.sh DIRECTORY ./panal lab             its own root, network and processes, a clone of this tree, then the command
 #   setup/fresh.sh --bare DIRECTORY ./panal lab      the same without Maven
 #   setup/fresh.sh --boot DIRECTORY COMMAND...       boots it with systemd first, with neither JDK nor Maven: a server
+#   setup/fresh.sh --debian 13 ...                   any of these with Debian 13
 #   setup/fresh.sh --rm DIRECTORY                    takes it away
 #
 # What is in DIRECTORY is used again as it is: a second command finds what the first one left.
@@ -14,17 +15,24 @@ fail() { echo "fresh: $1" >&2; exit 1; }
 
 tree=$(cd "$(dirname "$(readlink -f "$0")")/.." && pwd)
 packages=maven
+debian=12
 boot=
 remove=
 while :; do
     case ${1:-} in
         --bare) packages=; shift ;;
         --boot) packages=systemd,systemd-sysv,dbus,kmod,ca-certificates boot=yes; shift ;;
+        --debian) debian=${2:-}; shift; [ $# -eq 0 ] || shift ;;
         --rm) remove=yes; shift ;;
         *) break ;;
     esac
 done
-[ $# -ge 1 ] || { sed -n '2,11s/^# \{0,1\}//p' "$0" >&2; exit 2; }
+case $debian in
+    12) suite=bookworm ;;
+    13) suite=trixie ;;
+    *) fail "--debian takes 12 or 13" ;;
+esac
+[ $# -ge 1 ] || { sed -n '2,12s/^# \{0,1\}//p' "$0" >&2; exit 2; }
 [ "$(id -u)" -eq 0 ] || fail "it mounts and makes networks: run it as root"
 [ -n "$remove" ] || command -v debootstrap >/dev/null 2>&1 || fail "debootstrap is missing: apt-get install debootstrap"
 mkdir -p "$1"
@@ -64,7 +72,7 @@ done
 if [ ! -e "$place/made" ]; then
     began=$(date +%s)
     rm -rf --one-file-system "$root"
-    debootstrap --variant=minbase ${packages:+--include=$packages} bookworm "$root" ${DEBIAN_MIRROR:-} >"$place/debootstrap.log" 2>&1 ||
+    debootstrap --variant=minbase ${packages:+--include=$packages} "$suite" "$root" ${DEBIAN_MIRROR:-} >"$place/debootstrap.log" 2>&1 ||
         fail "debootstrap failed: see $place/debootstrap.log"
     mkdir -p "$root/usr/lib/jvm" "$root/root/panal"
     if [ -z "$boot" ]; then
@@ -76,7 +84,7 @@ if [ ! -e "$place/made" ]; then
     [ ! -e "$HOME/.m2/settings.xml" ] || { mkdir -p "$root/root/.m2"; cp "$HOME/.m2/settings.xml" "$root/root/.m2/"; }
     git clone -q --no-hardlinks "$tree" "$root/root/panal"
     touch "$place/made"
-    echo "fresh: a Debian 12 in $place after $(($(date +%s) - began)) s" >&2
+    echo "fresh: a Debian $debian in $place after $(($(date +%s) - began)) s" >&2
 fi
 cp -L /etc/resolv.conf "$root/etc/resolv.conf"
 
