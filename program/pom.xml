@@ -68,6 +68,9 @@
                             junit.jupiter.execution.parallel.config.executor-service = WORKER_THREAD_POOL
                             junit.jupiter.execution.parallel.config.strategy = fixed
                             junit.jupiter.execution.parallel.config.fixed.parallelism = 3
+                            junit.jupiter.extensions.autodetection.enabled = true
+                            junit.jupiter.execution.timeout.default = 20 m
+                            junit.jupiter.execution.timeout.threaddump.enabled = true
                         </configurationParameters>
                     </properties>
                 </configuration>

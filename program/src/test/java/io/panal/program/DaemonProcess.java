@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /// A daemon built from these classes, with its own process, directory and network. Its mounts end with it.
@@ -155,13 +156,25 @@ public final class DaemonProcess implements AutoCloseable {
     /// Also ends its containerd, which would keep running.
     @Override
     public void close() throws IOException {
-        process.destroyForcibly().onExit().join();
+        kill(process.toHandle());
         Path pid = place.resolve("run/containerd/containerd.pid");
         if (Files.exists(pid)) {
-            ProcessHandle.of(Long.parseLong(Files.readString(pid).strip())).ifPresent(containerd -> {
-                boolean _ = containerd.destroyForcibly();
-                var _ = containerd.onExit().join();
-            });
+            String own = place.resolve("run/containerd").toString();
+            ProcessHandle.of(Long.parseLong(Files.readString(pid).strip()))
+                    .filter(found -> found.info().commandLine().orElse("").contains(own))
+                    .ifPresent(DaemonProcess::kill);
+        }
+    }
+
+    /// Does not use `onExit`, which has waited for ever here.
+    private static void kill(ProcessHandle victim) {
+        boolean _ = victim.destroyForcibly();
+        Deadline deadline = Deadline.after(PATIENCE);
+        while (victim.isAlive()) {
+            if (deadline.isOver()) {
+                throw new AssertionError("process %d has not ended".formatted(victim.pid()));
+            }
+            LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
         }
     }
 }

@@ -44,6 +44,7 @@ final class Place implements AutoCloseable {
         try {
             // Do not use /tmp: a machine's own /tmp would hide a storage that should not be visible.
             Path storage = Files.createTempDirectory(Path.of("/var/tmp"), "panal-it-");
+            MachineLogs.watch(storage);
             return new Place(Distribution.launcher(), storage, cidr, Commands.require("docker"));
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);

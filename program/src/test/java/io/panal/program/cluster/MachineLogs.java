@@ -1,0 +1,50 @@
+package io.panal.program.cluster;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
+
+/// Prints the last lines of the daemons' logs when a test fails, because the logs are deleted with their machines.
+///
+/// JUnit finds this class through `META-INF/services`.
+public final class MachineLogs implements TestExecutionExceptionHandler {
+    private static final int LINES = 40;
+    /// Storages of machines, each with the thread that made it. A class runs on one thread.
+    private static final Map<Path, Thread> OWNERS = new ConcurrentHashMap<>();
+
+    static void watch(Path storage) {
+        OWNERS.put(storage, Thread.currentThread());
+    }
+
+    @Override
+    public void handleTestExecutionException(ExtensionContext context, Throwable failure) throws Throwable {
+        for (var owned : OWNERS.entrySet()) {
+            Path machines = owned.getKey().resolve("machines");
+            if (owned.getValue() == Thread.currentThread() && Files.isDirectory(machines)) {
+                try (Stream<Path> all = Files.list(machines)) {
+                    for (Path machine : all.sorted().toList()) {
+                        print(context, machine);
+                    }
+                } catch (IOException unreadable) {
+                    failure.addSuppressed(unreadable);
+                }
+            }
+        }
+        throw failure;
+    }
+
+    private static void print(ExtensionContext context, Path machine) throws IOException {
+        List<String> lines = Files.readAllLines(machine.resolve("panal.log"));
+        System.err.printf(
+                "The log of %s when %s failed:%n%s%n",
+                machine.getFileName(),
+                context.getDisplayName(),
+                String.join("\n", lines.subList(Math.max(0, lines.size() - LINES), lines.size())));
+    }
+}
