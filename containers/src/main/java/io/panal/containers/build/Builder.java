@@ -162,7 +162,9 @@ public final class Builder {
                 stages.put(index, new FutureTask<>(() -> run(stage, scope)));
                 number += 1 + part.steps().size();
             }
-            stages.values().forEach(scope::execute);
+            synchronized (stages) {
+                stages.values().forEach(scope::execute);
+            }
             try {
                 for (int index : plan.needed()) {
                     if (index != plan.target()) {
@@ -193,7 +195,10 @@ public final class Builder {
             return stage.run();
         } catch (IOException | InterruptedException | RuntimeException failed) {
             if (failure.compareAndSet(Optional.empty(), Optional.of(failed))) {
-                var _ = scope.shutdownNow();
+                // A scope that is shut down would refuse the stages that have not started yet.
+                synchronized (stages) {
+                    var _ = scope.shutdownNow();
+                }
             }
             throw failed;
         }
