@@ -64,8 +64,8 @@ zip -q -d "$home/lib/proto-google-common-protos.jar" 'com/google/a*' 'com/google
     || fail "jlink could not make the Java runtime"
 # Names of its inner functions, for those who debug the virtual machine itself.
 strip --strip-unneeded "$home/runtime/lib/server/libjvm.so"
-# The certificates that are trusted, and not as links into the JDK's package.
-cp -L --remove-destination "$jdk/lib/security/cacerts" "$home/runtime/lib/security/cacerts"
+# Panal trusts the authorities of the server that it runs on; the builder's may include private ones.
+rm -f "$home/runtime/lib/security/cacerts" "$home/runtime/lib/security/jssecacerts"
 
 ln -s ../lib/panal/panal "$root/usr/bin/panal"
 cp "$tree/setup/package/panal.service" "$tree/setup/package/panal.socket" "$root/usr/lib/systemd/system/"
