@@ -42,7 +42,7 @@ final class NetworkSettings {
                 throw new IOException("default-address-pools: " + wrong.getMessage(), wrong);
             }
         }
-        return pools.isEmpty() ? AddressPools.DOCKER : new AddressPools(pools);
+        return pools.isEmpty() ? AddressPools.DEFAULT : new AddressPools(pools);
     }
 
     private static NetworkDefaults.Traffic traffic(Configuration configuration) throws IOException {

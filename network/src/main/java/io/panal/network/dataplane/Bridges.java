@@ -99,13 +99,6 @@ final class Bridges {
         each.device().match(bridge.gateways(), bridge.mtu(), findings);
     }
 
-    /// Whether an interface with this name belongs to another program.
-    boolean isForeign(String device) throws IOException {
-        return Links.find(host, device)
-                .filter(link -> !link.alias().startsWith(MARK))
-                .isPresent();
-    }
-
     /// Whether a network can use an interface name: it must be free or belong to a bridge.
     boolean isUsable(String device) throws IOException {
         return Links.find(host, device).isEmpty()

@@ -76,7 +76,7 @@ public final class Dataplane implements Closeable {
     /// @param pools subnets for networks of this host
     public record Place(Path runDirectory, NetworkNamespace host, Path resolvConf, AddressPools pools) {
         public Place(Path runDirectory, NetworkNamespace host, Path resolvConf) {
-            this(runDirectory, host, resolvConf, AddressPools.DOCKER);
+            this(runDirectory, host, resolvConf, AddressPools.DEFAULT);
         }
 
         /// For the namespace of this process.

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 
-/// The bridge `docker_gwbridge`, by which tasks without the ingress network reach the outside.
+/// The bridge `panal_gwbridge`, by which tasks without the ingress network reach the outside.
 ///
 /// Tasks reach the host over it, but not each other. Unless a user has chosen its subnet, it gets the first free one
 /// of the host's address pools.
@@ -104,7 +104,8 @@ final class GatewayBridge {
     /// Reserves the address of a task that an earlier daemon has attached.
     void adopt(InetAddress taken) {
         used.add(taken);
-        last = Math.max(last, ByteBuffer.wrap(taken.getAddress()).getInt() & 0xffff);
+        int hostBits = address.map(own -> (1 << (32 - own.prefix())) - 1).orElse(0);
+        last = Math.max(last, ByteBuffer.wrap(taken.getAddress()).getInt() & hostBits);
     }
 
     void release(InetAddress taken) {

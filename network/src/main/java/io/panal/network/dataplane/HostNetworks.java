@@ -2,18 +2,25 @@ package io.panal.network.dataplane;
 
 import io.panal.kernel.netlink.Links;
 import io.panal.kernel.netlink.Netlink;
+import io.panal.kernel.netlink.Routes;
 import io.panal.network.plan.BridgeNetwork;
 import io.panal.network.plan.Cidr;
 import io.panal.network.plan.ParentNetwork;
 import io.panal.network.task.Deviations;
 import java.io.IOException;
+import java.net.Inet4Address;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /// The networks that exist only on this host, whether it is in a swarm or not: bridge, macvlan and ipvlan networks,
 /// and the gateway bridge. Safe for concurrent use.
 public final class HostNetworks {
+    /// The name of the gateway bridge's interface.
+    public static final String GATEWAY_DEVICE = HostTable.GATEWAY;
+
     private final Dataplane dataplane;
     private final Netlink route;
     private final TaskAttachments.Devices devices;
@@ -101,11 +108,24 @@ public final class HostNetworks {
         }
     }
 
-    /// Whether another program has an interface with this name.
-    public boolean isForeign(String device) throws IOException {
+    /// The IPv4 addresses of Docker's bridges on this host with their subnets' prefixes, by interface. A bridge
+    /// that
+    /// a user has named cannot be told from others.
+    public Map<String, Cidr> dockersBridges() throws IOException {
         try (var _ = dataplane.lock()) {
-            return devices.bridges().isForeign(device);
+            Map<String, Cidr> bridges = new TreeMap<>();
+            for (Routes.LinkAddress held : Routes.addresses(route)) {
+                Links.find(route, held.link())
+                        .filter(link -> isDockersName(link.name()) && held.address() instanceof Inet4Address)
+                        .ifPresent(link -> bridges.put(link.name(), new Cidr(held.address(), held.prefix())));
+            }
+            return bridges;
         }
+    }
+
+    /// Whether dockerd gives this name to a bridge of its own.
+    public static boolean isDockersName(String device) {
+        return device.matches("docker0|docker_gwbridge|br-[0-9a-f]{12}");
     }
 
     /// Whether this host has an interface with this name.

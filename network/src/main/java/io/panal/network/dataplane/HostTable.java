@@ -38,8 +38,8 @@ import java.util.stream.Stream;
 /// transaction. Existing connections continue, because the kernel translates addresses only by a connection's first
 /// packet.
 final class HostTable {
-    static final String INGRESS = "ingress0";
-    static final String GATEWAY = "docker_gwbridge";
+    static final String INGRESS = "panal_ingress";
+    static final String GATEWAY = "panal_gwbridge";
     private static final String TABLE = "panal";
     static final TableCheck.Table TABLE_ID = new TableCheck.Table(Nftables.Family.INET, TABLE);
 

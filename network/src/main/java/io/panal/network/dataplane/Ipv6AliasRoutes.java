@@ -18,8 +18,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/// Configures the host's interfaces for [IPv6 aliases][Ipv6Aliases]: `ingress0` leads to those of all tasks in the
-/// ingress network, and `docker_gwbridge` to those of local tasks with host ports.
+/// Configures the host's interfaces for [IPv6 aliases][Ipv6Aliases]: `panal_ingress` leads to those of all tasks in the
+/// ingress network, and `panal_gwbridge` to those of local tasks with host ports.
 final class Ipv6AliasRoutes {
     private final Netlink host;
     private final KernelSettings settings;

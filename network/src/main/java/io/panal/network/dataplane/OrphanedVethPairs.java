@@ -2,6 +2,7 @@ package io.panal.network.dataplane;
 
 import io.panal.kernel.netlink.Links;
 import io.panal.kernel.time.Stopwatch;
+import io.panal.network.plan.InterfaceNames;
 import io.panal.network.plan.TaskPlan;
 import java.io.IOException;
 import java.time.Duration;
@@ -52,7 +53,7 @@ final class OrphanedVethPairs {
         }
         for (BridgeDevice bridge : bridges) {
             List<Links.Link> orphans = unknown(bridge.ports(), known).stream()
-                    .filter(port -> TaskPlan.isPort(port.name()))
+                    .filter(port -> InterfaceNames.isPort(port.name()))
                     .toList();
             bridge.disconnect(overdue(orphans, patience));
             orphans.forEach(orphan -> seen.add(orphan.name()));

@@ -5,6 +5,7 @@ import io.panal.kernel.netlink.Netlink;
 import io.panal.kernel.system.KernelException;
 import io.panal.kernel.system.NetworkNamespace;
 import io.panal.kernel.system.OpenDescriptor;
+import io.panal.network.plan.InterfaceNames;
 import io.panal.network.plan.ParentNetwork;
 import io.panal.network.plan.TaskEndpoint;
 import io.panal.network.task.Deviations;
@@ -110,11 +111,11 @@ final class ParentInterfaces {
                 // A macvlan parent without carrier forwards nothing, so its other end must exist and be
                 // up.
                 host.send(
-                        Links.vethPair(device, "x" + device.substring(1)),
+                        Links.vethPair(device, InterfaceNames.peer(device)),
                         Links.withoutLinkLocalAddress(device),
-                        Links.withoutLinkLocalAddress("x" + device.substring(1)),
+                        Links.withoutLinkLocalAddress(InterfaceNames.peer(device)),
                         Links.alias(device, MARK),
-                        Links.up("x" + device.substring(1)));
+                        Links.up(InterfaceNames.peer(device)));
         }
         host.send(Links.up(parent.device()));
     }

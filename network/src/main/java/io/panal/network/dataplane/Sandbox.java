@@ -11,6 +11,9 @@ import java.util.Optional;
 /// @param hosts lines for `/etc/hosts` that are specific to this container
 /// @param endpoints its interfaces except `lo`, in order
 public record Sandbox(String taskId, Path namespace, String resolvConf, List<String> hosts, List<Endpoint> endpoints) {
+    /// The gateway bridge's name as a network. Tools expect Docker's; the interface has another.
+    public static final String GATEWAY_NETWORK = "docker_gwbridge";
+
     public Sandbox {
         hosts = List.copyOf(hosts);
         endpoints = List.copyOf(endpoints);

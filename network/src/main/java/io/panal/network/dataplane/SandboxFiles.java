@@ -78,7 +78,8 @@ final class SandboxFiles {
             endpoints.add(endpoint(endpoint, hop));
         }
         plan.gatewayAddress()
-                .ifPresent(own -> endpoints.add(endpoint(HostTable.GATEWAY, plan.gatewayDevice(), own, outbound)));
+                .ifPresent(
+                        own -> endpoints.add(endpoint(Sandbox.GATEWAY_NETWORK, plan.gatewayDevice(), own, outbound)));
         return endpoints;
     }
 

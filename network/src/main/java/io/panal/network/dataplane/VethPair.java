@@ -30,7 +30,7 @@ record VethPair(
     /// The pair that connects a task to the gateway bridge.
     static VethPair ofGateway(TaskPlan plan, Cidr address, Dataplane.Place place) {
         Links.NamespaceLink taskEnd = Links.NamespaceLink.of(plan.gatewayDevice(), address.address());
-        return new VethPair(plan.owner(), plan.port(), taskEnd, address.address(), namespace(plan, place));
+        return new VethPair(plan.owner(), plan.gatewayPort(), taskEnd, address.address(), namespace(plan, place));
     }
 
     private static NetworkNamespace namespace(TaskPlan plan, Dataplane.Place place) {

@@ -79,7 +79,7 @@ final class VethPairs {
     void connectGateway(TaskPlan plan, OpenDescriptor into) throws IOException {
         if (plan.gatewayAddress().isPresent()) {
             gateway.connect(
-                    plan.port(),
+                    plan.gatewayPort(),
                     plan.gatewayDevice(),
                     plan.gatewayAddress().get().address(),
                     into);
@@ -114,7 +114,7 @@ final class VethPairs {
     }
     /// Disconnects a task from the gateway bridge. Safe to repeat.
     void disconnectGateway(TaskPlan plan) throws IOException {
-        gateway.device().disconnect(plan.port());
+        gateway.device().disconnect(plan.gatewayPort());
     }
 
     /// Makes the veth pairs at the host's bridges match; [OverlayBridge#matchVethPairs] handles those of overlays.

@@ -2,7 +2,7 @@
 /// receives the whole wanted state as records of `network/plan`, and makes the kernel match it as often as asked.
 ///
 /// Start at [Dataplane#apply]. A packet for a published port first meets the rules of [HostRules], which redirect it
-/// by the maps of [HostTable], which [NodePorts] fills. The interface `ingress0` then leads it into the overlay of
+/// by the maps of [HostTable], which [NodePorts] fills. The interface `panal_ingress` then leads it into the overlay of
 /// [OverlayBridge], and so to the task, whose side is in `network/task`.
 ///
 /// **Invariant:** only packets of encrypted networks, and IPv6 connections that the kernel cannot redirect, pass

@@ -2,6 +2,8 @@ package io.panal.network.local;
 
 import io.panal.kernel.disk.DurableFile;
 import io.panal.network.dataplane.Dataplane;
+import io.panal.network.dataplane.HostNetworks;
+import io.panal.network.dataplane.Sandbox;
 import io.panal.network.plan.Cidr;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -15,11 +17,11 @@ import java.util.Optional;
 ///
 /// Not for concurrent use.
 final class GatewayNetwork {
-    static final String NAME = "docker_gwbridge";
+    static final String NAME = Sandbox.GATEWAY_NETWORK;
 
     private static final System.Logger LOG = System.getLogger(GatewayNetwork.class.getName());
 
-    /// The only accepted options, because the bridge always has them.
+    /// The only accepted options, as Docker's manual gives them. The interface keeps its own name.
     private static final Map<String, String> OPTIONS =
             Map.of(BridgeOptions.NAME, NAME, BridgeOptions.ICC, "false", BridgeOptions.MASQUERADE, "true");
 
@@ -66,6 +68,7 @@ final class GatewayNetwork {
                     InvalidNetworkException.Reason.CONFLICT, "network with name %s already exists".formatted(NAME));
         }
         boolean isUsual = request.options().entrySet().stream()
+                .filter(option -> !option.equals(Map.entry(BridgeOptions.NAME, HostNetworks.GATEWAY_DEVICE)))
                 .allMatch(option -> option.getValue().equals(OPTIONS.get(option.getKey())));
         boolean isSubnetAlone = request.subnets().size() == 1
                 && request.subnets().stream()

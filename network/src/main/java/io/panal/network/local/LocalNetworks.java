@@ -3,6 +3,7 @@ package io.panal.network.local;
 import io.panal.network.dataplane.Dataplane;
 import io.panal.network.plan.BridgeNetwork;
 import io.panal.network.plan.Cidr;
+import io.panal.network.plan.InterfaceNames;
 import io.panal.network.plan.ParentNetwork;
 import io.panal.network.plan.TaskNetwork;
 import java.io.IOException;
@@ -24,9 +25,8 @@ import java.util.stream.Stream;
 /// The default network is created together with the first other one, or with its first container.
 public final class LocalNetworks {
     private static final System.Logger LOG = System.getLogger(LocalNetworks.class.getName());
-    private static final int SHORT_ID = 12;
     private static final int SHORTEST_BEGINNING = 3;
-    private static final String DEFAULT_DEVICE = "docker0";
+    private static final String DEFAULT_DEVICE = "panal0";
 
     private final Optional<Dataplane> dataplane;
     private final NetworkDefaults defaults;
@@ -66,7 +66,7 @@ public final class LocalNetworks {
 
     /// For a host without a data plane: networks can be created and listed, but not used.
     public static LocalNetworks withoutDataplane(Path directory) throws IOException {
-        return withoutDataplane(directory, NetworkDefaults.DOCKER);
+        return withoutDataplane(directory, NetworkDefaults.DEFAULT);
     }
 
     static LocalNetworks withoutDataplane(Path directory, NetworkDefaults defaults) throws IOException {
@@ -167,10 +167,7 @@ public final class LocalNetworks {
     }
 
     private LocalNetwork newDefault() throws IOException {
-        boolean isTaken =
-                dataplane.isPresent() && dataplane.get().hostNetworks().isForeign(DEFAULT_DEVICE);
-        String device = isTaken ? "panal0" : DEFAULT_DEVICE;
-        return withSubnets(defaults.on(device), NetworkIds.derived(LocalNetwork.DEFAULT), device);
+        return withSubnets(defaults.on(DEFAULT_DEVICE), NetworkIds.derived(LocalNetwork.DEFAULT), DEFAULT_DEVICE);
     }
 
     /// The address of `docker_gwbridge` with its subnet's prefix; empty if it does not exist.
@@ -208,6 +205,7 @@ public final class LocalNetworks {
             if (request.name().equals(GatewayNetwork.NAME)) {
                 return createGateway(request);
             }
+            NetworkConflicts.checkDevice(options.device());
             for (LocalNetwork other : networks.values()) {
                 NetworkConflicts.checkBridge(other, request, options);
             }
@@ -220,7 +218,7 @@ public final class LocalNetworks {
                         "existing interface %s is not a bridge".formatted(options.device()));
             }
             String id = NetworkIds.random();
-            String device = options.device().isEmpty() ? "br-" + id.substring(0, SHORT_ID) : options.device();
+            String device = options.device().isEmpty() ? InterfaceNames.bridge(id) : options.device();
             return keep(withSubnets(request, id, device));
         } finally {
             lock.unlock();
@@ -327,7 +325,7 @@ public final class LocalNetworks {
                 .forEach(network -> network.subnets().forEach(subnet -> others.add(subnet.whole())));
         gateway.address().map(Cidr::network).ifPresent(others::add);
         List<Cidr> host = dataplane.isPresent() ? dataplane.get().hostNetworks().inUse() : List.of();
-        return new LocalNetwork(
+        LocalNetwork network = new LocalNetwork(
                 id,
                 request.name(),
                 Instant.now(),
@@ -339,6 +337,11 @@ public final class LocalNetworks {
                         .choose(request, request.kind().ofSwarm() ? NetworkIds.derived(id) : id),
                 request.addressOptions(),
                 request.unusedSubnets());
+        if (network.isBridge() && dataplane.isPresent()) {
+            NetworkConflicts.checkSubnets(
+                    network, dataplane.get().hostNetworks().dockersBridges());
+        }
+        return network;
     }
 
     /// Stores the network before creating it, so that the next daemon completes an interrupted creation.

@@ -1,8 +1,12 @@
 package io.panal.network.local;
 
 import io.panal.kernel.netlink.Links.ChildType;
+import io.panal.network.dataplane.HostNetworks;
+import io.panal.network.plan.Cidr;
+import java.util.Map;
 
-/// Checks whether a new network conflicts with an existing one. All messages are dockerd's.
+/// Checks whether a new network conflicts with an existing one, in dockerd's words, or with one of a Docker
+/// on the same host.
 final class NetworkConflicts {
     private NetworkConflicts() {}
 
@@ -22,6 +26,39 @@ final class NetworkConflicts {
             throw InvalidNetworkException.forbidden(
                     "cannot create network %s (%s): conflicts with network %s (%s): networks have same bridge name"
                             .formatted(request.name(), options.device(), other.id(), other.device()));
+        }
+    }
+
+    /// Refuses the names of Docker's and Panal's own bridges. Even if Docker does not have the bridge yet, it would
+    /// adopt it later.
+    static void checkDevice(String device) throws InvalidNetworkException {
+        if (HostNetworks.isDockersName(device) || device.equals(HostNetworks.GATEWAY_DEVICE)) {
+            throw InvalidNetworkException.forbidden(
+                    "the interface name %s is reserved for a bridge of %s: choose another %s, or leave the option out"
+                            .formatted(
+                                    device,
+                                    HostNetworks.isDockersName(device) ? "Docker" : "the swarm",
+                                    BridgeOptions.NAME));
+        }
+    }
+
+    /// Refuses a subnet that a bridge of Docker has, because the host could reach only one of the two.
+    ///
+    /// @param dockers addresses by interface
+    static void checkSubnets(LocalNetwork network, Map<String, Cidr> dockers) throws InvalidNetworkException {
+        for (LocalNetwork.Subnet subnet : network.subnets()) {
+            for (Map.Entry<String, Cidr> bridge : dockers.entrySet()) {
+                if (subnet.whole().overlaps(bridge.getValue())) {
+                    throw InvalidNetworkException.forbidden(
+                            "subnet %s of network %s overlaps %s of Docker's bridge %s on this host: choose another %s, or remove Docker's network first"
+                                    .formatted(
+                                            subnet.whole(),
+                                            network.name(),
+                                            bridge.getValue().network(),
+                                            bridge.getKey(),
+                                            network.isDefault() ? "bip in Panal's daemon.json" : "subnet"));
+                }
+            }
         }
     }
 

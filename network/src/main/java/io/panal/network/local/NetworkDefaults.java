@@ -11,9 +11,9 @@ import java.util.TreeMap;
 /// @param single the default network
 /// @param options of the bridge driver, for all other bridges
 public record NetworkDefaults(AddressPools pools, NetworkRequest single, Map<String, String> options) {
-    /// Docker's defaults.
-    public static final NetworkDefaults DOCKER =
-            new NetworkDefaults(AddressPools.DOCKER, single(Traffic.DOCKER, false, List.of()), Map.of());
+    /// Without settings.
+    public static final NetworkDefaults DEFAULT =
+            new NetworkDefaults(AddressPools.DEFAULT, single(Traffic.DOCKER, false, List.of()), Map.of());
 
     public NetworkDefaults {
         options = new TreeMap<>(options);

@@ -1,6 +1,7 @@
 package io.panal.network.local;
 
 import io.panal.kernel.netlink.Links.ChildType;
+import io.panal.network.plan.InterfaceNames;
 import io.panal.network.plan.ParentNetwork.Parent;
 import java.util.List;
 import java.util.Map;
@@ -14,7 +15,6 @@ record ParentOptions(Parent parent, ChildType childType, boolean isRoutedByHost)
     private static final String LOOPBACK = "lo";
     private static final int LAST_VLAN = 4094;
     private static final int PASSTHRU = 8;
-    private static final int SHORT_ID = 12;
 
     /// Numbers of `linux/if_link.h`; the empty name stands for Docker's default.
     private static final Map<String, Integer> MACVLAN_MODES =
@@ -54,8 +54,7 @@ record ParentOptions(Parent parent, ChildType childType, boolean isRoutedByHost)
 
     private static Parent parent(String driver, String device, String id) throws InvalidNetworkException {
         if (device.isEmpty()) {
-            String prefix = driver.equals(ChildType.MACVLAN) ? "dm-" : "di-";
-            return new Parent.Isolated(prefix + id.substring(0, SHORT_ID));
+            return new Parent.Isolated(InterfaceNames.parent(id));
         }
         if (device.equals(LOOPBACK)) {
             throw InvalidNetworkException.invalid("loopback interface is not a valid %s parent link".formatted(driver));

@@ -6,16 +6,14 @@ import java.net.UnknownHostException;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /// Subnets for networks without a chosen one, in the order of their use.
 public record AddressPools(List<Pool> pools) {
-    /// The pools of Docker 20.10: 172.17.0.0/16 to 172.31.0.0/16, then sixteen /20 subnets of 192.168.0.0/16.
-    public static final AddressPools DOCKER = new AddressPools(Stream.concat(
-                    IntStream.rangeClosed(17, 31).mapToObj(each -> new Pool(Cidr.of("172." + each + ".0.0/16"), 16)),
-                    Stream.of(new Pool(Cidr.of("192.168.0.0/16"), 20)))
-            .toList());
+    /// Docker's default pools contain neither: a dockerd that starts later restores its networks without looking at
+    /// the host's routes. A /22 has about as many addresses as a bridge can have ports.
+    public static final AddressPools DEFAULT =
+            new AddressPools(List.of(new Pool(Cidr.of("172.16.128.0/17"), 22), new Pool(Cidr.of("10.210.0.0/16"), 22)));
 
     public AddressPools {
         pools = List.copyOf(pools);
@@ -78,7 +76,7 @@ public record AddressPools(List<Pool> pools) {
         return free(subnets(false), taken);
     }
 
-    /// The first IPv6 subnet that overlaps none of those in use. [#DOCKER] has no IPv6 pools.
+    /// The first IPv6 subnet that overlaps none of those in use. [#DEFAULT] has no IPv6 pools.
     public Optional<Cidr> freeIpv6(List<Cidr> taken) {
         return free(subnets(true), taken);
     }

@@ -10,7 +10,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /// A task's network as this node implements it: the wanted network, with the names and addresses that this node has
@@ -24,8 +23,6 @@ public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<
     /// Standalone containers join and leave networks, so the gateway bridge's interface cannot have the next
     /// number.
     private static final String STANDALONE_GATEWAY_DEVICE = "gateway";
-    private static final int FIRST_CUSTOM_NUMBER = 1000;
-    private static final Pattern BRIDGE_PORT = Pattern.compile("n[0-9]+-.+");
     private static final int PORT_NAME_CHARACTERS = 15;
 
     public TaskPlan {
@@ -66,10 +63,6 @@ public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<
             number++;
         }
         return DEFAULT_DEVICE + number;
-    }
-
-    private static boolean isDefaultDevice(String device) {
-        return device.matches(DEFAULT_DEVICE + "[0-9]{1,3}");
     }
 
     public boolean isIpv4Only() {
@@ -126,41 +119,28 @@ public record TaskPlan(TaskNetwork task, List<TaskEndpoint> endpoints, Optional<
                 gatewayAddress);
     }
 
-    /// The name of the task's bridge port at the gateway bridge, and in the namespace of each overlay.
-    public String port() {
-        return shortened(PORT_PREFIX + task.taskId());
+    /// The name of the task's bridge port in the namespace of each overlay.
+    private String overlayPort() {
+        String name = PORT_PREFIX + task.taskId();
+        return name.substring(0, Math.min(PORT_NAME_CHARACTERS, name.length()));
+    }
+
+    /// The name of the task's port of the gateway bridge.
+    public String gatewayPort() {
+        return InterfaceNames.port(task.taskId(), STANDALONE_GATEWAY_DEVICE);
     }
 
     /// The name of an endpoint's bridge port. All bridges of this host are in one namespace, so their ports need
     /// different names.
     public String port(TaskEndpoint endpoint) {
-        return endpoint.local().isEmpty()
-                ? port()
-                : shortened(
-                        "n" + number(endpoint.device()) + "-" + task.taskId().replaceFirst("^run-", ""));
-    }
-
-    /// Distinguishes the interfaces of a task, also those with a user's name.
-    private static int number(String device) {
-        return isDefaultDevice(device)
-                ? Integer.parseInt(device.substring(DEFAULT_DEVICE.length()))
-                : FIRST_CUSTOM_NUMBER + Math.floorMod(device.hashCode(), FIRST_CUSTOM_NUMBER);
-    }
-
-    private static String shortened(String name) {
-        return name.substring(0, Math.min(PORT_NAME_CHARACTERS, name.length()));
+        return endpoint.local().isEmpty() ? overlayPort() : InterfaceNames.port(task.taskId(), endpoint.device());
     }
 
     /// The names of all bridge ports of the task.
     public Set<String> ports() {
-        Set<String> ports = new HashSet<>(Set.of(port()));
+        Set<String> ports = new HashSet<>(Set.of(overlayPort(), gatewayPort()));
         endpoints.forEach(endpoint -> ports.add(port(endpoint)));
         return ports;
-    }
-
-    /// Whether a bridge port with this name belongs to a task.
-    public static boolean isPort(String name) {
-        return name.startsWith(PORT_PREFIX) || BRIDGE_PORT.matcher(name).matches();
     }
 
     /// The task in a [Deviation].

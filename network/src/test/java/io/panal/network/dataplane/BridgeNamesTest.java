@@ -77,7 +77,7 @@ class BridgeNamesTest {
         TaskPlan read = new TaskPlanFile(directory.resolve("two")).read();
         assertThat(read).isEqualTo(TWO);
         assertThat(read.nextHops()).containsExactly(new TaskPlan.NextHop(InetAddress.ofLiteral("10.20.0.1"), "eth1"));
-        assertThat(read.ports()).containsExactlyInAnyOrder("t-run-2", "n0-2", "n1-2");
+        assertThat(read.ports()).hasSize(4).isEqualTo(TWO.ports());
     }
 
     @Test

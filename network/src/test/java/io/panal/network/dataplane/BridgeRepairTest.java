@@ -89,9 +89,9 @@ class BridgeRepairTest {
             ip addr flush dev br-app                          | what="address 10.20.0.1/24 of br-app"
             ip addr del fd00:20::1/64 dev br-app              | what="address fd00:20::1/64 of br-app"
             ip route del 10.20.0.0/24 dev br-app              | what="route 10.20.0.0/24 of br-app"
-            ip link set n0-web nomaster                       | where="task run-web" what="interface n0-web" found="not a port of br-app"
-            ip link set n0-web down                           | what="interface n0-web" found="down"
-            ip link del n0-web                                | where="task run-web" what="interface eth0" found="missing"
+            ip link set panalvddba94e5d nomaster                       | where="task run-web" what="interface panalvddba94e5d" found="not a port of br-app"
+            ip link set panalvddba94e5d down                           | what="interface panalvddba94e5d" found="down"
+            ip link del panalvddba94e5d                                | where="task run-web" what="interface eth0" found="missing"
             nft delete table inet panal                       | what="nftables table inet panal" found="missing"
             nft flush chain inet panal leaving                | what="nftables table inet panal"
             sysctl -qw net.ipv4.ip_forward=0                  | setting net.ipv4.ip_forward
@@ -122,13 +122,17 @@ class BridgeRepairTest {
         dataplane = hosts.dataplane(1, new Dataplane.Tuning(ReplyRouting.ofThisKernel(), Duration.ofHours(1)));
         dataplane.hostNetworks().matchBridges(List.of(APP));
         dataplane.examine(true);
-        Hosts.in(1, "ip", "link", "set", "n0-web", "nomaster");
+        Hosts.in(1, "ip", "link", "set", "panalvddba94e5d", "nomaster");
         Hosts.in(1, "ip", "link", "set", "br-app", "down");
         List<Deviation> reported = dataplane.examine(false);
         assertThat(reported)
                 .containsExactlyInAnyOrder(
                         new Deviation("network app", "interface br-app", "down", "up"),
-                        new Deviation("task run-web", "interface n0-web", "not a port of br-app", "a port of br-app"),
+                        new Deviation(
+                                "task run-web",
+                                "interface panalvddba94e5d",
+                                "not a port of br-app",
+                                "a port of br-app"),
                         new Deviation("network app", "address fd00:20::1/64 of br-app", "missing", "present"));
         assertThat(dataplane.examine(false)).isEqualTo(reported);
         assertThat(dataplane.examine(true)).containsAll(reported);

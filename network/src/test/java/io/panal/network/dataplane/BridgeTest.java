@@ -4,18 +4,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.panal.kernel.system.NetworkNamespace;
+import io.panal.network.local.LocalNetwork;
+import io.panal.network.local.LocalNetworks;
+import io.panal.network.local.NetworkDefaults;
+import io.panal.network.local.NetworkRequest;
 import io.panal.network.plan.BridgeNetwork;
 import io.panal.network.plan.Cidr;
+import io.panal.network.plan.InterfaceNames;
 import io.panal.network.plan.TaskNetwork;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -102,6 +110,39 @@ class BridgeTest {
         assertThat(dataplane.hostNetworks().isUsable("eth0")).isFalse();
         assertThat(dataplane.hostNetworks().isUsable("br-app")).isTrue();
         assertThat(dataplane.hostNetworks().isUsable("none-yet")).isTrue();
+    }
+
+    @Test
+    void dockersBridgesAndSubnetsStayDockers(@TempDir Path directory) throws IOException {
+        Map<String, String> dockers = Map.of(
+                "docker0", "172.17.0.1/16", "docker_gwbridge", "172.18.0.1/16", "br-0123456789ab", "10.9.0.1/24");
+        dockers.forEach((name, address) -> Hosts.in(
+                1, "sh", "-c", "ip link add %1$s type bridge; ip address add %2$s dev %1$s".formatted(name, address)));
+        List<String> before = Hosts.in(1, "ip", "-br", "address")
+                .lines()
+                .filter(line -> !line.matches("br-[a-z]+ .*"))
+                .toList();
+        LocalNetworks networks = LocalNetworks.open(directory, dataplane, NetworkDefaults.DEFAULT);
+
+        LocalNetwork own = networks.create(request("own", Map.of(), List.of()));
+        List<TaskNetwork.HostPort> port = List.of(new TaskNetwork.HostPort("tcp", 8001, 80));
+        var _ = dataplane.attach(container("leaving", port));
+        String address = own.subnets().getFirst().gateway().replaceFirst("1$", "2/22");
+        var _ = attach("inside", new TaskNetwork.Attachment(own.id(), address, List.of()));
+
+        assertThat(Hosts.in(1, "ip", "-br", "address").lines().filter(line -> !line.startsWith("panal")))
+                .containsExactlyElementsOf(before);
+        var same = List.of(new NetworkRequest.Subnet("10.9.0.0/16", "", "", Map.of()));
+        assertThatThrownBy(() -> networks.create(request("same", Map.of(), same)))
+                .hasMessageContaining("overlaps 10.9.0.0/24 of Docker's bridge br-0123456789ab");
+        var named = Map.of("com.docker.network.bridge.name", "docker0");
+        assertThatThrownBy(() -> networks.create(request("named", named, List.of())))
+                .hasMessageContaining("docker0 is reserved for a bridge of Docker");
+    }
+
+    private static NetworkRequest request(
+            String name, Map<String, String> options, List<NetworkRequest.Subnet> subnets) {
+        return new NetworkRequest(name, options, Map.of(), new NetworkRequest.Kind(false, false, false), subnets);
     }
 
     private boolean canReach(NetworkNamespace from, String address) {
@@ -196,7 +237,7 @@ class BridgeTest {
         Hosts.in(1, "ip", "link", "del", "br-app");
         Hosts.in(1, "nft", "flush", "ruleset");
         attach("web", in(APP, 2));
-        assertThat(Hosts.in(1, "ip", "-o", "link")).contains("br-app", "n0-web");
+        assertThat(Hosts.in(1, "ip", "-o", "link")).contains("br-app", InterfaceNames.port("run-web", "eth0"));
         dataplane.detach("run-web");
         assertThat(dataplane.hostNetworks().matchBridges(List.of(SIDE))).isEmpty();
         assertThat(Hosts.in(1, "ip", "-o", "link")).contains("br-side").doesNotContain("br-app", "br-inner");
@@ -213,7 +254,7 @@ class BridgeTest {
         serve("web", 8001, in(APP, 2));
         dataplane.clear();
         assertThat(hosts.fetch(Hosts.client(), Hosts.address(1), 8001)).isEqualTo("web " + Hosts.CLIENT);
-        assertThat(Hosts.in(1, "ip", "-o", "link")).doesNotContain("docker_gwbridge", "ingress0");
+        assertThat(Hosts.in(1, "ip", "-o", "link")).doesNotContain("panal_gwbridge", "panal_ingress");
         dataplane.sweep(Set.of());
         assertThat(hosts.runDirectory(1).resolve("netns")).isEmptyDirectory();
     }

@@ -54,7 +54,7 @@ class FirewallsTest {
         Hosts.in(1, program, "-P", "FORWARD", "DROP");
 
         String problem = problems().getFirst();
-        assertThat(problem).contains(program + " -I FORWARD -i docker_gwbridge -j ACCEPT");
+        assertThat(problem).contains(program + " -I FORWARD -i panal_gwbridge -j ACCEPT");
         Hosts.in(1, "sh", "-c", problem.substring(problem.indexOf('`') + 1, problem.lastIndexOf('`')));
 
         assertThat(problems()).isEmpty();
@@ -82,11 +82,11 @@ class FirewallsTest {
     @CsvSource(delimiter = '|', textBlock = """
             table inet firewalld { chain filter_FORWARD { type filter hook forward priority 10; ct state established \
             accept; reject with icmpx admin-prohibited; }; } | firewall-cmd --permanent --zone=trusted \
-            --add-interface=docker_gwbridge --add-interface=ingress0; firewall-cmd --permanent --add-port=4789-4790/udp; \
+            --add-interface=panal_gwbridge --add-interface=panal_ingress; firewall-cmd --permanent --add-port=4789-4790/udp; \
             firewall-cmd --reload
             table ip filter { chain ufw-user-forward { }; chain FORWARD { type filter hook forward priority 0; policy \
-            drop; jump ufw-user-forward; }; } | ufw route allow in on docker_gwbridge; ufw route allow out on \
-            docker_gwbridge; ufw route allow in on ingress0; ufw route allow out on ingress0; ufw allow 4789:4790/udp
+            drop; jump ufw-user-forward; }; } | ufw route allow in on panal_gwbridge; ufw route allow out on \
+            panal_gwbridge; ufw route allow in on panal_ingress; ufw route allow out on panal_ingress; ufw allow 4789:4790/udp
             """)
     void suggestsTheCommandsOfKnownFirewalls(String table, String command) throws IOException {
         Hosts.in(1, "nft", table);
@@ -98,7 +98,7 @@ class FirewallsTest {
         Hosts.in(
                 1,
                 "nft",
-                "table ip filter { chain allowed { iifname docker_gwbridge accept; iifname ingress0 accept; };"
+                "table ip filter { chain allowed { iifname panal_gwbridge accept; iifname panal_ingress accept; };"
                         + " chain FORWARD { type filter hook forward priority 0; policy drop; jump allowed; }; }");
         assertThat(problems()).isEmpty();
     }

@@ -66,10 +66,10 @@ class HostPortTest {
         assertThat(hosts.fetch(Hosts.client(), Hosts.address6(1), 8090)).isEqualTo("server " + Hosts.CLIENT6);
         assertThat(Hosts.fetchUdp(Hosts.client(), Hosts.address6(1), 8090)).isEqualTo("server " + Hosts.CLIENT6);
         assertThat(hosts.fetch(server, Hosts.address6(1), 8090)).startsWith("server fd70:616e:616c:");
-        assertThat(hosts.fetch(Hosts.host(1), "127.0.0.1", 8090)).isEqualTo("server 172.18.0.1");
-        assertThat(hosts.fetch(Hosts.host(1), "::1", 8090)).isEqualTo("server 172.18.0.1");
-        assertThat(hosts.fetch(other, Hosts.address(1), 8090)).isEqualTo("server 172.18.0.1");
-        assertThat(hosts.fetch(server, Hosts.address(1), 8090)).isEqualTo("server 172.18.0.1");
+        assertThat(hosts.fetch(Hosts.host(1), "127.0.0.1", 8090)).isEqualTo("server 172.16.132.1");
+        assertThat(hosts.fetch(Hosts.host(1), "::1", 8090)).isEqualTo("server 172.16.132.1");
+        assertThat(hosts.fetch(other, Hosts.address(1), 8090)).isEqualTo("server 172.16.132.1");
+        assertThat(hosts.fetch(server, Hosts.address(1), 8090)).isEqualTo("server 172.16.132.1");
         assertThatThrownBy(() -> hosts.fetch(Hosts.client(), Hosts.address(2), 8090))
                 .isInstanceOf(ConnectException.class);
     }
@@ -148,13 +148,13 @@ class HostPortTest {
         attach("server", new TaskNetwork.HostPort("tcp", 8090, 80, Hosts.address(1)));
         attach("local", new TaskNetwork.HostPort("tcp", 8090, 80, "127.0.0.1"));
         assertThat(hosts.fetch(Hosts.client(), Hosts.address(1), 8090)).isEqualTo("server " + Hosts.CLIENT);
-        assertThat(hosts.fetch(Hosts.host(1), "127.0.0.1", 8090)).isEqualTo("local 172.18.0.1");
+        assertThat(hosts.fetch(Hosts.host(1), "127.0.0.1", 8090)).isEqualTo("local 172.16.132.1");
         assertThatThrownBy(() -> hosts.fetch(Hosts.host(1), "198.51.100.7", 8090))
                 .isInstanceOf(ConnectException.class);
         dataplane.detach("server");
         assertThatThrownBy(() -> hosts.fetch(Hosts.client(), Hosts.address(1), 8090))
                 .isInstanceOf(ConnectException.class);
-        assertThat(hosts.fetch(Hosts.host(1), "127.0.0.1", 8090)).isEqualTo("local 172.18.0.1");
+        assertThat(hosts.fetch(Hosts.host(1), "127.0.0.1", 8090)).isEqualTo("local 172.16.132.1");
         assertThatThrownBy(() -> attach("foreign", new TaskNetwork.HostPort("tcp", 8090, 80, "198.51.100.8")))
                 .hasMessageContaining("failed to bind port 198.51.100.8:8090/tcp: cannot assign requested address");
     }
@@ -259,27 +259,27 @@ class HostPortTest {
         NetworkNamespace second = attach("second");
         hosts.serve(Hosts.client(), "outside", 80);
         assertThat(hosts.fetch(first, Hosts.CLIENT, 80)).isEqualTo("outside " + Hosts.address(1));
-        assertThatThrownBy(() -> hosts.fetch(second, "172.18.0.2", 80)).isInstanceOf(IOException.class);
+        assertThatThrownBy(() -> hosts.fetch(second, "172.16.132.2", 80)).isInstanceOf(IOException.class);
     }
 
     @Test
     void theGatewayBridgeGetsAFreeSubnet() throws IOException {
         dataplane.clear();
         assertThat(dataplane.hostNetworks().gatewayAddress()).isEmpty();
-        Hosts.in(1, "ip", "addr", "add", "172.18.9.1/24", "dev", "lo");
-        Hosts.in(1, "ip", "route", "add", "172.19.0.0/16", "dev", "eth0");
+        Hosts.in(1, "ip", "addr", "add", "172.16.133.1/24", "dev", "lo");
+        Hosts.in(1, "ip", "route", "add", "172.16.136.0/22", "dev", "eth0");
         Sandbox sandbox = dataplane.attach(task("task"));
         assertThat(sandbox.endpoints())
                 .containsExactly(new Sandbox.Endpoint(
-                        "docker_gwbridge", "eth0", "172.20.0.2/16", "02:42:ac:14:00:02", "172.20.0.1"));
-        assertThat(dataplane.hostNetworks().gatewayAddress()).contains(Cidr.of("172.20.0.1/16"));
+                        "docker_gwbridge", "eth0", "172.16.140.2/22", "02:42:ac:10:8c:02", "172.16.140.1"));
+        assertThat(dataplane.hostNetworks().gatewayAddress()).contains(Cidr.of("172.16.140.1/22"));
     }
 
     @Test
     void aGatewayBridgeWithAChosenSubnetSurvivesTheSwarm() throws IOException {
         dataplane.clear();
         dataplane.hostNetworks().chooseGateway(Cidr.of("10.11.0.1/16"));
-        assertThat(Hosts.in(1, "ip", "-4", "-o", "addr")).contains("docker_gwbridge    inet 10.11.0.1/16");
+        assertThat(Hosts.in(1, "ip", "-4", "-o", "addr")).contains("panal_gwbridge    inet 10.11.0.1/16");
         Sandbox sandbox = dataplane.attach(task("task"));
         assertThat(sandbox.endpoints())
                 .containsExactly(new Sandbox.Endpoint(
@@ -290,7 +290,7 @@ class HostPortTest {
 
         assertThat(dataplane.hostNetworks().gatewayAddress()).contains(Cidr.of("10.11.0.1/16"));
         assertThat(dataplane.hostNetworks().removeGateway()).isTrue();
-        assertThat(Hosts.in(1, "ip", "-o", "link")).doesNotContain("docker_gwbridge");
+        assertThat(Hosts.in(1, "ip", "-o", "link")).doesNotContain("panal_gwbridge");
     }
 
     @Test

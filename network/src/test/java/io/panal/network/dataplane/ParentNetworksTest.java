@@ -23,7 +23,7 @@ class ParentNetworksTest {
     private static final Links.ChildType BRIDGED = new Links.ChildType(Links.ChildType.MACVLAN, 4, 0);
     private static final ParentNetwork LAN =
             network("lan", new Parent.Present("eth0"), List.of(InetAddress.ofLiteral(Hosts.CLIENT)));
-    private static final ParentNetwork ISOLATED = network("alone", new Parent.Isolated("dm-alone"), List.of());
+    private static final ParentNetwork ISOLATED = network("alone", new Parent.Isolated("panalmalone"), List.of());
 
     private Hosts hosts;
     private Dataplane dataplane;
@@ -145,7 +145,7 @@ class ParentNetworksTest {
     @Test
     void createsInterfacesAgainThatAnotherProgramRemoved() throws IOException {
         NetworkNamespace one = attach(dataplane, container("one", ISOLATED, "10.9.0.2/24"));
-        Hosts.in(1, "ip", "link", "delete", "dm-alone");
+        Hosts.in(1, "ip", "link", "delete", "panalmalone");
         assertThat(inside(one, "link")).doesNotContain("eth0");
 
         assertThat(dataplane.examine(true)).isNotEmpty();

@@ -173,20 +173,20 @@ class PeriodicCheckTest {
             node   | nft flush map inet panal tcp4                               | nftables table inet panal
             node   | nft flush map inet panal tcp6                               | nftables table inet panal
             node   | nft insert rule inet panal forwarded drop                   | nftables table inet panal
-            node   | ip link del ingress0                                        | interface ingress0
-            node   | ip link set ingress0 down                                   | interface ingress0
-            node   | ip addr flush dev ingress0                                  | address 10.0.0.2/24 of ingress0
-            node   | ip -6 addr flush dev ingress0                               | address fd70:616e:616c::a00:2/120 of ingress0
-            node   | ip route del 10.0.0.0/24 dev ingress0                       | route 10.0.0.0/24 of ingress0
-            node   | ip link del docker_gwbridge                                 | interface docker_gwbridge
-            node   | ip addr flush dev docker_gwbridge                           | of docker_gwbridge
-            node   | ip link set t-client nomaster                               | not a port of docker_gwbridge
-            node   | ip link del t-client                                        | interface eth1
+            node   | ip link del panal_ingress                                        | interface panal_ingress
+            node   | ip link set panal_ingress down                                   | interface panal_ingress
+            node   | ip addr flush dev panal_ingress                                  | address 10.0.0.2/24 of panal_ingress
+            node   | ip -6 addr flush dev panal_ingress                               | address fd70:616e:616c::a00:2/120 of panal_ingress
+            node   | ip route del 10.0.0.0/24 dev panal_ingress                       | route 10.0.0.0/24 of panal_ingress
+            node   | ip link del panal_gwbridge                                 | interface panal_gwbridge
+            node   | ip addr flush dev panal_gwbridge                           | of panal_gwbridge
+            node   | ip link set panalvd998ff302 nomaster                        | not a port of panal_gwbridge
+            node   | ip link del panalvd998ff302                                 | interface eth1
             node   | sysctl -qw net.ipv4.ip_forward=0                            | setting net.ipv4.ip_forward
             node   | sysctl -qw net.ipv6.conf.all.forwarding=0                   | setting net.ipv6.conf.all.forwarding
-            node   | sysctl -qw net.ipv6.conf.ingress0.disable_ipv6=1            | ingress0.disable_ipv6
-            node   | sysctl -qw net.ipv4.conf.ingress0.route_localnet=0          | ingress0.route_localnet
-            node   | sysctl -qw net.ipv4.conf.ingress0.rp_filter=1               | ingress0.rp_filter
+            node   | sysctl -qw net.ipv6.conf.panal_ingress.disable_ipv6=1            | panal_ingress.disable_ipv6
+            node   | sysctl -qw net.ipv4.conf.panal_ingress.route_localnet=0          | panal_ingress.route_localnet
+            node   | sysctl -qw net.ipv4.conf.panal_ingress.rp_filter=1               | panal_ingress.rp_filter
             4096   | ip link del vx0                                             | interface vx0
             4096   | ip link del br0                                             | interface br0
             4096   | ip link set vx0 nomaster                                    | interface vx0
@@ -195,7 +195,7 @@ class PeriodicCheckTest {
                         4096   | bridge fdb del 02:42:0a:00:00:0c dev vx0 self               | VXLAN FDB entry
                         4096   | bridge fdb replace 02:42:0a:00:00:0c dev vx0 self dst 192.168.66.9 permanent | VXLAN FDB entry
                         4096   | bridge fdb del 02:42:0a:00:00:0c dev vx0 master             | VXLAN FDB entry
-            node   | ip neigh flush dev ingress0 nud permanent                   | neighbour
+            node   | ip neigh flush dev panal_ingress nud permanent                   | neighbour
             4097   | ip neigh flush dev vx0 nud permanent                        | neighbour
             4097   | ip neigh replace 10.0.1.102 lladdr 02:42:0a:00:00:77 dev vx0 nud permanent | neighbour
             4097   | ip link set t-client nomaster                               | interface t-client
@@ -237,9 +237,9 @@ class PeriodicCheckTest {
             LockSupport.parkNanos(Duration.ofMillis(1).toNanos());
         }
         reports.clear();
-        in("node", "ip link del ingress0");
+        in("node", "ip link del panal_ingress");
         first.apply(state(1));
-        reports.awaitRepair("interface ingress0", ALL, this::answers);
+        reports.awaitRepair("interface panal_ingress", ALL, this::answers);
         first.close();
         first = start(1);
     }
@@ -250,13 +250,14 @@ class PeriodicCheckTest {
         first = hosts.dataplane(1, new Dataplane.Tuning(ReplyRouting.ofThisKernel(), Duration.ofHours(1)));
         first.apply(state(1));
         first.examine(true);
-        in("node", "ip link del ingress0");
+        in("node", "ip link del panal_ingress");
         in("4097", "ip link set t-client nomaster");
         in("client", "nft flush ruleset");
         List<Deviation> reported = first.examine(false);
         assertThat(reported)
                 .contains(
-                        new Deviation("node", "interface ingress0", "missing", "panal ingress 10.0.0.2/24 mtu 1450"),
+                        new Deviation(
+                                "node", "interface panal_ingress", "missing", "panal ingress 10.0.0.2/24 mtu 1450"),
                         new Deviation("task client", "interface t-client", "not a port of br0", "a port of br0"),
                         new Deviation(
                                 "task client", "nftables table ip panal_names", "missing", "as this node writes it"));

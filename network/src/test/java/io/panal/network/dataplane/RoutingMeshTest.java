@@ -321,7 +321,7 @@ class RoutingMeshTest {
 
     @Test
     void applyingAgainRepairsWhatOtherProgramsChanged() throws IOException {
-        Hosts.in(3, "ip", "link", "del", "ingress0");
+        Hosts.in(3, "ip", "link", "del", "panal_ingress");
         of(3).apply(state(3));
         assertThat(hosts.fetch(Hosts.client(), Hosts.address(3), 8080)).endsWith(" " + Hosts.CLIENT);
     }
@@ -346,7 +346,7 @@ class RoutingMeshTest {
     @Test
     void clearRemovesEverythingFromTheKernel() throws IOException {
         of(1).clear();
-        assertThat(Hosts.in(1, "ip", "-o", "link")).doesNotContain("docker_gwbridge", "ingress0");
+        assertThat(Hosts.in(1, "ip", "-o", "link")).doesNotContain("panal_gwbridge", "panal_ingress");
         assertThat(Hosts.in(1, "nft", "list", "ruleset")).isBlank();
         assertThat(Hosts.in(1, "ip", "route")).doesNotContain("10.0.0.0", "172.");
         assertThat(Hosts.in(1, "sysctl", "-n", "net.ipv4.ip_forward")).isEqualTo("0\n");

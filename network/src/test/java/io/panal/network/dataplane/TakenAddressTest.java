@@ -107,7 +107,7 @@ class TakenAddressTest {
     @Test
     void reportsAddressesAndRoutesThatOverlapPanalsSubnets() {
         Hosts.in(1, "ip", "address", "add", "10.0.0.99/24", "dev", "eth0");
-        Hosts.in(1, "ip", "route", "add", "172.18.7.0/24", "dev", "eth0");
+        Hosts.in(1, "ip", "route", "add", "172.16.135.0/24", "dev", "eth0");
         awaitProblems(2);
         for (String problem : dataplane.problems()) {
             assertThat(problem).contains(" of eth0 on this node takes packets away from ");

@@ -38,8 +38,8 @@ class LocalNetworksTest {
                         LocalNetwork::name,
                         network -> network.subnets().getFirst().cidr())
                 .containsExactly(
-                        org.assertj.core.groups.Tuple.tuple("bridge", "172.17.0.0/16"),
-                        org.assertj.core.groups.Tuple.tuple("one", "172.18.0.0/16"));
+                        org.assertj.core.groups.Tuple.tuple("bridge", "172.16.128.0/22"),
+                        org.assertj.core.groups.Tuple.tuple("one", "172.16.132.0/22"));
         assertThat(after.find("one")).contains(made);
         assertThat(after.find(made.id().substring(0, 12))).contains(made);
         assertThat(after.find("two")).isEmpty();
@@ -58,7 +58,7 @@ class LocalNetworksTest {
         LocalNetworks networks = LocalNetworks.withoutDataplane(directory, defaults);
         LocalNetwork other = networks.create(named("other", Map.of()));
 
-        assertThat(before.subnets().getFirst().cidr()).isEqualTo("172.17.0.0/16");
+        assertThat(before.subnets().getFirst().cidr()).isEqualTo("172.16.128.0/22");
         assertThat(networks.defaultNetwork().subnets().getFirst().cidr()).isEqualTo("10.201.0.0/24");
         assertThat(other.subnets().getFirst().cidr()).isEqualTo("10.200.0.0/24");
         assertThat(other.bridge().mtu()).isEqualTo(1400);
@@ -83,7 +83,7 @@ class LocalNetworksTest {
         LocalNetworks networks = LocalNetworks.withoutDataplane(directory);
         LocalNetwork one = networks.create(named("one", Map.of()));
         LocalNetwork two = networks.create(named("two", Map.of()));
-        assertThatThrownBy(() -> networks.lease("run-1", List.of(request(one, ""), request(two, "172.19.0.9"))))
+        assertThatThrownBy(() -> networks.lease("run-1", List.of(request(one, ""), request(two, "172.16.136.9"))))
                 .hasMessageContaining("user configured subnets");
         assertThat(networks.isUsed(one)).isFalse();
     }

@@ -35,15 +35,15 @@ class SubnetsTest {
 
     @ParameterizedTest(name = "networks {0}, host {1}: {2}")
     @CsvSource(textBlock = """
-            '',                                '',                               172.17.0.0/16
-            172.17.0.0/16,                     '',                               172.18.0.0/16
-            172.17.0.0/16,                     172.18.9.1/24,                    172.19.0.0/16
-            '',                                172.16.0.0/12,                    192.168.0.0/20
-            172.16.0.0/12,                     192.168.1.7/24 192.168.16.0/20,   192.168.32.0/20
-            '',                                172.17.0.0/24 fe80::1/64,         172.18.0.0/16
+            '',                '',                             172.16.128.0/22
+            172.16.128.0/22,   '',                             172.16.132.0/22
+            172.16.128.0/22,   172.16.133.1/24,                172.16.136.0/22
+            '',                172.16.0.0/12,                  10.210.0.0/22
+            172.16.0.0/12,     10.210.1.7/24 10.210.4.0/22,    10.210.8.0/22
+            '',                172.16.128.0/24 fe80::1/64,     172.16.132.0/22
             """)
     void choosesTheFirstSubnetThatTheHostDoesNotUse(String networks, String host, String chosen) throws Exception {
-        var subnets = new Subnets(cidrs(networks), cidrs(host), AddressPools.DOCKER).choose(request(false), ID);
+        var subnets = new Subnets(cidrs(networks), cidrs(host), AddressPools.DEFAULT).choose(request(false), ID);
         assertThat(subnets)
                 .singleElement()
                 .satisfies(own -> assertThat(own.cidr()).isEqualTo(chosen))
@@ -53,7 +53,7 @@ class SubnetsTest {
 
     @Test
     void reportsThatNoSubnetIsFree() {
-        Subnets full = new Subnets(cidrs("172.16.0.0/12"), cidrs("192.168.0.0/16"), AddressPools.DOCKER);
+        Subnets full = new Subnets(cidrs("172.16.0.0/12"), cidrs("10.0.0.0/8"), AddressPools.DEFAULT);
         assertThatThrownBy(() -> full.choose(request(false), ID))
                 .hasMessage(
                         "could not find an available, non-overlapping IPv4 address pool among the defaults to assign to the network");
@@ -69,7 +69,7 @@ class SubnetsTest {
     void aChosenSubnetGetsAGateway(String cidr, String range, String gateway, String auxiliary, String expected)
             throws Exception {
         // A user may choose a subnet that the host itself uses.
-        var chosen = new Subnets(List.of(), cidrs("10.0.0.0/8"), AddressPools.DOCKER)
+        var chosen = new Subnets(List.of(), cidrs("10.0.0.0/8"), AddressPools.DEFAULT)
                 .choose(request(false, subnet(cidr, range, gateway, auxiliary)), ID);
         assertThat(chosen.getFirst().gateway()).isEqualTo(expected);
         assertThat(chosen.getFirst().cidr()).isEqualTo("10.1.6.0/24");
@@ -92,7 +92,7 @@ class SubnetsTest {
             10.1.3.0/24   | ''           | ''        | 10.2.2.2   | auxiliary address: (a:10.2.2.2) must belong to the master pool: 10.1.3.0/24
             """)
     void rejectsInvalidSubnetsInDockersWords(String cidr, String range, String gateway, String auxiliary, String why) {
-        Subnets others = new Subnets(cidrs("10.77.0.0/24"), List.of(), AddressPools.DOCKER);
+        Subnets others = new Subnets(cidrs("10.77.0.0/24"), List.of(), AddressPools.DEFAULT);
         var asked = subnet(
                 cidr.replace("''", ""),
                 range.replace("''", ""),
@@ -105,13 +105,13 @@ class SubnetsTest {
 
     @Test
     void ipv6NeedsNoChosenSubnet() throws Exception {
-        Subnets subnets = new Subnets(List.of(), List.of(), AddressPools.DOCKER);
+        Subnets subnets = new Subnets(List.of(), List.of(), AddressPools.DEFAULT);
         assertThat(subnets.choose(request(true, subnet("fd00:1::/64", "", "", "")), ID))
                 .extracting(LocalNetwork.Subnet::gateway)
-                .containsExactly("172.17.0.1", "fd00:1::1");
+                .containsExactly("172.16.128.1", "fd00:1::1");
         assertThat(subnets.choose(request(true), ID))
                 .extracting(LocalNetwork.Subnet::cidr)
-                .containsExactly("172.17.0.0/16", "fd01:2345:6789:abcd::/64");
+                .containsExactly("172.16.128.0/22", "fd01:2345:6789:abcd::/64");
         assertThatThrownBy(() -> subnets.choose(
                         request(false, subnet("10.1.7.0/24", "", "", ""), subnet("10.1.8.0/24", "", "", "")), ID))
                 .hasMessage("bridge driver doesn't support multiple subnets");

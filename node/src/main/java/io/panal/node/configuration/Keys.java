@@ -93,7 +93,7 @@ public final class Keys {
             allow-direct-routing | SWITCH | false | a container's own address is for this host; publish its port
             authorization-plugins/authorization-plugin | LIST | | there are no plugins, and requests would go unchecked; use TLS with tlsverify
             bip6 | TEXT | "" | name the subnet: fixed-cidr-v6
-            bridge | TEXT | "" "docker0" | make a network: docker network create -o com.docker.network.bridge.name=NAME
+            bridge | TEXT | "" "panal0" | make a network: docker network create -o com.docker.network.bridge.name=NAME
             cpu-rt-period | NUMBER | 0 | say how much of the processors a container has: docker run --cpus
             cpu-rt-runtime | NUMBER | 0 | say how much of the processors a container has: docker run --cpus
             cri-containerd | SWITCH | false | the daemon's containerd is its own; run another one for Kubernetes

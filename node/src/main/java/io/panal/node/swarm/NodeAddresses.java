@@ -24,7 +24,7 @@ public final class NodeAddresses {
             "%s must be a non-zero IP address or network interface (with optional port number)";
 
     /// Devices that container engines create: bridges, veth pairs and the node's endpoint in the ingress network.
-    private static final Pattern OWN_DEVICES = Pattern.compile("(docker|veth|ingress).*|br-[0-9a-f]{12}");
+    private static final Pattern OWN_DEVICES = Pattern.compile("(panal|docker|veth).*|br-[0-9a-f]{12}");
 
     /// @param host an IP address
     public record HostPort(String host, int port) {

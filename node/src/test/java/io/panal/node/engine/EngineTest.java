@@ -35,8 +35,8 @@ class EngineTest extends OnOneEngine {
             network create --driver nope x         | 1   |       | plugin "nope" not found
             network create --driver host x         | 1   |       | only one instance of "host" network is allowed
             network create --subnet 10.1.2 x       | 1   |       | invalid CIDR address: 10.1.2
-            network create --subnet 172.17.1.0/24 x | 1  |       | Pool overlaps with other one on this address space
-            network inspect bridge --format {{.IPAM.Config}} | 0 | [{172.17.0.0/16  172.17.0.1 map[]}] |
+            network create --subnet 172.16.129.0/24 x | 1  |       | Pool overlaps with other one on this address space
+            network inspect bridge --format {{.IPAM.Config}} | 0 | [{172.16.128.0/22  172.16.128.1 map[]}] |
             network ls --filter dangling=true --format {{.Name}} | 0 | |
             network connect host nothere           | 1   |       | No such container: nothere
             network ls --filter type=custom --format {{.Name}} | 0 | |

@@ -209,9 +209,9 @@ class BridgeNetworkIT {
     void aBridgeThatSomebodyDeletesComesBack() {
         run("stranger");
         Eventually.is("the page behind the port", "web", this::fetch);
-        String device = "br-"
-                + docker("network", "inspect", "-f", "{{.Id}}", "app").must().substring(0, 12);
-        for (String each : List.of(device, "docker0")) {
+        String device = "panal-"
+                + docker("network", "inspect", "-f", "{{.Id}}", "app").must().substring(0, 9);
+        for (String each : List.of(device, "panal0")) {
             place.inside(HOST, "ip link del " + each).must();
             Eventually.asserted(() -> assertThat(
                             place.inside(HOST, "ip -o link show " + each).out())

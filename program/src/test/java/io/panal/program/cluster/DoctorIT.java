@@ -52,7 +52,7 @@ class DoctorIT {
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
             nft flush ruleset                  | nftables table inet panal   | missing | as this node writes it
-            ip link del ingress0               | interface ingress0          | missing | panal ingress
+            ip link del panal_ingress               | interface panal_ingress          | missing | panal ingress
             sysctl -qw net.ipv4.ip_forward=0   | setting net.ipv4.ip_forward | 0       | 1
             for o in /run/panal/network/overlays/*-*; do nsenter --net=$o ip link del vx0; done | interface vx0 | missing | panal
             """)

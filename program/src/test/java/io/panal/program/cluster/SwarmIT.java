@@ -97,7 +97,7 @@ class SwarmIT {
                                 "stranger",
                                 "nft list tables; ip -br link; ip rule | grep fwmark; ls -A /run/panal/network/overlays /run/panal/netns")
                         .said())
-                .doesNotContain("panal_", "inet panal", "ingress0", "docker_gwbridge", "fwmark")
+                .doesNotContain("panal_", "inet panal", "panalv", "fwmark")
                 .doesNotContainPattern("\\d-\\w{8}");
         Eventually.is("the stranger", "Down", () -> status("stranger"));
         assertThat(place.panal("manager-2", "node", "rm", "stranger").must()).isEqualTo("stranger");

@@ -1,6 +1,7 @@
 package io.panal.node.engine.networks;
 
 import io.panal.core.codec.Codec;
+import io.panal.network.dataplane.HostNetworks;
 import io.panal.network.local.LocalNetwork;
 import io.panal.network.local.LocalNetworks;
 import io.panal.network.local.NetworkRequest;
@@ -108,7 +109,7 @@ final class LocalNetworkJson {
             ObjectNode options = node.withObjectProperty("Options");
             options.put("com.docker.network.bridge.enable_icc", "false");
             options.put("com.docker.network.bridge.enable_ip_masquerade", "true");
-            options.put("com.docker.network.bridge.name", BuiltInNetworks.GATEWAY);
+            options.put("com.docker.network.bridge.name", HostNetworks.GATEWAY_DEVICE);
         }
         return node;
     }
