@@ -98,7 +98,7 @@ public final class Nftables {
         ADDRESS6(8, 16),
         PROTOCOL(12, 1),
         PORT(13, 2),
-        SLOT(19, 4);
+        NUMBER(4, 4);
 
         private final int number;
         private final int bytes;
@@ -207,8 +207,12 @@ public final class Nftables {
         return this;
     }
 
-    public Nftables map(String name, List<Type> key, List<Type> value) {
-        newSet(name, key).big32(3, MAP).big32(6, Type.number(value)).big32(7, Type.bytes(value));
+    public Nftables map(String name, List<Field> key, List<Field> value) {
+        newSet(name, Field.types(key))
+                .big32(3, MAP)
+                .big32(6, Type.number(Field.types(value)))
+                .big32(7, Type.bytes(Field.types(value)))
+                .bytes(13, Field.userData(key, value));
         return this;
     }
 

@@ -44,8 +44,8 @@ final class MachineBridge {
         return Files.exists(INTERFACES.resolve(networkInterface));
     }
 
-    /// Creates bridge and translation unless they exist. The bridge is created last, so if it exists, so does the
-    /// rest.
+    /// Creates bridge and translation unless they exist. A reload of the host's firewall may have removed the
+    /// translation, or brought back that of networks which no longer exist.
     ///
     /// The caller holds the storage's lock.
     void ensure() throws IOException {
@@ -57,10 +57,13 @@ final class MachineBridge {
                                         + " --cidr 192.168.67.1/24")
                                 .formatted(subnet.cidr(), owner.orElseThrow()));
             }
-            return;
+        } else {
+            refuseOverlap();
         }
-        refuseOverlap();
-        HostCommand.script("the machines' network cannot be created", List.of("/bin/sh", "-e"), makeScript());
+        HostCommand.script(
+                "the machines' network cannot be created",
+                List.of("/bin/sh", "-e"),
+                tableScript() + (owner.isPresent() ? "" : bridgeScript()));
     }
 
     /// Removes this storage's bridges and their translation, except those of the given networks.
@@ -110,10 +113,13 @@ final class MachineBridge {
         }
     }
 
-    private String makeScript() {
-        return Forwarding.lock()
-                + """
-                nft -f - <<RULES
+    /// Takes the lock, under which every table of machines has its bridge.
+    String tableScript() {
+        return Forwarding.lock() + filled("""
+                for hex in $(nft list tables ip | sed -n 's/^table ip panal_\\([0-9a-f]\\{8\\}\\)$/\\1/p'); do
+                    ip link show dev panal-$hex >/dev/null 2>&1 || nft delete table ip panal_$hex
+                done
+                [ "$(nft list table ip TABLE 2>/dev/null | grep -o 'saddr [^ ]*')" = "saddr NETWORK" ] || nft -f - <<RULES
                 table ip TABLE
                 delete table ip TABLE
                 table ip TABLE {
@@ -127,7 +133,11 @@ final class MachineBridge {
                     }
                 }
                 RULES
-                FORWARDING
+                """);
+    }
+
+    private String bridgeScript() {
+        return Forwarding.on() + filled("""
                 # Another engine may have the host drop what is forwarded (Docker does): let the machines' packets through.
                 case "$(iptables -w 5 -S FORWARD 2>/dev/null)" in
                 "-P FORWARD DROP"*)
@@ -145,13 +155,16 @@ final class MachineBridge {
                 link set dev DRAFT name BRIDGE
                 link set dev BRIDGE up
                 LINKS
-                """.replace("FORWARDING\n", Forwarding.on())
-                        .replace("TABLE", table(name()))
-                        .replace("NETWORK", subnet.cidr())
-                        .replace("GATEWAY", subnet.toString())
-                        .replace("DRAFT", "panald" + subnet.network().hex())
-                        .replace("BRIDGE", name())
-                        .replace("ALIAS", HostCommand.word(alias(site)));
+                """);
+    }
+
+    private String filled(String script) {
+        return script.replace("TABLE", table(name()))
+                .replace("NETWORK", subnet.cidr())
+                .replace("GATEWAY", subnet.toString())
+                .replace("DRAFT", "panald" + subnet.network().hex())
+                .replace("BRIDGE", name())
+                .replace("ALIAS", HostCommand.word(alias(site)));
     }
 
     /// The bridge is removed last: while it exists, an interrupted removal is found and repeated.

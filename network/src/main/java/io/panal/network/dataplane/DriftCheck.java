@@ -47,10 +47,11 @@ final class DriftCheck implements Closeable {
         this.watches = watches;
     }
 
-    /// Compares the kernel with the wanted state, and repairs what can be repaired separately. Does nothing until a
-    /// state or a container of this host is known.
+    /// Compares the kernel with the wanted state, and repairs what can be repaired separately. Until a state or a
+    /// network of this host is known, it looks only for a table that somebody has loaded.
     void run(LocalTasks tasks, List<String> found, Deviations findings) throws IOException {
         if (!isKnown()) {
+            checkTable(findings);
             return;
         }
         if (isForwarding()) {
@@ -67,14 +68,20 @@ final class DriftCheck implements Closeable {
         devices.parents().match(found, findings);
         List<TaskPlan> plans = tasks.readyPlans();
         watches.links().match(plans, found, findings, () -> devices.vethPairs().match(plans, place, found, findings));
+        checkTable(findings);
         if (findings.isDeep() && attachments.mayReplaceTable()) {
-            if (findings.isThorough() || watches.tables().hasChanged()) {
-                devices.ports().check(findings);
-                if (findings.isMending()) {
-                    watches.tables().reset();
-                }
-            }
             tasks.matchNamespaces(attachments::outboundRoutes, found, findings);
+        }
+    }
+
+    private void checkTable(Deviations findings) throws IOException {
+        if (findings.isDeep()
+                && attachments.mayReplaceTable()
+                && (findings.isThorough() || watches.tables().hasChanged())) {
+            devices.ports().check(findings);
+            if (findings.isMending()) {
+                watches.tables().reset();
+            }
         }
     }
 
@@ -126,7 +133,8 @@ final class DriftCheck implements Closeable {
     /// Repairs if anything has changed since the last check. The next check repeats a failed repair.
     void check(LocalTasks tasks, Repair repair) {
         try {
-            hasChanged |= !closed && isKnown() && hasChanged(tasks);
+            hasChanged |=
+                    !closed && (isKnown() ? hasChanged(tasks) : watches.tables().hasChanged());
             if (hasChanged && !closed) {
                 try (Deviations findings = Deviations.deep()) {
                     repair.run(findings);

@@ -41,8 +41,8 @@ public final class HostNetworks {
         try (var _ = dataplane.lock()) {
             List<String> found = new ArrayList<>();
             devices.bridges().want(wanted);
+            dataplane.startChecks();
             if (!wanted.isEmpty()) {
-                dataplane.startChecks();
                 devices.enableForwarding(Deviations.ordered());
             }
             devices.bridges().match(found, Deviations.ordered());

@@ -11,6 +11,7 @@ import static io.panal.kernel.netfilter.Expression.outgoing;
 import static io.panal.kernel.netfilter.Expression.toThisHost;
 
 import io.panal.kernel.netfilter.Expression;
+import io.panal.kernel.netfilter.Field;
 import io.panal.kernel.netfilter.Nftables;
 import io.panal.kernel.netfilter.Protocol;
 import io.panal.network.plan.BridgeNetwork;
@@ -49,13 +50,13 @@ final class HostRules {
                 scope.key(Nftables.Type.PROTOCOL, Nftables.Type.PORT).toArray(Nftables.Type[]::new);
         table.verdictMap(scope.published(), port);
         table.set(scope.closed(), port);
-        List<Nftables.Type> slot = scope.key(Nftables.Type.PORT, Nftables.Type.SLOT);
         for (Protocol protocol : Protocol.values()) {
+            List<Field> slot = scope.slotFields(protocol);
             if (scope.hasIpv4()) {
-                table.map(scope.slots4(protocol), slot, List.of(Nftables.Type.ADDRESS4, Nftables.Type.PORT));
+                table.map(scope.slots4(protocol), slot, List.of(Field.DESTINATION4, Field.port(protocol)));
             }
             if (scope.hasIpv6()) {
-                table.map(scope.slots6(protocol), slot, List.of(Nftables.Type.ADDRESS6, Nftables.Type.PORT));
+                table.map(scope.slots6(protocol), slot, List.of(Field.DESTINATION6, Field.port(protocol)));
             }
         }
     }
@@ -82,15 +83,14 @@ final class HostRules {
 
     /// The source is an IPv6 address that the kernel forwards: neither `::1` nor link-local.
     private static Expression[] fromRoutableIpv6() {
-        byte[] loopback = new byte[16];
-        loopback[15] = 1;
+        Cidr linkLocal = Cidr.of("fe80::/10");
         return all(
                 isFamily(Expression.FAMILY_IPV6),
                 one(
                         Expression.load(Expression.Base.NETWORK, SOURCE6, 16, FIRST),
-                        Expression.notEqual(FIRST, loopback),
-                        Expression.and(FIRST, new byte[] {(byte) 0xff, (byte) 0xc0, 0, 0}),
-                        Expression.notEqual(FIRST, new byte[] {(byte) 0xfe, (byte) 0x80, 0, 0})));
+                        Expression.notEqual(FIRST, Cidr.of("::1/128").address().getAddress()),
+                        Expression.and(FIRST, linkLocal.mask()),
+                        Expression.notEqual(FIRST, linkLocal.address().getAddress())));
     }
 
     /// Chooses the source address of redirected connections. It remains the client's own,

@@ -10,6 +10,7 @@ import static io.panal.kernel.netfilter.Expression.port;
 import io.panal.kernel.netfilter.Expression;
 import io.panal.kernel.netfilter.Nftables;
 import io.panal.kernel.netfilter.Protocol;
+import io.panal.kernel.netfilter.TableContent;
 import io.panal.kernel.netlink.Netlink;
 import io.panal.network.plan.BridgeNetwork;
 import io.panal.network.plan.Cidr;
@@ -47,6 +48,7 @@ final class HostTable {
     private final Set<String> chains = new HashSet<>();
     private Map<HostPortKey, List<Target>> written = new TreeMap<>();
     private Optional<RuleInputs> entry = Optional.empty();
+    private boolean isRemoved;
 
     HostTable(Netlink netlink) {
         this.netlink = netlink;
@@ -135,7 +137,7 @@ final class HostTable {
                 publish(change, key, now, new Chains(newChains, wantedEntry.ipv6()));
             }
         }
-        entry = Optional.empty();
+        forget();
         change.commit(netlink);
         entry = Optional.of(wantedEntry);
         Set<HostPortKey> opened = new TreeSet<>();
@@ -153,6 +155,9 @@ final class HostTable {
 
     /// The difference between the kernel's table and what this object wrote last.
     Optional<String> difference(TableCheck check) throws IOException {
+        if (isRemoved) {
+            return isStored() ? Optional.of("left over") : Optional.empty();
+        }
         Optional<RuleInputs> lastEntry = entry;
         Map<HostPortKey, List<Target>> ports = written;
         return lastEntry.isEmpty()
@@ -160,18 +165,22 @@ final class HostTable {
                 : check.difference(netlink, TABLE_ID, other -> new HostTable(other).match(lastEntry.get(), ports));
     }
 
-    /// Makes the next match write the whole table.
+    private boolean isStored() throws IOException {
+        return TableContent.read(netlink, TABLE_ID.family(), TABLE).isPresent();
+    }
+
+    /// Makes the next match write the whole table, and the next removal look for one.
     void forget() {
         entry = Optional.empty();
+        isRemoved = false;
     }
 
-    /// Whether this object has written no table.
-    boolean isAbsent() {
-        return entry.isEmpty();
-    }
-
+    /// Removes the table, also one that this object has not written, such as a saved copy that was loaded at boot.
     void remove() throws IOException {
-        new Nftables(Nftables.Family.INET, TABLE).removeTable().commit(netlink);
+        if (!isRemoved && isStored()) {
+            new Nftables(Nftables.Family.INET, TABLE).removeTable().commit(netlink);
+        }
+        isRemoved = true;
         entry = Optional.empty();
         written = new TreeMap<>();
         chains.clear();
@@ -246,7 +255,7 @@ final class HostTable {
     private static Expression[] balance4(PortScope scope, Protocol protocol, int slots) {
         return all(
                 isFamily(Expression.FAMILY_IPV4),
-                scope.slotKey(slots),
+                scope.slotKey(protocol, slots),
                 one(
                         Expression.lookUp(scope.slots4(protocol), FIRST, FIRST),
                         Expression.newDestination(Expression.FAMILY_IPV4, FIRST, SECOND)));
@@ -255,7 +264,7 @@ final class HostTable {
     private static Expression[] balance6(PortScope scope, Protocol protocol, int slots) {
         return all(
                 isFamily(Expression.FAMILY_IPV6),
-                scope.slotKey(slots),
+                scope.slotKey(protocol, slots),
                 one(
                         Expression.lookUp(scope.slots6(protocol), FIRST, FIRST),
                         Expression.newDestination(Expression.FAMILY_IPV6, FIRST, FIRST + 4)));

@@ -96,9 +96,7 @@ final class NodePorts implements Closeable {
                             state.map(NetworkState::dataPathPort)),
                     wanted);
         }
-        if (!table.isAbsent()) {
-            table.remove();
-        }
+        table.remove();
         return Set.of();
     }
 

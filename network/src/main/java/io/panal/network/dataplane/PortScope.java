@@ -6,6 +6,7 @@ import static io.panal.kernel.netfilter.Expression.isFamily;
 import static io.panal.kernel.netfilter.Expression.one;
 
 import io.panal.kernel.netfilter.Expression;
+import io.panal.kernel.netfilter.Field;
 import io.panal.kernel.netfilter.Nftables;
 import io.panal.kernel.netfilter.Protocol;
 import io.panal.network.plan.HostPortKey;
@@ -75,6 +76,15 @@ enum PortScope {
         };
     }
 
+    /// The parts of a [slot's key][#slotKey].
+    List<Field> slotFields(Protocol protocol) {
+        return switch (this) {
+            case ALL -> List.of(Field.port(protocol), Field.SLOT);
+            case ONE_IPV4 -> List.of(Field.DESTINATION4, Field.port(protocol), Field.SLOT);
+            case ONE_IPV6 -> List.of(Field.DESTINATION6, Field.port(protocol), Field.SLOT);
+        };
+    }
+
     /// Loads `protocol . port` of a packet, after its destination address if this scope has one.
     Expression[] portKey() {
         return all(
@@ -82,10 +92,13 @@ enum PortScope {
                 one(Expression.load(Expression.Meta.PROTOCOL, FIRST + addressRegisters), port(addressRegisters + 1)));
     }
 
-    /// Loads `port . slot` in the same way, and takes the slots in turn.
-    Expression[] slotKey(int slots) {
+    /// Loads `port . slot` in the same way, and takes the slots in turn. The protocol is known by then, but `nft`
+    /// loads a listed rule that changes a port only if the rule names it.
+    Expression[] slotKey(Protocol protocol, int slots) {
         return all(
-                destination(), one(port(addressRegisters), Expression.nextNumber(slots, FIRST + addressRegisters + 1)));
+                Expression.isProtocol(protocol),
+                destination(),
+                one(port(addressRegisters), Expression.nextNumber(slots, FIRST + addressRegisters + 1)));
     }
 
     private static Expression port(int register) {

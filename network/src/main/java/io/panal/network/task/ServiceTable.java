@@ -10,6 +10,7 @@ import static io.panal.kernel.netfilter.Expression.one;
 import static io.panal.kernel.netfilter.Expression.port;
 
 import io.panal.kernel.netfilter.Expression;
+import io.panal.kernel.netfilter.Field;
 import io.panal.kernel.netfilter.Nftables;
 import io.panal.kernel.netfilter.Protocol;
 import io.panal.kernel.netlink.Netlink;
@@ -60,9 +61,11 @@ public final class ServiceTable {
     }
 
     /// The differences between IPv4 and IPv6.
-    private record Kind(String digit, int number, int offset, int bytes, Nftables.Type type) {
-        static final Kind IPV4 = new Kind("4", Expression.FAMILY_IPV4, 16, 4, Nftables.Type.ADDRESS4);
-        static final Kind IPV6 = new Kind("6", Expression.FAMILY_IPV6, 24, 16, Nftables.Type.ADDRESS6);
+    private record Kind(String digit, int number, int offset, int bytes, Nftables.Type type, Field field) {
+        static final Kind IPV4 =
+                new Kind("4", Expression.FAMILY_IPV4, 16, 4, Nftables.Type.ADDRESS4, Field.DESTINATION4);
+        static final Kind IPV6 =
+                new Kind("6", Expression.FAMILY_IPV6, 24, 16, Nftables.Type.ADDRESS6, Field.DESTINATION6);
 
         static Kind of(InetAddress address) {
             return address instanceof Inet4Address ? IPV4 : IPV6;
@@ -262,11 +265,14 @@ public final class ServiceTable {
     }
 
     private static Expression[] balance(Kind kind, int backends) {
-        return one(
-                kind.destination(),
-                Expression.nextNumber(backends, kind.next()),
-                Expression.lookUp("backend" + kind.digit(), FIRST, FIRST),
-                Expression.newDestination(kind.number(), FIRST));
+        // The family is known by then, but without it `nft` does not list the destination as an address.
+        return all(
+                isFamily(kind.number()),
+                one(
+                        kind.destination(),
+                        Expression.nextNumber(backends, kind.next()),
+                        Expression.lookUp("backend" + kind.digit(), FIRST, FIRST),
+                        Expression.newDestination(kind.number(), FIRST)));
     }
 
     private static void addRules(Nftables table) {
@@ -275,7 +281,7 @@ public final class ServiceTable {
             String digit = kind.digit();
             table.set("empty" + digit, kind.type());
             table.verdictMap("service" + digit, kind.type());
-            table.map("backend" + digit, List.of(kind.type(), Nftables.Type.SLOT), List.of(kind.type()));
+            table.map("backend" + digit, List.of(kind.field(), Field.SLOT), List.of(kind.field()));
             table.chain(first(kind));
             table.rule(first(kind), balance(kind, 1));
             Expression[] destination = all(isFamily(kind.number()), one(kind.destination()));

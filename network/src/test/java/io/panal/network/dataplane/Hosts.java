@@ -400,6 +400,14 @@ final class Hosts implements AutoCloseable {
         for (AutoCloseable each : open.reversed()) {
             each.close();
         }
+        try {
+            Rulesets.requireLoadable(host(1));
+        } finally {
+            remove();
+        }
+    }
+
+    private void remove() {
         namespaces.forEach(name -> run("ip", "netns", "del", name));
         run(
                 "sh",

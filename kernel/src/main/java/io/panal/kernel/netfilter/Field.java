@@ -1,0 +1,97 @@
+package io.panal.kernel.netfilter;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/// A part of a map's keys or values, named by the expression that gives it.
+///
+/// `nft` has no name for the type of a slot, so it can load a listed map only if that is declared by expressions:
+/// `typeof tcp dport . numgen inc mod 1`. It keeps them in the map's user data, which the kernel stores without
+/// reading them. The numbers are those of nftables 1.0.6 and 1.1.3 (`expression.h`, `proto.h`, libnftnl's `udata.h`).
+public enum Field {
+    DESTINATION4(Nftables.Type.ADDRESS4),
+    DESTINATION6(Nftables.Type.ADDRESS6),
+    TCP_PORT(Nftables.Type.PORT),
+    UDP_PORT(Nftables.Type.PORT),
+    /// The result of [Expression#nextNumber].
+    SLOT(Nftables.Type.NUMBER);
+
+    private static final int PAYLOAD = 7;
+    private static final int CONCATENATION = 13;
+    private static final int NUMBER_GENERATOR = 23;
+    private static final int BIG_ENDIAN = 2;
+
+    private final Nftables.Type type;
+
+    Field(Nftables.Type type) {
+        this.type = type;
+    }
+
+    /// The destination port of a protocol.
+    public static Field port(Protocol protocol) {
+        return switch (protocol) {
+            case TCP -> TCP_PORT;
+            case UDP -> UDP_PORT;
+        };
+    }
+
+    static List<Nftables.Type> types(List<Field> fields) {
+        return fields.stream().map(field -> field.type).toList();
+    }
+
+    /// The user data of a map: the byte orders of key and value, their expressions, and that values are no ranges.
+    static byte[] userData(List<Field> key, List<Field> value) {
+        return concatenated(List.of(
+                entry(0, byteOrder(key)),
+                entry(1, byteOrder(value)),
+                entry(3, expression(key)),
+                entry(4, expression(value)),
+                entry(6, Expression.host32(0))));
+    }
+
+    private static byte[] byteOrder(List<Field> fields) {
+        return Expression.host32(fields.size() == 1 ? BIG_ENDIAN : 0);
+    }
+
+    private static byte[] expression(List<Field> fields) {
+        if (fields.size() > 1) {
+            return expression(
+                    CONCATENATION,
+                    fields.stream().map(field -> expression(List.of(field))).toList());
+        }
+        // A payload has a header and a field of it; a number generator has a mode, a modulus and an offset.
+        return switch (fields.getFirst()) {
+            case DESTINATION4 -> expression(PAYLOAD, numbers(12, 12));
+            case DESTINATION6 -> expression(PAYLOAD, numbers(13, 9));
+            case TCP_PORT -> expression(PAYLOAD, numbers(8, 2));
+            case UDP_PORT -> expression(PAYLOAD, numbers(6, 2));
+            case SLOT -> expression(NUMBER_GENERATOR, numbers(0, 1, 0));
+        };
+    }
+
+    private static List<byte[]> numbers(int... values) {
+        return IntStream.of(values).mapToObj(Expression::host32).toList();
+    }
+
+    private static byte[] expression(int kind, List<byte[]> parts) {
+        return numbered(List.of(Expression.host32(kind), numbered(parts)));
+    }
+
+    private static byte[] numbered(List<byte[]> parts) {
+        return concatenated(IntStream.range(0, parts.size())
+                .mapToObj(number -> entry(number, parts.get(number)))
+                .toList());
+    }
+
+    private static byte[] entry(int number, byte[] value) {
+        return concatenated(List.of(new byte[] {(byte) number, (byte) value.length}, value));
+    }
+
+    private static byte[] concatenated(List<byte[]> parts) {
+        ByteBuffer all =
+                ByteBuffer.allocate(parts.stream().mapToInt(part -> part.length).sum());
+        parts.forEach(all::put);
+        return all.array();
+    }
+}

@@ -1,0 +1,50 @@
+package io.panal.network.dataplane;
+
+import io.panal.kernel.system.NetworkNamespace;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/// Saves and loads nf_tables with `nft`, as an administrator does.
+final class Rulesets {
+    static final String FLUSH = "flush ruleset\n";
+
+    private static final Pattern PANALS = Pattern.compile("(?ms)^table \\w+ panal.*?^}\n");
+    private static final Set<String> CHECKED = ConcurrentHashMap.newKeySet();
+
+    private Rulesets() {}
+
+    static String list(NetworkNamespace namespace) {
+        return Hosts.run("nsenter", "--net=" + namespace.path(), "nft", "list", "ruleset");
+    }
+
+    static void load(NetworkNamespace namespace, String ruleset) throws IOException {
+        withFile(ruleset, "nsenter --net=" + namespace.path() + " nft -f $0");
+    }
+
+    /// Fails unless Panal's tables, as `nft` lists them, can be loaded at boot, when none of its interfaces exists.
+    static void requireLoadable(NetworkNamespace namespace) throws IOException {
+        String tables = PANALS.matcher(list(namespace))
+                .results()
+                .map(MatchResult::group)
+                .collect(Collectors.joining());
+        if (CHECKED.add(tables)) {
+            withFile(tables, "unshare --net nft -f $0");
+        }
+    }
+
+    /// @param script has the ruleset's file as `$0`
+    private static void withFile(String ruleset, String script) throws IOException {
+        Path file = Files.writeString(Files.createTempFile("ruleset", ".nft"), ruleset);
+        try {
+            Hosts.run("sh", "-c", script, file.toString());
+        } finally {
+            Files.delete(file);
+        }
+    }
+}

@@ -1,0 +1,199 @@
+package io.panal.network.dataplane;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.kernel.system.NetworkNamespace;
+import io.panal.network.plan.BridgeNetwork;
+import io.panal.network.plan.Cidr;
+import io.panal.network.plan.NetworkState;
+import io.panal.network.plan.OverlayNetwork;
+import io.panal.network.plan.TaskNetwork;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// An administrator saves the firewall with `nft list ruleset`, and loads it later. [Hosts] checks after all other
+/// tests that `nft` accepts what it lists.
+class SavedRulesetTest {
+    private static final String VIP = "10.0.1.2";
+    private static final List<BridgeNetwork> BRIDGES = List.of(new BridgeNetwork(
+            "side-id",
+            "side",
+            "panal-side",
+            List.of(Cidr.of("10.20.0.1/24"), Cidr.of("fd00:20::1/64")),
+            0,
+            BridgeNetwork.Traffic.DEFAULT));
+    private static final Set<String> ALL = Set.of(
+            "tcp web1 " + Hosts.CLIENT,
+            "tcp web2 " + Hosts.CLIENT,
+            "udp web1 " + Hosts.CLIENT,
+            "udp web2 " + Hosts.CLIENT,
+            "tcp web1 " + Hosts.CLIENT6,
+            "tcp web2 " + Hosts.CLIENT6,
+            "udp web1 " + Hosts.CLIENT6,
+            "udp web2 " + Hosts.CLIENT6);
+
+    private final RepairReports reports = new RepairReports();
+    private Hosts hosts;
+    private Dataplane dataplane;
+
+    @BeforeEach
+    void startHost() throws IOException {
+        hosts = new Hosts(1);
+        Hosts.in(1, "nft", "add table inet own; add chain inet own in { type filter hook input priority 0; }");
+        dataplane = hosts.dataplane(1, RepairReports.often());
+    }
+
+    @AfterEach
+    void stopHost() throws Exception {
+        hosts.close();
+        reports.close();
+    }
+
+    /// Both tasks behind a port on all addresses, and behind the next port on single addresses; the third port
+    /// has no
+    /// tasks.
+    private static NetworkState state(int port) {
+        List<String> tasks = List.of(Hosts.taskAddress(1), Hosts.taskAddress(2));
+        List<OverlayNetwork.Published> published = Stream.of("tcp", "udp")
+                .flatMap(protocol -> Stream.of("", Hosts.address(1), Hosts.address6(1))
+                        .flatMap(address -> Stream.of(tasks, List.<String>of())
+                                .map(backends -> new OverlayNetwork.Published(
+                                        protocol,
+                                        port + (address.isEmpty() ? 0 : 1) + (backends.isEmpty() ? 2 : 0),
+                                        80,
+                                        backends,
+                                        address))))
+                .toList();
+        NetworkState mesh = Hosts.state(1, 1, List.of(), published);
+        List<OverlayNetwork.Backend> backends = List.of(
+                new OverlayNetwork.Backend("10.0.1.101", List.of()),
+                new OverlayNetwork.Backend("10.0.1.102", List.of()));
+        OverlayNetwork app = new OverlayNetwork(
+                "appnetwork",
+                "app",
+                4097,
+                List.of(new OverlayNetwork.Subnet("10.0.1.0/24", "10.0.1.1")),
+                0,
+                false,
+                false,
+                Optional.empty(),
+                Optional.empty(),
+                List.of(),
+                List.of(new OverlayNetwork.Service("web", List.of(), List.of(VIP), backends)),
+                List.of());
+        return new NetworkState(
+                mesh.nodeAddress(), mesh.dataPathPort(), List.of(mesh.overlays().getFirst(), app));
+    }
+
+    private void publish(int port) throws IOException {
+        assertThat(dataplane.hostNetworks().matchBridges(BRIDGES)).isEmpty();
+        assertThat(dataplane.apply(state(port))).isEmpty();
+        for (int number : List.of(1, 2)) {
+            List<TaskNetwork.Attachment> attachments = List.of(
+                    new TaskNetwork.Attachment("ingressnetwork", Hosts.taskAddress(number) + "/24", List.of()),
+                    new TaskNetwork.Attachment("appnetwork", "10.0.1.10" + number + "/24", List.of()));
+            String id = "web" + number;
+            dataplane.attach(new TaskNetwork(id, id, attachments, List.of(), true, TaskNetwork.Names.NONE));
+            hosts.serve(task(id), id, 80);
+        }
+    }
+
+    private NetworkNamespace task(String id) {
+        return new NetworkNamespace(dataplane.namespace(id));
+    }
+
+    private Set<String> answers(int port) {
+        Set<String> heard = new TreeSet<>();
+        try {
+            for (String address : List.of(Hosts.address(1), Hosts.address6(1))) {
+                // Two requests in a row reach both tasks.
+                for (int i = 0; i < 2; i++) {
+                    heard.add("tcp " + hosts.fetch(Hosts.client(), address, port));
+                    heard.add("udp " + Hosts.fetchUdp(Hosts.client(), address, port));
+                }
+            }
+        } catch (IOException broken) {
+            heard.add(broken.toString());
+        }
+        return heard;
+    }
+
+    @Test
+    void theLoadedCopyWorksWithoutADaemon() throws IOException {
+        publish(8080);
+        assertThat(answers(8080)).isEqualTo(ALL);
+        dataplane.close();
+        Rulesets.load(Hosts.host(1), Rulesets.FLUSH + Rulesets.list(Hosts.host(1)));
+        assertThat(answers(8080)).isEqualTo(ALL);
+        assertThat(answers(8081)).isEqualTo(ALL);
+        assertThat(Rulesets.list(Hosts.host(1))).contains("ip6 saddr != fe80::/10");
+    }
+
+    /// A task behind the routing mesh also has two rules that read and write parts of a MAC, which `nft` cannot
+    /// say.
+    @Test
+    void theTablesOfAClientCanBeLoadedAndAreRepaired() throws IOException {
+        publish(8080);
+        var attachment = new TaskNetwork.Attachment("appnetwork", "10.0.1.20/24", List.of());
+        dataplane.attach(
+                new TaskNetwork("client", "client", List.of(attachment), List.of(), true, TaskNetwork.Names.NONE));
+        Rulesets.requireLoadable(task("client"));
+        reports.clear();
+        Rulesets.load(task("client"), Rulesets.list(task("client")));
+        reports.awaitRepair("nftables table inet panal_services", Set.of(), Set::of);
+        assertThat(dataplane.examine(false)).isEmpty();
+        assertThat(hosts.fetch(task("client"), VIP, 80)).endsWith(" 10.0.1.20");
+    }
+
+    @ParameterizedTest(name = "after \"{0}\"")
+    @ValueSource(strings = {Rulesets.FLUSH, ""})
+    void aRunningDaemonRepairsAStaleCopy(String first) throws IOException {
+        publish(8080);
+        String saved = Rulesets.list(Hosts.host(1));
+        dataplane.apply(state(9090));
+        reports.clear();
+        Rulesets.load(Hosts.host(1), first + saved);
+        reports.awaitRepair("nftables table inet panal", ALL, () -> answers(9090));
+        assertThat(dataplane.examine(false)).isEmpty();
+        assertThat(Rulesets.list(Hosts.host(1))).doesNotContain("8080").contains("table inet own");
+    }
+
+    @Test
+    void aStartingDaemonReplacesAStaleCopy() throws IOException {
+        dataplane.apply(state(8080));
+        String saved = Rulesets.list(Hosts.host(1));
+        dataplane.clear();
+        dataplane.close();
+        Rulesets.load(Hosts.host(1), Rulesets.FLUSH + saved);
+        dataplane = hosts.dataplane(1, RepairReports.often());
+        publish(9090);
+        assertThat(answers(9090)).isEqualTo(ALL);
+        assertThat(Rulesets.list(Hosts.host(1))).doesNotContain("8080").contains("table inet own");
+    }
+
+    @Test
+    void aDaemonWithoutNetworksRemovesAStaleCopy() throws IOException {
+        String own = Rulesets.list(Hosts.host(1));
+        dataplane.apply(state(8080));
+        String saved = Rulesets.list(Hosts.host(1));
+        dataplane.clear();
+        dataplane.close();
+        Rulesets.load(Hosts.host(1), Rulesets.FLUSH + saved);
+        dataplane = hosts.dataplane(1, RepairReports.often());
+        dataplane.hostNetworks().matchBridges(List.of());
+        assertThat(Rulesets.list(Hosts.host(1))).as("at its start").isEqualTo(own);
+
+        reports.clear();
+        Rulesets.load(Hosts.host(1), saved);
+        reports.awaitRepair("nftables table inet panal", Set.of(own), () -> Set.of(Rulesets.list(Hosts.host(1))));
+    }
+}
