@@ -30,6 +30,15 @@ public record StoredImage(
                 .orElseGet(names::getFirst);
     }
 
+    /// Whether the image has a tag in this repository, or is one that lists show as `<none>`.
+    ///
+    /// @param repository a full name without tag and digest
+    public boolean mayBelongTo(String repository) {
+        return names.stream().anyMatch(name -> name.startsWith(repository + ":"))
+                || (names.stream().allMatch(ImageStore::isInternal)
+                        && names.stream().anyMatch(name -> name.startsWith(ImageStore.UNNAMED)));
+    }
+
     /// The size of the files in all layers.
     public long sizeBytes() {
         return layers.stream().mapToLong(Layer::sizeBytes).sum();

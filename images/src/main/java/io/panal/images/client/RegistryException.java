@@ -89,6 +89,13 @@ public final class RegistryException extends IOException {
         return told;
     }
 
+    /// The same failure, followed by what the user can do.
+    public RegistryException withAdvice(String advice) {
+        RegistryException told = new RegistryException(kind, code, getMessage() + "; " + advice);
+        told.initCause(this);
+        return told;
+    }
+
     /// The same failure with its request as prefix, unless it already has one.
     RegistryException toldWith(String request) {
         if (String.valueOf(getMessage()).startsWith(request)) {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/// Finds an image by its name, its id, or the beginning of its id.
+/// Finds an image by its name, its digest, its id, or the beginning of its id.
 public final class ImageNames {
     private final ImageStore store;
 
@@ -46,6 +46,9 @@ public final class ImageNames {
         if (named.isPresent()) {
             return named;
         }
+        if (text.contains("@")) {
+            return pinned(text);
+        }
         String digits = text.startsWith("sha256:") ? text.substring("sha256:".length()) : text;
         if (!digits.matches("[0-9a-f]{2,64}")) {
             return Optional.empty();
@@ -61,6 +64,20 @@ public final class ImageNames {
                         == 1
                 ? Optional.of(begun.getFirst())
                 : Optional.empty();
+    }
+
+    /// An image that was loaded or built has no name with its digest, and may have no name at all.
+    private Optional<StoredImage> pinned(String text) throws ContainersException {
+        Reference wanted;
+        try {
+            wanted = Reference.parse(text);
+        } catch (InvalidReferenceException noName) {
+            return Optional.empty();
+        }
+        Optional<String> name = wanted.digest().flatMap(digest -> store.nameOf(digest.toString()));
+        return name.isEmpty()
+                ? Optional.empty()
+                : store.find(name.get()).filter(image -> image.mayBelongTo(wanted.name()));
     }
 
     private Optional<StoredImage> named(String text) throws ContainersException {

@@ -9,7 +9,6 @@ import io.panal.images.manifest.ConfigurationDocument;
 import io.panal.images.manifest.Descriptor;
 import io.panal.images.manifest.LimitedJson;
 import io.panal.images.manifest.Manifest;
-import io.panal.images.manifest.MediaType;
 import io.panal.images.manifest.Platform;
 import io.panal.images.reference.Digest;
 import io.panal.images.reference.InvalidReferenceException;
@@ -19,14 +18,18 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Predicate;
 import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 
 /// Loads images from an archive into the store. Reads the old and new formats of `docker save` and OCI layouts.
+/// An image keeps its digest if the archive has its original manifest, as those of Docker's containerd store do.
 ///
 /// Source: moby's `image/tarexport/load.go`; opencontainers/image-spec, `image-layout.md`.
 public final class ArchiveLoad {
@@ -64,7 +67,7 @@ public final class ArchiveLoad {
                 return load.ofDocker(json(files.document("manifest.json")));
             }
             if (files.find("index.json").isPresent()) {
-                return load.ofLayout(files.document("index.json"));
+                return load.ofLayout();
             }
             if (files.find("repositories").isPresent()) {
                 return load.ofLayerChains(json(files.document("repositories")));
@@ -81,34 +84,62 @@ public final class ArchiveLoad {
 
     private List<Loaded> ofDocker(JsonNode list) throws IOException {
         List<Loaded> all = new ArrayList<>();
+        // Docker's classic store writes `LayerSources`, and new manifests whose digests no registry knows.
+        List<LayoutImage> layout = list.path(0).has("LayerSources") ? List.of() : LayoutImage.all(files, platform);
         for (JsonNode one : list) {
-            byte[] configuration = files.document(one.path("Config").asString(""));
-            List<Reference> tags = tags(one.path("RepoTags")
-                    .valueStream()
-                    .map(tag -> tag.asString(""))
-                    .toList());
-            List<String> paths = one.path("Layers")
-                    .valueStream()
-                    .map(path -> path.asString(""))
+            String configuration = one.path("Config").asString("");
+            List<Reference> tags = tags(texts(one.path("RepoTags")));
+            List<String> paths = texts(one.path("Layers"));
+            List<LayoutImage> originals = layout.stream()
+                    .filter(image -> image.consistsOf(configuration, paths))
                     .toList();
-            JsonNode unpacked =
-                    ConfigurationDocument.read(configuration).path("rootfs").path("diff_ids");
-            if (unpacked.size() != paths.size()) {
-                throw new IOException("invalid manifest, layers length mismatch: expected %d, got %d"
-                        .formatted(paths.size(), unpacked.size()));
-            }
-            try (ImageImport making = store.begin()) {
-                List<ImageLayer> layers = new ArrayList<>();
-                for (int i = 0; i < paths.size(); i++) {
-                    layers.add(layer(
-                            making, paths.get(i), Optional.of(unpacked.path(i).asString(""))));
-                }
-                StoredImage image = making.compose(
-                        layers, configuration, names(Digest.of(configuration).toString(), tags));
-                all.add(new Loaded(image, tags));
+            if (originals.isEmpty()) {
+                all.add(composed(files.document(configuration), paths, tags));
+            } else {
+                all.addAll(ofOriginals(originals, tags));
             }
         }
         return all;
+    }
+
+    private static List<String> texts(JsonNode array) {
+        return array.valueStream().map(text -> text.asString("")).toList();
+    }
+
+    private Loaded composed(byte[] configuration, List<String> paths, List<Reference> tags) throws IOException {
+        JsonNode unpacked =
+                ConfigurationDocument.read(configuration).path("rootfs").path("diff_ids");
+        if (unpacked.size() != paths.size()) {
+            throw new IOException("invalid manifest, layers length mismatch: expected %d, got %d"
+                    .formatted(paths.size(), unpacked.size()));
+        }
+        try (ImageImport making = store.begin()) {
+            List<ImageLayer> layers = new ArrayList<>();
+            for (int i = 0; i < paths.size(); i++) {
+                layers.add(
+                        layer(making, paths.get(i), Optional.of(unpacked.path(i).asString(""))));
+            }
+            return new Loaded(making.compose(layers, configuration, names(configuration, tags)), tags);
+        }
+    }
+
+    /// Several indexes can list one image, and `manifest.json` then has one entry with the tags of all.
+    private List<Loaded> ofOriginals(List<LayoutImage> originals, List<Reference> tags) throws IOException {
+        Map<Digest, List<Reference>> tagsByDigest = new HashMap<>();
+        for (Reference tag : tags) {
+            LayoutImage owner = originals.stream()
+                    .filter(image -> image.name().equals(Optional.of(tag.toString())))
+                    .findFirst()
+                    .orElse(originals.getFirst());
+            tagsByDigest.computeIfAbsent(owner.digest(), _ -> new ArrayList<>()).add(tag);
+        }
+        Map<Digest, Loaded> all = new LinkedHashMap<>();
+        for (LayoutImage image : originals) {
+            if (!all.containsKey(image.digest())) {
+                all.put(image.digest(), unchanged(image, tagsByDigest.getOrDefault(image.digest(), List.of())));
+            }
+        }
+        return List.copyOf(all.values());
     }
 
     /// @param repositories the id of each image's top layer, by name and tag
@@ -124,7 +155,7 @@ public final class ArchiveLoad {
                         layers.add(layer(making, path, Optional.empty()));
                     }
                     byte[] configuration = chain.configuration(layers);
-                    List<String> names = names(Digest.of(configuration).toString(), tags);
+                    List<String> names = names(configuration, tags);
                     all.add(new Loaded(making.compose(layers, configuration, names), tags));
                 }
             }
@@ -144,25 +175,29 @@ public final class ArchiveLoad {
         return tags;
     }
 
-    /// Returns the names to add: a generated one for an image without tags, and one that keeps an image whose tag
-    /// moves to another.
-    private List<String> names(String id, List<Reference> tags) throws IOException {
+    /// The names to add for an image that gets a new manifest, and so has no digest that anybody could know.
+    private List<String> names(byte[] configuration, List<Reference> tags) throws IOException {
+        String id = Digest.of(configuration).toString();
+        return names(tags, Optional.empty(), image -> image.configuration().id().equals(id));
+    }
+
+    /// Returns the names to add: the tags that the image does not have yet, or a generated one for a new image.
+    ///
+    /// @param digest the only one that a name may contain, because containers trust the names in the store
+    private List<String> names(List<Reference> tags, Optional<Digest> digest, Predicate<StoredImage> isSame)
+            throws IOException {
         List<String> names = new ArrayList<>();
         for (Reference tag : tags) {
-            String name = tag.storeName();
-            Optional<StoredImage> before = store.find(name);
-            boolean same =
-                    before.isPresent() && before.get().configuration().id().equals(id);
-            if (!same && before.isPresent() && before.get().names().size() == 1) {
-                store.tag(name, ImageStore.UNNAMED + UUID.randomUUID());
+            if (tag.digest().isPresent() && !tag.digest().equals(digest)) {
+                throw new IOException(
+                        "invalid tag %s: the image in the archive does not have this digest; save it by a tag"
+                                .formatted(tag.familiar()));
             }
-            if (!same) {
-                names.add(name);
+            if (store.find(tag.storeName()).filter(isSame).isEmpty()) {
+                names.add(tag.storeName());
             }
         }
-        if (names.isEmpty()
-                && store.list().stream()
-                        .noneMatch(image -> image.configuration().id().equals(id))) {
+        if (names.isEmpty() && store.list().stream().noneMatch(isSame)) {
             names.add(ImageStore.UNNAMED + UUID.randomUUID());
         }
         return names;
@@ -199,49 +234,36 @@ public final class ArchiveLoad {
         }
     }
 
-    private List<Loaded> ofLayout(byte[] index) throws IOException {
+    private List<Loaded> ofLayout() throws IOException {
         List<Loaded> all = new ArrayList<>();
-        if (Manifest.parse(index, MediaType.OCI_INDEX) instanceof Manifest.Index images) {
-            for (Descriptor one : images.manifests()) {
-                all.add(image(one, one));
-            }
+        for (Descriptor entry : LayoutImage.entries(files)) {
+            LayoutImage image = LayoutImage.find(files, entry, platform)
+                    .orElseThrow(() -> new IOException("no image for %s in %s".formatted(platform, entry.digest())));
+            all.add(unchanged(image, tags(image.name().stream().toList())));
         }
         return all;
     }
 
-    /// @param named entry of the layout's index
-    private Loaded image(Descriptor named, Descriptor one) throws IOException {
-        byte[] bytes = files.document(path(one.digest()));
-        return switch (Manifest.parse(bytes, one.mediaType())) {
-            case Manifest.Index platforms -> {
-                Descriptor own = platforms
-                        .matching(platform)
-                        .orElseThrow(() -> new IOException("no image for %s in %s".formatted(platform, one.digest())));
-                yield image(named, own);
-            }
-            case Manifest.Image image -> complete(named, image, bytes);
-        };
-    }
-
-    private static String path(Digest digest) {
-        return "blobs/%s/%s".formatted(digest.algorithm(), digest.hex());
-    }
-
-    private Loaded complete(Descriptor named, Manifest.Image image, byte[] manifest) throws IOException {
-        String name = named.annotations().getOrDefault("io.containerd.image.name", "");
-        String reference = named.annotations().getOrDefault("org.opencontainers.image.ref.name", "");
-        boolean whole = reference.contains("/") || reference.contains(":");
-        List<Reference> tags = tags(name.isEmpty() ? whole ? List.of(reference) : List.of() : List.of(name));
-        String digest = image.descriptor().digest().toString();
+    /// Stores the image's own documents, so that it keeps its digest. The store checks each blob against its
+    /// digest.
+    private Loaded unchanged(LayoutImage image, List<Reference> tags) throws IOException {
+        String root = image.digest().toString();
+        String manifest = image.manifest().descriptor().digest().toString();
+        List<String> names = names(
+                tags, Optional.of(image.digest()), stored -> stored.digest().equals(root));
         try (ImageImport making = store.begin()) {
-            for (Descriptor layer : image.layers()) {
-                blob(making, files.require(path(layer.digest())), layer.digest().toString());
+            for (Descriptor layer : image.manifest().layers()) {
+                blob(
+                        making,
+                        files.require(LayoutImage.path(layer.digest())),
+                        layer.digest().toString());
             }
-            Digest configuration = image.config().digest();
-            making.write(configuration.toString(), files.document(path(configuration)));
-            making.write(digest, manifest);
-            List<String> names = names(configuration.toString(), tags);
-            return new Loaded(making.complete(names, digest, image.descriptor().mediaType(), digest), tags);
+            Digest configuration = image.manifest().config().digest();
+            making.write(configuration.toString(), files.document(LayoutImage.path(configuration)));
+            making.write(manifest, image.manifest().bytes().toArray());
+            making.write(root, image.root().bytes().toArray());
+            return new Loaded(
+                    making.complete(names, root, image.root().descriptor().mediaType(), manifest), tags);
         }
     }
 }

@@ -11,6 +11,7 @@ import io.panal.core.agent.TaskImage;
 import io.panal.core.codec.Codec;
 import io.panal.images.client.RegistryClient;
 import io.panal.images.client.RegistryCredentials;
+import io.panal.images.client.RegistryException;
 import io.panal.images.manifest.Descriptor;
 import io.panal.images.manifest.MediaType;
 import io.panal.images.reference.Digest;
@@ -44,6 +45,9 @@ public final class LocalImages implements TaskWork.ImageSource {
     private static final System.Logger LOG = System.getLogger(LocalImages.class.getName());
     /// Tasks of one service start together, so a registry's answer for one of them is reused for the others.
     private static final Duration SAME_ANSWER = Duration.ofSeconds(5);
+
+    private static final String LOADED = "if you have loaded this image, its archive did not contain that digest, as "
+            + "those of Docker's classic store never do: give the image a tag, and name it without the digest";
 
     private final ImageStore store;
     private final StoreSink sink;
@@ -103,12 +107,23 @@ public final class LocalImages implements TaskWork.ImageSource {
         PulledImage pulled;
         try (StoreSink.Hold _ = sink.hold()) {
             pulled = puller.pull(order, origin, progress);
+        } catch (RegistryException failure) {
+            throw mayBeLoaded(name) ? failure.withAdvice(LOADED) : failure;
         }
         LOG.log(
                 INFO,
                 () -> "image pulled reference=%s digest=%s took=%s"
                         .formatted(name, pulled.target().digest(), begin.elapsed()));
         return pulled;
+    }
+
+    /// Whether an image here that no registry has delivered could be the one that a digest was meant to name.
+    private boolean mayBeLoaded(Reference name) throws IOException {
+        return name.digest().isPresent()
+                && store.nameOf(name.digest().get().toString()).isEmpty()
+                && store.list().stream()
+                        .anyMatch(image -> image.mayBelongTo(name.name())
+                                && image.names().stream().noneMatch(own -> own.contains("@")));
     }
 
     /// The descriptor of a stored image for a registry: its manifest, or the index that contains it.

@@ -3,6 +3,7 @@ package io.panal.node.engine;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.panal.images.manifest.Platform;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -13,6 +14,9 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Tests saving and loading images with the stock docker client.
 @Timeout(120)
@@ -166,6 +170,80 @@ class SaveTest {
         assertThat(directory.resolve("found")).hasContent("top");
         docker("rm", container);
         docker("rmi", "chained:1");
+    }
+
+    /// Nothing listens there.
+    private static final String GONE = "127.0.0.1:1/moved";
+
+    /// Makes `moved.tar` as Docker's containerd store does: compressed layers, and an index of two platforms of
+    /// which
+    /// one is present.
+    ///
+    /// @param name in the archive; may be empty
+    /// @param edit a command that changes the files before they are packed
+    /// @return the digest of the index
+    private String savedByContainerd(String name, String edit) throws Exception {
+        Files.writeString(directory.resolve("text"), directory.toString());
+        run(directory, "sh", "-c", """
+                set -e
+                mkdir -p root/bin blobs/sha256
+                cp "$(command -v busybox)" root/bin/cat; cp text root/
+                put() { sum=$(sha256sum <$1 | cut -c -64); cp $1 blobs/sha256/$sum; }
+                about() { printf '"mediaType":"application/vnd.oci.image.%s","digest":"sha256:%s","size":%s' $2 $sum $(wc -c <$1); }
+                tar -C root -cf layer .
+                printf '{"os":"linux","architecture":"%s","rootfs":{"type":"layers","diff_ids":["sha256:%s"]}}' \\
+                    $3 $(sha256sum <layer | cut -c -64) >config
+                gzip -1 layer; put layer.gz; layer=$sum; layers=$(about layer.gz layer.v1.tar+gzip)
+                put config; config=$sum
+                echo '{"schemaVersion":2, "config":{'$(about config config.v1+json)'},"layers":[{'$layers'}]}' >image
+                put image; image=$sum; own=$(about image manifest.v1+json)
+                sum=$(sha256sum <text | cut -c -64); absent=$(about text manifest.v1+json)
+                echo '{"schemaVersion":2,"manifests":[{'$absent',"platform":{"os":"linux","architecture":"s390x"}},
+                    {'$own',"platform":{"os":"linux","architecture":"'$3'"}}]}' >index
+                put index; printf sha256:$sum >digest
+                echo '{"schemaVersion":2,"manifests":[{'$(about index index.v1+json)'}]}' >index.json
+                echo '[{"Config":"blobs/sha256/'$config'","RepoTags":['${1:+\\"$1\\"}'],"Layers":["blobs/sha256/'$layer'"]}]' >manifest.json
+                eval "$2"
+                tar -cf moved.tar blobs index.json manifest.json
+                """, "sh", name, edit, Platform.here().architecture());
+        return Files.readString(directory.resolve("digest"));
+    }
+
+    private StockDocker.Outcome loadMoved() throws Exception {
+        return docker("load", "-i", directory.resolve("moved.tar").toString());
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"", GONE + ":1"})
+    void aLoadedImageIsFoundByTheDigestOfItsIndex(String name) throws Exception {
+        String pinned = GONE + ":1@" + savedByContainerd(name, "");
+
+        assertThat(loadMoved().out()).startsWith(name.isEmpty() ? "Loaded image ID: " : "Loaded image: " + name);
+
+        assertThat(docker("run", "--rm", pinned, "cat", "/text").out()).isEqualTo(directory.toString());
+        assertThat(docker("rmi", pinned).out()).contains("Deleted: ");
+    }
+
+    @Test
+    void anImageWithoutItsManifestDoesNotRunByItsDigestAndTheErrorSaysWhatToDo() throws Exception {
+        String pinned = GONE + ":1@" + savedByContainerd(GONE + ":1", "rm blobs/sha256/$sum");
+        assertThat(loadMoved().err()).isEmpty();
+
+        assertThat(docker("run", "--rm", pinned, "cat", "/text").err()).contains("name it without the digest");
+        assertThat(docker("run", "--rm", GONE + ":1", "cat", "/text").out()).isEqualTo(directory.toString());
+        docker("rmi", GONE + ":1");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            echo >>blobs/sha256/$image                           | does not match its digest
+            sed -i "s/moved:1/moved@sha256:$config/" manifest.json | does not have this digest
+            """)
+    void anArchiveCannotClaimADigest(String edit, String error) throws Exception {
+        String digest = savedByContainerd(GONE + ":1", edit);
+
+        assertThat(loadMoved().err()).contains(error);
+        assertThat(id(GONE + "@" + digest)).isEmpty();
     }
 
     @Test

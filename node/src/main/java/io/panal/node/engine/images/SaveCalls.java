@@ -104,7 +104,7 @@ public final class SaveCalls {
         return platforms;
     }
 
-    /// A name without a tag means all tags of its repository; an id means the image without tags.
+    /// A name without a tag means all tags of its repository; an id or digest means the image without tags.
     private void choose(Chosen chosen, String text) throws IOException {
         Optional<Reference> reference = reference(text);
         boolean every = reference.isPresent()
@@ -116,7 +116,10 @@ public final class SaveCalls {
         }
         if (tags.isEmpty()) {
             StoredImage image = names.find(text).orElseThrow(() -> new HttpRefusal(404, "No such image: " + text));
-            chosen.add(image, reference.filter(name -> name.tag().isPresent()));
+            chosen.add(
+                    image,
+                    reference.filter(
+                            name -> name.tag().isPresent() && name.digest().isEmpty()));
         }
     }
 
