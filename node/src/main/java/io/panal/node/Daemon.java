@@ -16,6 +16,7 @@ import io.panal.http.HttpServer;
 import io.panal.http.SocketGroup;
 import io.panal.images.client.RegistryClient;
 import io.panal.images.mirror.MadeImages;
+import io.panal.images.outside.Outside;
 import io.panal.images.transfer.Substitutes;
 import io.panal.kernel.crypto.OpenSsl;
 import io.panal.kernel.system.NetworkNamespace;
@@ -51,6 +52,7 @@ import io.panal.node.volumes.VolumeCopies;
 import io.panal.node.volumes.VolumeKeeper;
 import io.panal.node.work.TaskWork;
 import java.io.IOException;
+import java.net.ProxySelector;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
@@ -65,7 +67,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The daemon: connects everything that runs in this node's process.
@@ -107,6 +108,9 @@ public final class Daemon {
         ReloadableSettings settings = new ReloadableSettings(asked);
         settings.log().apply();
         settings.configuration().withoutMeaning().forEach(line -> LOG.log(INFO, line));
+        Outside.override(settings.options().registries().proxies());
+        // Nodes talk to each other directly, even if Java's own properties name a proxy, which gRPC would use.
+        ProxySelector.setDefault(ProxySelector.of(null));
         NettyMemory.bound();
         boolean isQuick = OpenSsl.use();
         LOG.log(
@@ -191,7 +195,7 @@ public final class Daemon {
                         "panal/" + VERSION,
                         options.registries().insecure(),
                         options.registries().mirrors(),
-                        environment(options.registries().proxies()))) {
+                        Outside.ofProcess())) {
             LocalNetworks networks = LocalNetworks.open(
                     options.directories().data().resolve("networks"), opened.dataplane(), options.networks());
             SwarmAttachments attachments = new SwarmAttachments(opened.dataplane(), networks);
@@ -305,12 +309,6 @@ public final class Daemon {
     /// The socket on which this daemon answers managers' requests about its tasks.
     private Path tasksSocket() {
         return options.directories().run().resolve("tasks.sock");
-    }
-
-    /// Returns the variables that [RegistryClient] reads.
-    private static Map<String, String> environment(Map<String, String> proxies) {
-        return proxies.entrySet().stream()
-                .collect(Collectors.toMap(proxy -> proxy.getKey().replace('-', '_'), Map.Entry::getValue));
     }
 
     /// Writes the list of DNS servers for containers if it differs from the host's.

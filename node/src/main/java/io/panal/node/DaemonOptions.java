@@ -74,7 +74,7 @@ record DaemonOptions(
     /// @param insecure registries that need no valid certificate: hosts and address ranges
     /// @param mirrors URLs of mirrors of Docker Hub
     /// @param makesImages whether to build well-known images from Debian's packages if no registry answers
-    /// @param proxies by the names of their settings, such as `http-proxy`
+    /// @param proxies by the names of their variables, such as `HTTP_PROXY`
     /// @param budget for pulled images that nothing needs any more
     record Registries(
             List<String> insecure,

@@ -2,6 +2,7 @@ package io.panal.node;
 
 import io.panal.core.sharing.ImageBudget;
 import io.panal.core.text.Durations;
+import io.panal.images.outside.Proxies;
 import io.panal.node.configuration.Configuration;
 import java.io.IOException;
 import java.time.Duration;
@@ -77,16 +78,13 @@ final class RegistrySettings {
     private static Map<String, String> proxies(Configuration configuration) {
         Map<String, String> proxies = new HashMap<>();
         for (String name : List.of("http-proxy", "https-proxy", "no-proxy")) {
-            String variable = name.replace('-', '_');
-            String inherited = System.getenv().getOrDefault(variable, "");
+            String variable = name.replace('-', '_').toUpperCase(Locale.ROOT);
             proxies.put(
-                    name,
+                    variable,
                     configuration
                             .text(name)
-                            .orElse(
-                                    inherited.isEmpty()
-                                            ? System.getenv().getOrDefault(variable.toUpperCase(Locale.ROOT), "")
-                                            : inherited));
+                            .filter(text -> !text.isEmpty())
+                            .orElse(Proxies.variable(System.getenv(), variable)));
         }
         return proxies;
     }

@@ -60,8 +60,8 @@ final class DaemonCommand implements Subcommand.Action {
             -G, --group string   Group that may use the unix socket (default "docker", where there is one)
             -H, --host list   Sockets that the API is answered on: unix://PATH, tcp://ADDRESS:PORT, fd:// (default "unix:///run/panal/docker.sock")
             --host-gateway-ip list   Not supported: host-gateway is the host's address on the container's network
-            --http-proxy string   Proxy for registries that are asked without TLS
-            --https-proxy string   Proxy for registries that are asked with TLS
+            --http-proxy string   Proxy for registries, downloads and backups without TLS
+            --https-proxy string   Proxy for registries, downloads and backups with TLS
             --icc   Containers on the default network reach each other (default true)
             --image-gc-disk-percent int   Panal's own: unused images of tasks are removed while the disk is fuller than this; 100 for never (default 85)
             --image-gc-max-unused bytes   Panal's own: unused images of tasks are removed while they take more than this (default 2GiB)

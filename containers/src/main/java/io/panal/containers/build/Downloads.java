@@ -2,10 +2,11 @@ package io.panal.containers.build;
 
 import io.panal.core.Hashes;
 import io.panal.images.client.TimedBody;
+import io.panal.images.outside.Outside;
+import io.panal.images.outside.WebClient;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.URI;
-import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
@@ -17,10 +18,13 @@ import java.time.Instant;
 import java.time.ZonedDateTime;
 import java.time.format.DateTimeFormatter;
 import java.util.HexFormat;
+import java.util.Objects;
+import java.util.Optional;
 
 /// Downloads files for `ADD`, and contexts.
 final class Downloads {
     private static final Duration LONGEST_CONNECTING = Duration.ofSeconds(30);
+    private static final int MOST_REDIRECTS = 10;
     private static final int FIRST_REDIRECT = 300;
     private static final int FIRST_ERROR = 400;
     private static final long LOOK_AGAIN_BYTES = 16 << 20;
@@ -50,13 +54,8 @@ final class Downloads {
         }
         String path = uri.getPath() == null ? "" : uri.getPath();
         String name = path.substring(path.lastIndexOf('/') + 1);
-        try (HttpClient client = HttpClient.newBuilder()
-                .connectTimeout(LONGEST_CONNECTING)
-                .followRedirects(HttpClient.Redirect.NORMAL)
-                .build()) {
-            HttpResponse<InputStream> answer = client.send(
-                    HttpRequest.newBuilder(uri).timeout(DownloadLimit.SILENCE).build(),
-                    _ -> new TimedBody(DownloadLimit.SILENCE));
+        try (var client = new WebClient(Outside.ofProcess(), LONGEST_CONNECTING)) {
+            HttpResponse<InputStream> answer = follow(client, uri);
             try (InputStream body = answer.body()) {
                 if (answer.statusCode() >= FIRST_ERROR) {
                     throw new BuildException(
@@ -77,8 +76,31 @@ final class Downloads {
                     modified(answer.headers().firstValue("Last-Modified").orElse("")));
         } catch (BuildException known) {
             throw known;
-        } catch (IOException failed) {
-            throw new BuildException("cannot fetch %s: %s".formatted(address, failed));
+        } catch (IOException | IllegalArgumentException failed) {
+            throw new BuildException("cannot fetch %s: %s"
+                    .formatted(address, Objects.requireNonNullElse(failed.getMessage(), failed.toString())));
+        }
+    }
+
+    /// Follows redirects, but none from HTTPS to HTTP.
+    private static HttpResponse<InputStream> follow(WebClient client, URI first)
+            throws IOException, InterruptedException {
+        URI uri = first;
+        for (int hop = 0; ; hop++) {
+            HttpResponse<InputStream> answer = client.send(
+                    HttpRequest.newBuilder(uri).timeout(DownloadLimit.SILENCE).build(),
+                    WebClient.Trust.SYSTEM,
+                    _ -> new TimedBody(DownloadLimit.SILENCE),
+                    () -> false);
+            Optional<URI> next = WebClient.redirect(answer)
+                    .map(uri::resolve)
+                    .filter(to -> "https".equals(to.getScheme())
+                            || answer.uri().getScheme().equals(to.getScheme()));
+            if (next.isEmpty() || hop == MOST_REDIRECTS) {
+                return answer;
+            }
+            answer.body().close();
+            uri = next.get();
         }
     }
 

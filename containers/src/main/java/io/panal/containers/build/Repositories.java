@@ -2,6 +2,7 @@ package io.panal.containers.build;
 
 import io.panal.containers.lifecycle.FileArchive;
 import io.panal.images.archive.TarWriter;
+import io.panal.images.outside.Outside;
 import io.panal.kernel.system.FileTrees;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -181,6 +182,11 @@ final class Repositories {
                     .redirectError(complaints.toFile());
             Map<String, String> environment = builder.environment();
             environment.keySet().removeAll(Set.of("SSH_AUTH_SOCK", "XDG_CONFIG_HOME"));
+            environment.putAll(Outside.ofProcess().variables());
+            if (environment.containsKey("SSL_CERT_FILE")) {
+                // Debian's git does not read OpenSSL's variables.
+                environment.putIfAbsent("GIT_SSL_CAINFO", environment.get("SSL_CERT_FILE"));
+            }
             environment.putAll(Map.of(
                     "GIT_TERMINAL_PROMPT", "0",
                     "GIT_CONFIG_NOSYSTEM", "1",

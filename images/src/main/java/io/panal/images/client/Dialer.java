@@ -1,5 +1,8 @@
 package io.panal.images.client;
 
+import io.panal.images.outside.TlsFailures;
+import io.panal.images.outside.WebClient;
+import io.panal.kernel.crypto.TlsContexts;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;
@@ -12,8 +15,8 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLSocket;
 
 /// Finds out once for each host whether and how its registry can be reached.
@@ -27,28 +30,45 @@ final class Dialer {
     /// A server without TLS may wait for a request instead of refusing the TLS handshake.
     private static final Duration HANDSHAKE = Duration.ofSeconds(3);
 
-    private final Lazy<SSLContext> unchecked;
-    private final Proxies proxies;
+    private final WebClient web;
+    private final Probe probe;
     private volatile InsecureRegistries insecure;
-    private final Map<String, RegistryEndpoint> known = new ConcurrentHashMap<>();
+    private final Map<String, Known> known = new ConcurrentHashMap<>();
 
-    /// @param unchecked TLS that accepts any certificate, to find out whether the server supports TLS
-    Dialer(Lazy<SSLContext> unchecked, Proxies proxies, InsecureRegistries insecure) {
+    /// Asks a registry for `/v2/`.
+    interface Probe {
+        int status(RegistryEndpoint registry) throws IOException;
+    }
+
+    /// @param hadCertificates whether the host had files in `certs.d` when it was dialled
+    private record Known(RegistryEndpoint endpoint, boolean hadCertificates) {}
+
+    Dialer(WebClient web, Probe probe, InsecureRegistries insecure) {
+        this.web = web;
+        this.probe = probe;
         this.insecure = insecure;
-        this.unchecked = unchecked;
-        this.proxies = proxies;
     }
 
     /// @param host with its port if it has one
     /// @throws RegistryException with docker's message if nobody answers there
-    RegistryEndpoint endpoint(String host) throws RegistryException, InterruptedException {
-        RegistryEndpoint before = known.get(host);
-        if (before != null) {
-            return before;
+    RegistryEndpoint endpoint(String host) throws IOException, InterruptedException {
+        URI https = url(host);
+        boolean hasCertificates = hasCertificates(https);
+        Known before = known.get(host);
+        if (before != null && before.hadCertificates() == hasCertificates) {
+            return before.endpoint();
         }
-        RegistryEndpoint found = dial(host);
-        known.put(host, found);
+        RegistryEndpoint found = dial(host, https, hasCertificates);
+        known.put(host, new Known(found, hasCertificates));
         return found;
+    }
+
+    private boolean hasCertificates(URI https) throws RegistryException {
+        try {
+            return web.hasCertificates(https);
+        } catch (IOException unusable) {
+            throw RegistryException.refused(String.valueOf(unusable.getMessage()));
+        }
     }
 
     /// Replaces the insecure registries; each host is checked again.
@@ -62,11 +82,13 @@ final class Dialer {
         known.remove(host);
     }
 
-    private RegistryEndpoint dial(String host) throws RegistryException, InterruptedException {
-        URI https = url(host);
-        if (proxies.proxy(https).isPresent()) {
-            // If there is a proxy, this host may have neither a name server nor a route.
-            return new RegistryEndpoint(https, true);
+    private RegistryEndpoint dial(String host, URI https, boolean hasCertificates)
+            throws IOException, InterruptedException {
+        URI http = URI.create("http://" + host);
+        if (web.proxies().isUsedFor(https) || web.proxies().isUsedFor(http)) {
+            return insecure.holds(https.getAuthority(), addressesBehindProxy(https), hasCertificates)
+                    ? askInsecure(https, http)
+                    : new RegistryEndpoint(https, true);
         }
         List<InetAddress> addresses;
         try {
@@ -74,11 +96,45 @@ final class Dialer {
         } catch (RegistryException unknown) {
             throw RegistryException.unreachable("Get \"%s/v2/\": %s".formatted(https, unknown.getMessage()));
         }
-        if (!insecure.holds(https.getAuthority(), addresses)) {
+        if (!insecure.holds(https.getAuthority(), addresses, hasCertificates)) {
             reach(https, addresses, portOf(https));
             return new RegistryEndpoint(https, true);
         }
-        return dialInsecure(host, https, addresses);
+        return dialInsecure(https, http, addresses);
+    }
+
+    /// If there is a proxy, this host may have neither a name server nor a route.
+    private List<InetAddress> addressesBehindProxy(URI https) throws InterruptedException {
+        try {
+            return insecure.hasRanges() ? NameLookup.addresses(https.getHost()) : List.of();
+        } catch (RegistryException _) {
+            return List.of();
+        }
+    }
+
+    /// Only requests pass a proxy, and it answers them itself if the registry is down.
+    private RegistryEndpoint askInsecure(URI https, URI http) throws IOException {
+        var encrypted = new RegistryEndpoint(https, false);
+        var plain = new RegistryEndpoint(http, false);
+        try {
+            int _ = probe.status(encrypted);
+            return encrypted;
+        } catch (RegistryException failure) {
+            if (TlsFailures.isRefusal(failure)) {
+                throw failure;
+            }
+            String outcome;
+            try {
+                int status = probe.status(plain);
+                if (status < 400 || status == 401) {
+                    return plain;
+                }
+                outcome = "Get \"%s/v2/\": received unexpected HTTP status: %d".formatted(http, status);
+            } catch (RegistryException second) {
+                outcome = second.getMessage();
+            }
+            throw RegistryException.unreachable(failure.getMessage() + "; " + outcome);
+        }
     }
 
     private static URI url(String host) throws RegistryException {
@@ -89,9 +145,8 @@ final class Dialer {
         return url;
     }
 
-    private RegistryEndpoint dialInsecure(String host, URI https, List<InetAddress> addresses)
+    private static RegistryEndpoint dialInsecure(URI https, URI http, List<InetAddress> addresses)
             throws RegistryException {
-        URI http = URI.create("http://" + host);
         if (https.getPort() >= 0) {
             InetSocketAddress peer = reach(http, addresses, https.getPort());
             return speaksTls(peer) ? new RegistryEndpoint(https, false) : new RegistryEndpoint(http, false);
@@ -124,19 +179,18 @@ final class Dialer {
         throw RegistryException.unreachable("Get \"%s/v2/\": %s".formatted(url, reason));
     }
 
-    private boolean speaksTls(InetSocketAddress peer) {
+    private static boolean speaksTls(InetSocketAddress peer) {
         try (Socket plain = new Socket()) {
             plain.connect(peer, (int) PATIENCE.toMillis());
             plain.setSoTimeout((int) HANDSHAKE.toMillis());
-            try (SSLSocket secure = (SSLSocket) unchecked
-                    .value()
+            try (SSLSocket secure = (SSLSocket) TlsContexts.of(Optional.empty(), TlsContexts.trustingAnyone())
                     .getSocketFactory()
                     .createSocket(plain, peer.getAddress().getHostAddress(), peer.getPort(), true)) {
                 secure.startHandshake();
                 return true;
             }
-        } catch (IOException notTls) {
-            return false;
+        } catch (IOException failure) {
+            return TlsFailures.isRefusal(failure);
         }
     }
 

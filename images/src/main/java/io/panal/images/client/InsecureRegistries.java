@@ -1,6 +1,6 @@
 package io.panal.images.client;
 
-import java.math.BigInteger;
+import io.panal.images.outside.AddressRanges;
 import java.net.InetAddress;
 import java.net.URI;
 import java.util.List;
@@ -20,25 +20,22 @@ record InsecureRegistries(List<String> named) {
     }
 
     /// @param authority host and optional port, as the user wrote them
-    boolean holds(String authority, List<InetAddress> addresses) {
+    /// @param hasCertificates whether it has files in `certs.d`; then only the user's list and this host are exempt
+    boolean holds(String authority, List<InetAddress> addresses, boolean hasCertificates) {
         String host = URI.create("https://" + authority).getHost();
-        return NameLookup.isPrivate(host)
-                || OF_NOBODY.matcher(host).matches()
+        boolean isInternal =
+                NameLookup.isPrivate(host) || OF_NOBODY.matcher(host).matches();
+        return AddressRanges.isThisHost(host)
+                || (isInternal && !hasCertificates)
                 || named.stream().anyMatch(name -> name.equalsIgnoreCase(authority) || isRangeOf(name, addresses));
     }
 
-    private static boolean isRangeOf(String range, List<InetAddress> addresses) {
-        int slash = range.indexOf('/');
-        return slash > 0
-                && addresses.stream()
-                        .anyMatch(address -> prefix(address, range.substring(slash + 1))
-                                .equals(prefix(
-                                        InetAddress.ofLiteral(range.substring(0, slash)), range.substring(slash + 1))));
+    /// Whether [#holds] needs a name's addresses.
+    boolean hasRanges() {
+        return named.stream().anyMatch(name -> name.contains("/"));
     }
 
-    /// The address's first bits. IPv4 and IPv6 addresses differ by a prefix.
-    private static String prefix(InetAddress address, String bits) {
-        byte[] bytes = address.getAddress();
-        return bytes.length + " " + new BigInteger(1, bytes).shiftRight(bytes.length * 8 - Integer.parseInt(bits));
+    private static boolean isRangeOf(String range, List<InetAddress> addresses) {
+        return addresses.stream().anyMatch(address -> AddressRanges.contains(range, address));
     }
 }

@@ -1,5 +1,6 @@
 package io.panal.images.client;
 
+import io.panal.images.outside.AddressRanges;
 import java.io.IOException;
 import java.net.DatagramPacket;
 import java.net.DatagramSocket;
@@ -53,11 +54,7 @@ final class NameLookup {
 
     /// Whether the host is written as such an address; names are not resolved.
     static boolean isPrivate(String host) {
-        try {
-            return isPrivate(InetAddress.ofLiteral(host.replaceAll("[\\[\\]]", "")));
-        } catch (IllegalArgumentException name) {
-            return false;
-        }
+        return AddressRanges.address(host).filter(NameLookup::isPrivate).isPresent();
     }
 
     private static RegistryException failed(String host, String reason) {

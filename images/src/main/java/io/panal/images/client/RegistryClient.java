@@ -1,6 +1,7 @@
 package io.panal.images.client;
 
 import io.panal.images.client.RegistrySession.Call;
+import io.panal.images.outside.Outside;
 import io.panal.images.reference.Reference;
 import java.io.IOException;
 import java.net.URI;
@@ -8,7 +9,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpRequest.BodyPublishers;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 
 /// The client for all registries. Create one for each program, because it keeps connections and its knowledge about
@@ -21,25 +21,21 @@ public final class RegistryClient implements AutoCloseable {
     private volatile List<String> mirrors;
     private volatile OwnRegistry own = (_, _) -> Optional.empty();
 
+    /// Uses this process's proxies and authorities.
+    ///
     /// @param agent the `User-Agent`, such as `panal/0.1.0`
     public RegistryClient(String agent) {
-        this(agent, List.of(), List.of());
-    }
-
-    /// Uses the proxies of the environment.
-    public RegistryClient(String agent, List<String> insecure, List<String> mirrors) {
-        this(agent, insecure, mirrors, System.getenv());
+        this(agent, List.of(), List.of(), Outside.ofProcess());
     }
 
     /// @param insecure hosts, with their port if they have one, and address ranges such as `10.0.0.0/8`, which need
     /// no valid certificate and may use plain HTTP
     /// @param mirrors of the default registry, such as `http://10.0.0.1:5000`; a mirror with http needs no
     /// certificate
-    /// @param proxies `http_proxy`, `https_proxy` and `no_proxy`, as in an environment
-    public RegistryClient(String agent, List<String> insecure, List<String> mirrors, Map<String, String> proxies) {
+    public RegistryClient(String agent, List<String> insecure, List<String> mirrors, Outside outside) {
         this.agent = agent;
         this.mirrors = hosts(mirrors);
-        this.transport = new RegistryTransport(unchecked(insecure, mirrors), new Proxies(proxies));
+        this.transport = new RegistryTransport(unchecked(insecure, mirrors), outside);
     }
 
     /// Replaces insecure registries and mirrors. Running downloads continue.

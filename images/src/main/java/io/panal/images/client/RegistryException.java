@@ -1,5 +1,6 @@
 package io.panal.images.client;
 
+import io.panal.images.outside.SettingsException;
 import io.panal.images.reference.Reference;
 import java.io.IOException;
 import java.io.Serial;
@@ -63,6 +64,12 @@ public final class RegistryException extends IOException {
     /// Whether the registry asks to try again later.
     public boolean isTooMany() {
         return code.equals("TOOMANYREQUESTS");
+    }
+
+    /// Whether a server has answered, but this host's certificates or its proxy's login do not fit.
+    public boolean isOfSettings() {
+        return getCause() instanceof SettingsException
+                || (getCause() instanceof RegistryException inner && inner.isOfSettings());
     }
 
     /// The status with which docker's Engine API answers.

@@ -52,15 +52,14 @@ final class RegistrySession {
 
     HttpResponse<InputStream> send(Call call, byte[] body) throws IOException {
         BodyPublisher publisher = body.length == 0 ? BodyPublishers.noBody() : BodyPublishers.ofByteArray(body);
-        return authorized(
-                call, request -> transport.send(request.method(call.method(), publisher), endpoint.isChecked()));
+        return authorized(call, request -> transport.send(request.method(call.method(), publisher), endpoint));
     }
 
     /// Sends a large body; `beat` says when it was last read.
     HttpResponse<InputStream> upload(Call call, Body body, AtomicLong beat) throws IOException {
         return authorized(call, request -> {
             beat.set(System.nanoTime());
-            return transport.upload(request.method(call.method(), body.open()).build(), endpoint.isChecked(), beat);
+            return transport.upload(request.method(call.method(), body.open()).build(), endpoint, beat);
         });
     }
 

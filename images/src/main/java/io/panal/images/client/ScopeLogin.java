@@ -86,9 +86,12 @@ final class ScopeLogin {
 
     private String token(LoginChallenge challenge) throws IOException {
         URI realm = realm(challenge);
-        boolean isChecked = realm.getScheme().equals("https")
-                && transport.endpoint(realm.getAuthority()).isChecked();
-        HttpResponse<InputStream> response = transport.send(question(realm, challenge), isChecked);
+        // The token server gets the password, so it is checked at least as well as its registry.
+        boolean isChecked = endpoint.isChecked()
+                || (realm.getScheme().equals("https")
+                        && transport.endpoint(realm.getAuthority()).isChecked());
+        HttpResponse<InputStream> response =
+                transport.send(question(realm, challenge), new RegistryEndpoint(endpoint.base(), isChecked));
         try (InputStream body = response.body()) {
             byte[] bytes = body.readNBytes(LARGEST_TOKEN);
             if (response.statusCode() == 401 || response.statusCode() == 403) {

@@ -1,5 +1,6 @@
 package io.panal.images.debian;
 
+import io.panal.images.outside.Outside;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -45,6 +46,7 @@ record HostProgram(List<String> words) {
         Path complaints = Files.createTempFile("panal", ".err");
         try {
             ProcessBuilder builder = new ProcessBuilder(words);
+            builder.environment().putAll(Outside.ofProcess().variables());
             builder.environment().put("LC_ALL", "C");
             builder.environment().put("DEBIAN_FRONTEND", "noninteractive");
             builder.redirectError(complaints.toFile());

@@ -17,7 +17,7 @@ public record Reference(String domain, String path, Optional<String> tag, Option
     /// The registry for names without a host.
     public static final String DEFAULT_DOMAIN = ImageNames.DEFAULT_DOMAIN;
 
-    private static final String DEFAULT_HOST = "registry-1.docker.io";
+    public static final String DEFAULT_HOST = "registry-1.docker.io";
     private static final int LONGEST_PATH = 255;
 
     private static final String DOMAIN_PART = "(?:[a-zA-Z0-9]|[a-zA-Z0-9][a-zA-Z0-9-]*[a-zA-Z0-9])";

@@ -95,7 +95,8 @@ public final class Puller {
     }
 
     private Optional<Substitutes.Substitute> substitute(Order order, RegistryException failure) throws IOException {
-        if (failure.kind() != RegistryException.Kind.UNREACHABLE || !order.isForHere()) {
+        // A substitute would hide the message that says how to get the real image.
+        if (failure.kind() != RegistryException.Kind.UNREACHABLE || failure.isOfSettings() || !order.isForHere()) {
             return Optional.empty();
         }
         Optional<Digest> wanted = order.name.digest();

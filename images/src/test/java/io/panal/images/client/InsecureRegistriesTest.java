@@ -31,7 +31,19 @@ class InsecureRegistriesTest {
         "not-local.io, 10.0.0.7, false",
     })
     void aCertificateIsNeededWhereverANameCanHaveOne(String host, String address, boolean isInsecure) {
-        assertThat(REGISTRIES.holds(host, List.of(InetAddress.ofLiteral(address))))
+        assertThat(REGISTRIES.holds(host, List.of(InetAddress.ofLiteral(address)), false))
                 .isEqualTo(isInsecure);
+    }
+
+    @ParameterizedTest(name = "{0}: {1}")
+    @CsvSource({
+        "registry.internal, false",
+        "192.168.1.66:5000, false",
+        "registry.example.com:5000, true",
+        "localhost:5000, true",
+        "[::1]:5000, true",
+    })
+    void aRegistryWithCertificatesOfItsOwnIsCheckedUnlessItIsListedOrOnThisHost(String host, boolean isInsecure) {
+        assertThat(REGISTRIES.holds(host, List.of(), true)).isEqualTo(isInsecure);
     }
 }

@@ -10,6 +10,7 @@ import io.panal.images.client.RegistryCredentials;
 import io.panal.images.client.RegistryException;
 import io.panal.images.manifest.Manifest;
 import io.panal.images.manifest.MediaType;
+import io.panal.images.outside.Outside;
 import io.panal.images.reference.InvalidReferenceException;
 import io.panal.images.reference.Reference;
 import io.panal.images.registry.RegistryServer;
@@ -39,7 +40,8 @@ class MirrorTest {
         return new RegistryClient(
                 "panal-test",
                 List.of(),
-                List.of("http://127.0.0.1:" + mirror.address().getPort()));
+                List.of("http://127.0.0.1:" + mirror.address().getPort()),
+                Outside.direct());
     }
 
     @Test

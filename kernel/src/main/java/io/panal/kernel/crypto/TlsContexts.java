@@ -25,6 +25,13 @@ public final class TlsContexts {
 
     private TlsContexts() {}
 
+    /// @param chain begins with the key's own certificate
+    public record CertifiedKey(List<X509Certificate> chain, PrivateKey key) {
+        public CertifiedKey {
+            chain = List.copyOf(chain);
+        }
+    }
+
     /// @param keys empty to present no certificate
     public static SSLContext of(Optional<KeyManager> keys, TrustManager trust) {
         try {
@@ -42,9 +49,20 @@ public final class TlsContexts {
     }
 
     public static KeyManager keys(List<X509Certificate> chain, PrivateKey key) throws IOException {
+        return keys(List.of(new CertifiedKey(chain, key)));
+    }
+
+    /// Presents the one whose authority the other side asks for.
+    public static KeyManager keys(List<CertifiedKey> entries) throws IOException {
         try {
             KeyStore store = emptyStore();
-            store.setKeyEntry("own", key, NO_PASSWORD, chain.toArray(X509Certificate[]::new));
+            for (CertifiedKey entry : entries) {
+                store.setKeyEntry(
+                        "own-" + store.size(),
+                        entry.key(),
+                        NO_PASSWORD,
+                        entry.chain().toArray(X509Certificate[]::new));
+            }
             var factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
             factory.init(store, NO_PASSWORD);
             return factory.getKeyManagers()[0];

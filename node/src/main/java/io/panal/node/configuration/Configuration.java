@@ -57,7 +57,11 @@ public record Configuration(ObjectNode values) {
             for (Map.Entry<String, JsonNode> flag : said.properties()) {
                 JsonNode there = joined.get(flag.getKey());
                 if (there != null) {
-                    twice.add("%s: (from flag: %s, from file: %s)".formatted(flag.getKey(), flag.getValue(), there));
+                    twice.add("%s: (from flag: %s, from file: %s)"
+                            .formatted(
+                                    flag.getKey(),
+                                    Keys.shown(flag.getKey(), flag.getValue()),
+                                    Keys.shown(flag.getKey(), there)));
                 }
                 joined.set(flag.getKey(), flag.getValue());
             }

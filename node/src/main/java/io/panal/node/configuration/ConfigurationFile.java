@@ -99,7 +99,10 @@ final class ConfigurationFile {
                 throw refused(
                         file,
                         "%s is %s, not %s"
-                                .formatted(value.getKey(), key.get().form().told(), value.getValue()));
+                                .formatted(
+                                        value.getKey(),
+                                        key.get().form().told(),
+                                        Keys.shown(value.getKey(), value.getValue())));
             }
         }
         if (!unknown.isEmpty()) {

@@ -1,10 +1,12 @@
 package io.panal.node.configuration;
 
+import io.panal.images.outside.Proxies;
 import io.panal.node.configuration.Key.Treatment;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import tools.jackson.databind.JsonNode;
 
 /// All settings: Docker's, and a few of Panal's own.
 ///
@@ -31,8 +33,8 @@ public final class Keys {
             fixed-cidr-v6 | TEXT | IPv6 subnet of the default network
             group | TEXT | Group that may use the unix socket (default "docker", where there is one)
             hosts/host | LIST | Sockets that the API is answered on: unix://PATH, tcp://ADDRESS:PORT, fd:// (default "unix:///run/panal/docker.sock")
-            http-proxy | TEXT | Proxy for registries that are asked without TLS
-            https-proxy | TEXT | Proxy for registries that are asked with TLS
+            http-proxy | TEXT | Proxy for registries, downloads and backups without TLS
+            https-proxy | TEXT | Proxy for registries, downloads and backups with TLS
             icc | SWITCH | Containers on the default network reach each other (default true)
             image-gc-disk-percent* | NUMBER | Panal's own: unused images of tasks are removed while the disk is fuller than this; 100 for never (default 85)
             image-gc-max-unused* | SIZE | Panal's own: unused images of tasks are removed while they take more than this (default 2GiB)
@@ -149,5 +151,10 @@ public final class Keys {
 
     static List<String> names() {
         return ALL.stream().map(Key::name).toList();
+    }
+
+    /// A key's value for a message: a proxy's address may contain a password.
+    static String shown(String key, JsonNode value) {
+        return key.endsWith("-proxy") ? Proxies.masked(value.toString()) : value.toString();
     }
 }

@@ -142,6 +142,18 @@ class ConfigurationTest {
     }
 
     @Test
+    void aRefusalDoesNotRepeatAProxysPassword() throws IOException {
+        String proxy = "http://ann:marker@proxy:3128";
+        for (String written : List.of("\"%s\"", "[\"%s\"]")) {
+            String json = "{\"proxies\": {\"https-proxy\": %s}}".formatted(written.formatted(proxy));
+
+            assertThatThrownBy(asked(json, Map.of("https-proxy", List.of(proxy)))::read)
+                    .hasMessageContaining("http://xxxxx:xxxxx@proxy:3128")
+                    .hasMessageNotContaining("marker");
+        }
+    }
+
+    @Test
     void proxiesMayBeGroupedInAnObject() throws IOException {
         Configuration read = asked("{\"proxies\": {\"http-proxy\": \"http://proxy:3128\"}}", Map.of())
                 .read();

@@ -4,6 +4,7 @@ import io.panal.images.client.RegistryClient;
 import io.panal.images.client.RegistryException;
 import io.panal.images.client.Repository;
 import io.panal.images.manifest.Manifest;
+import io.panal.images.outside.Outside;
 import io.panal.images.reference.InvalidReferenceException;
 import io.panal.images.reference.Reference;
 import java.io.IOException;
@@ -22,7 +23,8 @@ record NginxImage(LabSite site) {
     ///
     /// @return the image's name for `service create`
     String fetch(Consumer<String> progress) throws IOException {
-        try (RegistryClient client = new RegistryClient("panal-lab", List.of(), List.of(site.mirror()))) {
+        try (RegistryClient client =
+                new RegistryClient("panal-lab", List.of(), List.of(site.mirror()), Outside.direct())) {
             Repository mirror =
                     client.mirrors(Reference.parse(NAME).taggedByDefault()).getFirst();
             Manifest image = manifest(mirror, progress);

@@ -12,6 +12,7 @@ import io.panal.core.store.View;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
+import io.panal.images.outside.Proxies;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.engine.images.ImageJson;
 import io.panal.node.host.ContainerServices;
@@ -181,9 +182,9 @@ public final class InfoCalls {
         node.put("MemTotal", host.memoryBytes());
         node.putNull("GenericResources");
         node.put("DockerRootDir", facts.dataRoot().toString());
-        node.put("HttpProxy", withoutLogin(settings, "http-proxy"));
-        node.put("HttpsProxy", withoutLogin(settings, "https-proxy"));
-        node.put("NoProxy", withoutLogin(settings, "no-proxy"));
+        node.put("HttpProxy", withoutLogin(settings, "HTTP_PROXY"));
+        node.put("HttpsProxy", withoutLogin(settings, "HTTPS_PROXY"));
+        node.put("NoProxy", withoutLogin(settings, "NO_PROXY"));
         node.put("Name", host.hostname());
         ArrayNode labels = node.putArray("Labels");
         settings.labels().forEach((name, value) -> labels.add(name + "=" + value));
@@ -193,7 +194,7 @@ public final class InfoCalls {
 
     /// Hides the password in a proxy's URL, like dockerd.
     private static String withoutLogin(EngineFacts.Settings settings, String proxy) {
-        return settings.proxies().getOrDefault(proxy, "").replaceFirst("//[^/@]*@", "//xxxxx:xxxxx@");
+        return Proxies.masked(settings.proxies().getOrDefault(proxy, ""));
     }
 
     private void ids(ObjectNode node) {

@@ -1,0 +1,44 @@
+package io.panal.images.outside;
+
+import java.math.BigInteger;
+import java.net.InetAddress;
+import java.util.Optional;
+
+/// Reads IP addresses and their ranges, without asking a name server.
+public final class AddressRanges {
+    private AddressRanges() {}
+
+    /// Empty for a name. An IPv6 address may have brackets.
+    public static Optional<InetAddress> address(String host) {
+        try {
+            return Optional.of(InetAddress.ofLiteral(host));
+        } catch (IllegalArgumentException _) {
+            return Optional.empty();
+        }
+    }
+
+    /// Whether it is `localhost` or a loopback address.
+    public static boolean isThisHost(String host) {
+        return host.equalsIgnoreCase("localhost")
+                || address(host).filter(InetAddress::isLoopbackAddress).isPresent();
+    }
+
+    /// @param range such as `10.0.0.0/8`; any other text contains no address
+    public static boolean contains(String range, InetAddress address) {
+        if (!range.matches("[^/]+/\\d{1,3}")) {
+            return false;
+        }
+        int slash = range.indexOf('/');
+        byte[] bytes = address.getAddress();
+        int free = bytes.length * Byte.SIZE - Integer.parseInt(range.substring(slash + 1));
+        return address(range.substring(0, slash))
+                .map(InetAddress::getAddress)
+                .filter(base -> base.length == bytes.length && free >= 0)
+                .filter(base -> prefix(base, free).equals(prefix(bytes, free)))
+                .isPresent();
+    }
+
+    private static BigInteger prefix(byte[] address, int freeBits) {
+        return new BigInteger(1, address).shiftRight(freeBits);
+    }
+}

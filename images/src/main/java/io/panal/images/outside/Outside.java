@@ -1,0 +1,70 @@
+package io.panal.images.outside;
+
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// The settings for connections to servers outside the swarm.
+public final class Outside {
+    private static final Path DOCKERS_CERTIFICATES = Path.of("/etc/docker/certs.d");
+
+    private static volatile Outside ofProcess = new Outside(System.getenv(), DOCKERS_CERTIFICATES);
+
+    static {
+        // By default the JDK keeps a password from a proxy when it asks for a tunnel. It reads this setting once.
+        System.setProperty("jdk.http.auth.tunneling.disabledSchemes", "");
+    }
+
+    private final Map<String, String> environment;
+    private final Path certificates;
+
+    /// @param environment as in [System#getenv]
+    /// @param certificates has a directory for each registry with certificates of its own
+    public Outside(Map<String, String> environment, Path certificates) {
+        this.environment = Map.copyOf(environment);
+        this.certificates = certificates;
+    }
+
+    /// The settings in this process's environment.
+    public static Outside ofProcess() {
+        return ofProcess;
+    }
+
+    /// Settings without any proxy, for servers that this program has started itself.
+    public static Outside direct() {
+        return new Outside(Map.of(), DOCKERS_CERTIFICATES);
+    }
+
+    /// Replaces variables of this process's environment, as dockerd does with its settings when it starts. Java
+    /// cannot change the real environment.
+    public static void override(Map<String, String> variables) {
+        Map<String, String> environment = new HashMap<>(System.getenv());
+        environment.putAll(variables);
+        ofProcess = new Outside(environment, DOCKERS_CERTIFICATES);
+    }
+
+    public Proxies proxies() {
+        return new Proxies(environment);
+    }
+
+    /// The variables that make another program use the same proxies and the same authorities.
+    public Map<String, String> variables() {
+        Map<String, String> variables = new HashMap<>(proxies().variables());
+        for (String name : List.of(SystemAuthorities.FILE, SystemAuthorities.DIRECTORIES)) {
+            String value = environment.getOrDefault(name, "");
+            if (!value.isEmpty()) {
+                variables.put(name, value);
+            }
+        }
+        return variables;
+    }
+
+    SystemAuthorities authorities() {
+        return new SystemAuthorities(environment);
+    }
+
+    Path certificates() {
+        return certificates;
+    }
+}

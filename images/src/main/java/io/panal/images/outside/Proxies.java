@@ -1,0 +1,113 @@
+package io.panal.images.outside;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.URI;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// The proxies in the variables `HTTPS_PROXY`, `HTTP_PROXY` and `NO_PROXY`, by the rules of docker's daemon.
+///
+/// Only `localhost` and loopback addresses are exempt by themselves. Source: Go's package `httpproxy`.
+public final class Proxies {
+    private static final Pattern WITH_PORT = Pattern.compile("(\\[.*]|[^:]*):(\\d+)");
+
+    private final String https;
+    private final String http;
+    private final List<String> exempt;
+
+    Proxies(Map<String, String> environment) {
+        https = variable(environment, "HTTPS_PROXY");
+        http = variable(environment, "HTTP_PROXY");
+        exempt = Stream.of(variable(environment, "NO_PROXY").split(",", -1))
+                .map(entry -> entry.strip().toLowerCase(Locale.ROOT))
+                .map(entry -> entry.startsWith("*.") ? entry.substring(1) : entry)
+                .filter(entry -> !entry.isEmpty())
+                .toList();
+    }
+
+    /// A variable's value, or else that of its name in lower case, or else nothing.
+    public static String variable(Map<String, String> environment, String name) {
+        String upper = environment.getOrDefault(name, "");
+        return upper.isEmpty() ? environment.getOrDefault(name.toLowerCase(Locale.ROOT), "") : upper;
+    }
+
+    /// A proxy's address without its user and password, also if the address is invalid or stands in quotes.
+    public static String masked(String address) {
+        return address.replaceFirst("(?s)^(\\W*(?:https?|socks5h?)://)?.*@", "$1xxxxx:xxxxx@");
+    }
+
+    /// Whether requests for the URL go to a proxy.
+    public boolean isUsedFor(URI url) {
+        String host = String.valueOf(url.getHost()).toLowerCase(Locale.ROOT);
+        int port = url.getPort() >= 0 ? url.getPort() : isTls(url) ? 443 : 80;
+        return !setting(url).isEmpty()
+                && !AddressRanges.isThisHost(host)
+                && exempt.stream().noneMatch(entry -> covers(entry, host, port));
+    }
+
+    /// @throws SettingsException if the proxy's address is invalid
+    Optional<ProxyServer> server(URI url) throws IOException {
+        return isUsedFor(url) ? Optional.of(ProxyServer.parse(setting(url))) : Optional.empty();
+    }
+
+    private String setting(URI url) {
+        return isTls(url) ? https : http;
+    }
+
+    static boolean isTls(URI url) {
+        return "https".equalsIgnoreCase(url.getScheme());
+    }
+
+    private static boolean covers(String entry, String host, int port) {
+        Matcher parts = WITH_PORT.matcher(entry);
+        if (parts.matches()) {
+            return parts.group(2).equals(Integer.toString(port)) && covers(parts.group(1), host);
+        }
+        return entry.equals("*") || covers(entry, host);
+    }
+
+    /// Names are not resolved, so a range covers only hosts that are written as addresses.
+    private static boolean covers(String entry, String host) {
+        Optional<InetAddress> address = AddressRanges.address(host);
+        if (address.isPresent()) {
+            return AddressRanges.contains(entry, address.get()) || address.equals(AddressRanges.address(entry));
+        }
+        return entry.startsWith(".") ? host.endsWith(entry) : host.equals(entry) || host.endsWith("." + entry);
+    }
+
+    /// In both cases, because curl and apt read only lower case; they also need to be told about this host.
+    Map<String, String> variables() {
+        if (http.isEmpty() && https.isEmpty()) {
+            return Map.of();
+        }
+        String direct = exempt.contains("*")
+                ? "*"
+                : String.join(
+                        ",",
+                        Stream.concat(exempt.stream(), Stream.of("localhost", "127.0.0.1", "::1"))
+                                .toList());
+        Map<String, String> variables = new HashMap<>();
+        for (var variable : Map.of("HTTP_PROXY", url(http), "HTTPS_PROXY", url(https), "NO_PROXY", direct)
+                .entrySet()) {
+            variables.put(variable.getKey(), variable.getValue());
+            variables.put(variable.getKey().toLowerCase(Locale.ROOT), variable.getValue());
+        }
+        return variables;
+    }
+
+    private static String url(String setting) {
+        try {
+            return ProxyServer.parse(setting).url();
+        } catch (IOException _) {
+            // The other program quotes the address when it refuses it.
+            return masked(setting);
+        }
+    }
+}

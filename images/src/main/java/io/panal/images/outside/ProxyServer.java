@@ -1,0 +1,71 @@
+package io.panal.images.outside;
+
+import java.io.IOException;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// One proxy, read from `[SCHEME://][USER:PASSWORD@]HOST[:PORT]`.
+///
+/// @param host an IPv6 address has brackets
+/// @param login `USER:PASSWORD` without percent signs' escapes, with one character for each byte
+record ProxyServer(String scheme, String host, int port, Optional<String> login) {
+    /// The last `@` ends the login, so a password may contain any character.
+    private static final Pattern ADDRESS = Pattern.compile(
+            "(?s)(?:([a-zA-Z0-9]+)://)?(?:(.*)@)?([\\w.-]+|\\[[0-9a-fA-F:.]+])(?::(\\d{1,5}))?(?:/[^@]*)?");
+
+    private static final Pattern ESCAPE = Pattern.compile("%(\\p{XDigit}{2})");
+    private static final int LAST_PORT = 65_535;
+
+    static ProxyServer parse(String text) throws IOException {
+        Matcher parts = ADDRESS.matcher(text.strip());
+        if (!parts.matches() || (parts.group(4) != null && Integer.parseInt(parts.group(4)) > LAST_PORT)) {
+            throw new SettingsException("the proxy's address \"%s\" is invalid: write http://[USER:PASSWORD@]HOST:PORT"
+                    .formatted(Proxies.masked(text)));
+        }
+        String scheme = parts.group(1) == null ? "http" : parts.group(1).toLowerCase(Locale.ROOT);
+        int usualPort = switch (scheme) {
+            case "http" -> 80;
+            case "https" -> 443;
+            default -> 1080;
+        };
+        return new ProxyServer(
+                scheme,
+                parts.group(3),
+                parts.group(4) == null ? usualPort : Integer.parseInt(parts.group(4)),
+                Optional.ofNullable(parts.group(2)).map(ProxyServer::unescaped));
+    }
+
+    private static String unescaped(String login) {
+        String bytes = new String(login.getBytes(StandardCharsets.UTF_8), StandardCharsets.ISO_8859_1);
+        return ESCAPE.matcher(bytes.contains(":") ? bytes : bytes + ":")
+                .replaceAll(escape ->
+                        Matcher.quoteReplacement(Character.toString(HexFormat.fromHexDigits(escape.group(1)))));
+    }
+
+    /// The value of `Proxy-Authorization`.
+    Optional<String> authorization() {
+        return login.map(
+                text -> "Basic " + Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.ISO_8859_1)));
+    }
+
+    /// The address with its login, in a form that every program can read. They print those that they cannot.
+    String url() {
+        String escaped = login.map(text -> URLEncoder.encode(text, StandardCharsets.ISO_8859_1)
+                                .replace("+", "%20")
+                                .replaceFirst("%3A", ":")
+                        + "@")
+                .orElse("");
+        return scheme + "://" + escaped + this;
+    }
+
+    @Override
+    public String toString() {
+        return host + ":" + port;
+    }
+}

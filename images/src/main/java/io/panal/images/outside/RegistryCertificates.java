@@ -1,0 +1,113 @@
+package io.panal.images.outside;
+
+import io.panal.images.reference.Reference;
+import io.panal.kernel.crypto.Pem;
+import io.panal.kernel.crypto.TlsContexts;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.PrivateKey;
+import java.security.PublicKey;
+import java.security.Signature;
+import java.security.cert.X509Certificate;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import javax.net.ssl.KeyManager;
+
+/// One registry's directory in `certs.d`, at one moment: authorities in `*.crt`, and client certificates in
+/// `NAME.cert` with `NAME.key`.
+record RegistryCertificates(List<CertificateFile> authorities, List<Pair> clients) {
+    static final RegistryCertificates NONE = new RegistryCertificates(List.of(), List.of());
+
+    RegistryCertificates {
+        authorities = List.copyOf(authorities);
+        clients = List.copyOf(clients);
+    }
+
+    record Pair(CertificateFile chain, CertificateFile key) {}
+
+    /// The directory has the name that images have: with the port only if they have one.
+    static Path directory(Path root, URI registry) {
+        Path own = root.resolve(registry.getHost() + (registry.getPort() < 0 ? "" : ":" + registry.getPort()));
+        boolean isHub = own.endsWith(Reference.DEFAULT_HOST) && !Files.exists(own);
+        return isHub ? root.resolve(Reference.DEFAULT_DOMAIN) : own;
+    }
+
+    static RegistryCertificates in(Path directory) throws IOException {
+        List<CertificateFile> authorities = new ArrayList<>();
+        List<Pair> clients = new ArrayList<>();
+        for (Path path : CertificateFile.list(directory)) {
+            String name = path.getFileName().toString();
+            Path chain = directory.resolve(name.replaceFirst("\\.key$", ".cert"));
+            Path key = directory.resolve(name.replaceFirst("\\.cert$", ".key"));
+            if (name.endsWith(".crt")) {
+                authorities.add(file(path));
+            } else if (!Files.exists(key) && name.endsWith(".cert")) {
+                throw new SettingsException(
+                        "missing key %s for client certificate %s. CA certificates must use the extension .crt"
+                                .formatted(key.getFileName(), path));
+            } else if (!Files.exists(chain) && name.endsWith(".key")) {
+                throw new SettingsException(
+                        "missing client certificate %s for key %s".formatted(chain.getFileName(), path));
+            } else if (name.endsWith(".cert")) {
+                clients.add(new Pair(file(chain), file(key)));
+            }
+        }
+        return new RegistryCertificates(authorities, clients);
+    }
+
+    private static CertificateFile file(Path path) throws SettingsException {
+        return CertificateFile.at(path)
+                .orElseThrow(() -> new SettingsException(path + " is not a readable file: replace or remove it"));
+    }
+
+    /// Presents the certificate whose authority the server asks for.
+    Optional<KeyManager> keys() throws IOException {
+        List<TlsContexts.CertifiedKey> entries = new ArrayList<>();
+        for (Pair pair : clients) {
+            try {
+                entries.add(entry(pair));
+            } catch (IOException unusable) {
+                throw new SettingsException(
+                        "cannot use the client certificate %s with %s: %s"
+                                .formatted(
+                                        pair.chain().path(), pair.key().path().getFileName(), unusable.getMessage()),
+                        unusable);
+            }
+        }
+        return entries.isEmpty() ? Optional.empty() : Optional.of(TlsContexts.keys(entries));
+    }
+
+    private static TlsContexts.CertifiedKey entry(Pair pair) throws IOException {
+        List<X509Certificate> chain = Pem.certificates(pair.chain().text());
+        if (chain.isEmpty()) {
+            throw new IOException("the file contains no certificate in PEM form");
+        }
+        PrivateKey key = Pem.key(pair.key().text());
+        if (!isPair(key, chain.getFirst().getPublicKey())) {
+            throw new IOException("private key does not match public key");
+        }
+        return new TlsContexts.CertifiedKey(chain, key);
+    }
+
+    /// With the wrong key, the server would only close the connection.
+    private static boolean isPair(PrivateKey key, PublicKey certified) {
+        try {
+            Signature signature = Signature.getInstance(
+                    switch (key.getAlgorithm()) {
+                        case "RSA" -> "SHA256withRSA";
+                        case "EC" -> "SHA256withECDSA";
+                        default -> key.getAlgorithm();
+                    });
+            signature.initSign(key);
+            byte[] signed = signature.sign();
+            signature.initVerify(certified);
+            return signature.verify(signed);
+        } catch (GeneralSecurityException _) {
+            return false;
+        }
+    }
+}

@@ -1,0 +1,18 @@
+package io.panal.images.outside;
+
+import java.io.IOException;
+import java.io.Serial;
+
+/// A request fails until an administrator changes this host's certificates or proxies. The message says how.
+public final class SettingsException extends IOException {
+    @Serial
+    private static final long serialVersionUID = 1;
+
+    SettingsException(String message) {
+        super(message);
+    }
+
+    SettingsException(String message, Throwable cause) {
+        super(message, cause);
+    }
+}

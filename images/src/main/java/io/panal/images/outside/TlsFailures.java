@@ -1,0 +1,98 @@
+package io.panal.images.outside;
+
+import java.nio.file.Path;
+import java.security.InvalidAlgorithmParameterException;
+import java.security.cert.CertPathBuilderException;
+import java.security.cert.CertPathValidatorException;
+import java.security.cert.CertificateException;
+import java.security.cert.CertificateExpiredException;
+import java.security.cert.CertificateNotYetValidException;
+import java.security.cert.PKIXReason;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLException;
+
+/// Says why a TLS handshake failed, beginning with docker's words, and what to do.
+public final class TlsFailures {
+    private static final String UNVERIFIED = "tls: failed to verify certificate: x509: ";
+    private static final String SYSTEM =
+            "among this host's authorities (Debian: /usr/local/share/ca-certificates/NAME.crt, then update-ca-certificates)";
+
+    /// The JDK reports the server's alert only in words.
+    private static final Pattern REFUSED_CLIENT =
+            Pattern.compile("Received fatal alert: (\\w*certificate\\w*|unknown_ca|handshake_failure)");
+
+    private TlsFailures() {}
+
+    /// Whether the server speaks TLS, but has ended the handshake, as it does without the right client certificate.
+    public static boolean isRefusal(Throwable failure) {
+        return alert(causes(failure)).isPresent();
+    }
+
+    /// @param host whose certificate was checked
+    /// @param directory of the registry in `certs.d`; empty for other servers
+    /// @return empty if certificates are not the reason
+    static Optional<String> explain(Throwable failure, String host, Optional<Path> directory) {
+        List<Throwable> causes = causes(failure);
+        Optional<String> alert = alert(causes);
+        if (alert.isPresent()) {
+            String advice = directory
+                    .map(place ->
+                            "; if %s wants a client certificate, put one that it accepts on this node at %s, with client.key beside it"
+                                    .formatted(host, place.resolve("client.cert")))
+                    .orElse("");
+            return Optional.of("remote error: tls: " + alert.get().replace('_', ' ') + advice);
+        }
+        if (causes.stream().anyMatch(TlsFailures::isUnknownAuthority)) {
+            return Optional.of(UNVERIFIED
+                    + "certificate signed by unknown authority; on this node, put the certificate of the authority of %s %s%s"
+                            .formatted(
+                                    host,
+                                    directory
+                                            .map("at %s/ca.crt, or "::formatted)
+                                            .orElse(""),
+                                    SYSTEM));
+        }
+        String said = causes.getLast().getMessage();
+        if (causes.getLast() instanceof CertificateExpiredException
+                || causes.getLast() instanceof CertificateNotYetValidException) {
+            return Optional.of(UNVERIFIED
+                    + "certificate has expired or is not yet valid (%s); check this node's clock, or renew the certificate of %s"
+                            .formatted(said, host));
+        }
+        return causes.stream().anyMatch(CertificateException.class::isInstance)
+                ? Optional.of(UNVERIFIED + "certificate is not valid for %s: %s".formatted(host, said))
+                : Optional.empty();
+    }
+
+    private static boolean isUnknownAuthority(Throwable cause) {
+        return switch (cause) {
+            case CertPathBuilderException _ -> true;
+            // An authority of the same name with another key has signed it.
+            case CertPathValidatorException invalid ->
+                invalid.getReason() == PKIXReason.NO_TRUST_ANCHOR
+                        || invalid.getReason() == CertPathValidatorException.BasicReason.INVALID_SIGNATURE;
+            // This host trusts no authority at all.
+            case InvalidAlgorithmParameterException empty ->
+                String.valueOf(empty.getMessage()).contains("trustAnchors");
+            default -> false;
+        };
+    }
+
+    private static Optional<String> alert(List<Throwable> causes) {
+        return causes.stream()
+                .filter(SSLException.class::isInstance)
+                .map(cause -> REFUSED_CLIENT.matcher(String.valueOf(cause.getMessage())))
+                .filter(Matcher::find)
+                .map(found -> found.group(1))
+                .findFirst();
+    }
+
+    private static List<Throwable> causes(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).toList();
+    }
+}

@@ -1,0 +1,241 @@
+package io.panal.images.outside;
+
+import io.panal.kernel.crypto.TlsContexts;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.ProxySelector;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.channels.UnresolvedAddressException;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLContext;
+
+/// Sends HTTP requests to servers outside the swarm. It follows no redirects, because each address has its own
+/// proxy.
+///
+/// Each request looks whether the certificates' files have changed, so a change needs no restart. It is
+/// thread-safe.
+public final class WebClient implements AutoCloseable {
+    private static final int PROXY_WANTS_LOGIN = 407;
+    private static final String TUNNEL_REFUSED = "Tunnel failed, got: ";
+
+    private final Outside outside;
+    private final Proxies proxies;
+    private final Duration connecting;
+    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    private final Map<Route, Client> clients = new HashMap<>();
+
+    /// Whom a request trusts, and who it says that it is.
+    ///
+    /// @param registry whose directory in `certs.d` applies; as in Docker, also to its token server and redirects
+    /// @param isChecked false accepts any certificate
+    public record Trust(Optional<URI> registry, boolean isChecked) {
+        /// Only this host's authorities.
+        public static final Trust SYSTEM = new Trust(Optional.empty(), true);
+    }
+
+    /// Requests of one route share connections.
+    ///
+    /// @param directory empty if it has no files, so that the number of routes does not grow with the registries
+    private record Route(Optional<ProxyServer> proxy, Optional<Path> directory, boolean isChecked) {}
+
+    private record Client(List<CertificateFile> system, RegistryCertificates own, HttpClient http) {}
+
+    /// @param connecting timeout for a connection and its handshake
+    public WebClient(Outside outside, Duration connecting) {
+        this.outside = outside;
+        this.proxies = outside.proxies();
+        this.connecting = connecting;
+    }
+
+    public Proxies proxies() {
+        return proxies;
+    }
+
+    /// Whether an administrator has given the registry an authority or a client certificate.
+    public boolean hasCertificates(URI registry) throws IOException {
+        return !RegistryCertificates.in(directory(registry)).equals(RegistryCertificates.NONE);
+    }
+
+    private Path directory(URI registry) {
+        return RegistryCertificates.directory(outside.certificates(), registry);
+    }
+
+    /// @param isStalled asked each second until the answer begins
+    /// @throws SettingsException if certificates or the proxy's login are the reason
+    public HttpResponse<InputStream> send(
+            HttpRequest request, Trust trust, HttpResponse.BodyHandler<InputStream> body, BooleanSupplier isStalled)
+            throws IOException, InterruptedException {
+        Optional<ProxyServer> proxy = proxies.server(request.uri());
+        HttpRequest.Builder sent = HttpRequest.newBuilder(request, (_, _) -> true);
+        // The JDK sends this header to the proxy only, never through a tunnel.
+        proxy.flatMap(ProxyServer::authorization).ifPresent(login -> sent.header("Proxy-Authorization", login));
+        HttpClient client = client(proxy, Proxies.isTls(request.uri()) ? trust : new Trust(Optional.empty(), false));
+        HttpResponse<InputStream> response;
+        try {
+            response = await(client.sendAsync(sent.build(), body), isStalled);
+        } catch (ExecutionException failed) {
+            throw explained(Objects.requireNonNullElse(failed.getCause(), failed), request.uri(), trust);
+        }
+        if (proxy.isPresent() && response.statusCode() == PROXY_WANTS_LOGIN) {
+            // A refused tunnel has no body.
+            if (response.body() != null) {
+                response.body().close();
+            }
+            throw refusedLogin(proxy.get());
+        }
+        return response;
+    }
+
+    /// Where an answer redirects to; the address may be relative.
+    public static Optional<String> redirect(HttpResponse<?> response) {
+        return switch (response.statusCode()) {
+            case 301, 302, 303, 307, 308 -> response.headers().firstValue("Location");
+            default -> Optional.empty();
+        };
+    }
+
+    private static <T> T await(CompletableFuture<T> answer, BooleanSupplier isStalled)
+            throws IOException, InterruptedException, ExecutionException {
+        try {
+            while (true) {
+                try {
+                    return answer.get(1, TimeUnit.SECONDS);
+                } catch (TimeoutException waiting) {
+                    if (isStalled.getAsBoolean()) {
+                        throw new IOException("i/o timeout", waiting);
+                    }
+                }
+            }
+        } finally {
+            if (!answer.isDone()) {
+                answer.cancel(true);
+            }
+        }
+    }
+
+    private IOException explained(Throwable failure, URI url, Trust trust) throws IOException {
+        Optional<String> advice =
+                TlsFailures.explain(failure, url.getHost(), trust.registry().map(this::directory));
+        if (advice.isPresent()) {
+            return new SettingsException(advice.get(), failure);
+        }
+        return switch (failure) {
+            case IOException broken ->
+                proxies.server(url).map(proxy -> ofProxy(broken, proxy)).orElse(broken);
+            // The JDK's client reports an invalid Content-Length so.
+            case NumberFormatException _ -> new IOException("malformed HTTP response", failure);
+            default -> throw new IllegalStateException("a request to %s failed".formatted(url.getHost()), failure);
+        };
+    }
+
+    private static IOException ofProxy(IOException failure, ProxyServer proxy) {
+        String said = String.valueOf(failure.getMessage());
+        if (said.equals(TUNNEL_REFUSED + 401)) {
+            // Some proxies answer a wrong password so.
+            return refusedLogin(proxy);
+        }
+        if (said.startsWith(TUNNEL_REFUSED)) {
+            return new IOException(
+                    "the proxy %s answered with status %s; if this host needs no proxy, add it to NO_PROXY"
+                            .formatted(proxy, said.substring(TUNNEL_REFUSED.length())),
+                    failure);
+        }
+        boolean isUnknown = Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+                .anyMatch(UnresolvedAddressException.class::isInstance);
+        String dial = "proxyconnect tcp: dial tcp %s: ".formatted(proxy);
+        return switch (failure) {
+            case HttpConnectTimeoutException _ -> new IOException(dial + "i/o timeout", failure);
+            case ConnectException _ ->
+                new IOException(dial + (isUnknown ? "no such host" : "connect: connection refused"), failure);
+            default -> failure;
+        };
+    }
+
+    private static SettingsException refusedLogin(ProxyServer proxy) {
+        return new SettingsException(
+                proxy.login().isPresent()
+                        ? "Proxy Authentication Required: the proxy %s refuses the user and password in its address"
+                                .formatted(proxy)
+                        : "Proxy Authentication Required: write the proxy's address as http://USER:PASSWORD@" + proxy);
+    }
+
+    private HttpClient client(Optional<ProxyServer> proxy, Trust trust) throws IOException {
+        Optional<Path> directory = trust.registry().map(this::directory);
+        RegistryCertificates own =
+                directory.isEmpty() ? RegistryCertificates.NONE : RegistryCertificates.in(directory.get());
+        List<CertificateFile> system = trust.isChecked() ? outside.authorities().files() : List.of();
+        var route = new Route(proxy, directory.filter(_ -> !own.equals(RegistryCertificates.NONE)), trust.isChecked());
+        synchronized (clients) {
+            Client known = clients.get(route);
+            if (known == null || !known.system().equals(system) || !known.own().equals(own)) {
+                // The former client finishes its requests, and ends when the garbage collector finds it.
+                known = new Client(system, own, build(route, context(route, system, own)));
+                clients.put(route, known);
+            }
+            return known.http();
+        }
+    }
+
+    private static SSLContext context(Route route, List<CertificateFile> system, RegistryCertificates own)
+            throws IOException {
+        if (!route.isChecked()) {
+            return TlsContexts.of(own.keys(), TlsContexts.trustingAnyone());
+        }
+        Set<X509Certificate> roots = new LinkedHashSet<>();
+        for (CertificateFile file : system) {
+            roots.addAll(file.authorities());
+        }
+        for (CertificateFile file : own.authorities()) {
+            roots.addAll(file.authorities());
+        }
+        return TlsContexts.of(own.keys(), TlsContexts.trusting(List.copyOf(roots)));
+    }
+
+    private HttpClient build(Route route, SSLContext context) throws IOException {
+        if (route.proxy().isPresent() && !route.proxy().get().scheme().equals("http")) {
+            throw new SettingsException("Panal cannot use the proxy %s by %s: name one that begins with http://"
+                    .formatted(route.proxy().get(), route.proxy().get().scheme()));
+        }
+        return HttpClient.newBuilder()
+                .version(HttpClient.Version.HTTP_1_1)
+                .connectTimeout(connecting)
+                .proxy(route.proxy()
+                        .map(proxy -> ProxySelector.of(InetSocketAddress.createUnresolved(proxy.host(), proxy.port())))
+                        .orElse(HttpClient.Builder.NO_PROXY))
+                .sslContext(context)
+                .executor(threads)
+                .build();
+    }
+
+    /// Ends all requests.
+    @Override
+    public void close() {
+        synchronized (clients) {
+            clients.values().forEach(client -> client.http().shutdownNow());
+        }
+        threads.shutdownNow();
+    }
+}

@@ -1,0 +1,297 @@
+package io.panal.images.outside;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsParameters;
+import com.sun.net.httpserver.HttpsServer;
+import io.panal.images.client.RegistryClient;
+import io.panal.images.client.RegistryCredentials;
+import io.panal.kernel.crypto.Pem;
+import io.panal.kernel.crypto.TlsContexts;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.FutureTask;
+import javax.net.ssl.SSLParameters;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// A registry with a private authority, client certificates, or a proxy before it.
+class CompanyRegistryTest {
+    private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
+    private static final InetSocketAddress ANY_PORT = new InetSocketAddress(LOOPBACK, 0);
+    private static final String ANN = "Basic YW5uOm1AcmtlciE=";
+
+    @TempDir
+    static Path made;
+
+    @TempDir
+    Path host;
+
+    private final List<AutoCloseable> opened = new ArrayList<>();
+    private final List<String> proxied = new CopyOnWriteArrayList<>();
+    private final List<String> headersAtRegistry = new CopyOnWriteArrayList<>();
+
+    @BeforeAll
+    static void certify() throws Exception {
+        String script = """
+                new() { name=$1; shift; openssl req -x509 -days 2 -subj /CN=$name -key $name.key -out $name.cert "$@"; }
+                for name in ca other server sec1; do openssl ecparam -genkey -name prime256v1 -out $name.key; done
+                openssl genrsa -traditional -out pkcs1.key 2048
+                openssl genpkey -algorithm ed25519 -out pkcs8.key
+                new ca
+                new other
+                for name in server sec1 pkcs1 pkcs8; do
+                    new $name -CA ca.cert -CAkey ca.key -addext basicConstraints=CA:FALSE \\
+                        -addext subjectAltName=IP:0.0.0.0,DNS:registry.example,DNS:tokens.example,DNS:registry.internal
+                done
+                """;
+        Process openssl = new ProcessBuilder("sh", "-ec", script)
+                .directory(made.toFile())
+                .redirectErrorStream(true)
+                .start();
+        String printed = new String(openssl.getInputStream().readAllBytes(), ISO_8859_1);
+        assertThat(openssl.waitFor()).as(printed).isZero();
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        for (AutoCloseable each : opened) {
+            each.close();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"certs.d/%s/any.crt", "bundle.pem", "second/any"})
+    void anAuthorityCountsWhileItsFileIsThere(String place) throws Exception {
+        // Linux leads this address to the host itself, and the client does not count it as private.
+        String name = "0.0.0.0:" + registry(false, this::welcome);
+        RegistryClient client = client(Map.of());
+        assertThatIOException()
+                .isThrownBy(() -> ping(client, name))
+                .withMessageContaining("x509: certificate signed by unknown authority")
+                .withMessageContaining(host + "/certs.d/" + name + "/ca.crt")
+                .withMessageNotContaining("insecure");
+
+        Path file = put("ca.cert", place.formatted(name));
+        Files.writeString(file, "é\n" + Pem.text("CERTIFICATE", new byte[9]) + Files.readString(file), ISO_8859_1);
+        ping(client, name);
+
+        Files.write(file, Files.readAllBytes(made.resolve("other.cert")));
+        assertThatIOException().isThrownBy(() -> ping(client, name)).withMessageContaining("unknown authority");
+    }
+
+    @Test
+    void oneRegistrysAuthorityDoesNotCountForAnother() throws Exception {
+        String first = "0.0.0.0:" + registry(false, this::welcome);
+        String second = "0.0.0.0:" + registry(false, this::welcome);
+        put("ca.cert", "certs.d/" + first + "/ca.crt");
+        RegistryClient client = client(Map.of());
+
+        ping(client, first);
+        assertThatIOException().isThrownBy(() -> ping(client, second)).withMessageContaining("unknown authority");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"pkcs1", "sec1", "pkcs8"})
+    void theClientCertificateThatTheRegistryAsksForIsShown(String form) throws Exception {
+        String name = "0.0.0.0:" + registry(true, this::welcome);
+        String directory = "certs.d/" + name + "/";
+        put("ca.cert", directory + "ca.crt");
+        put("other.cert", directory + "a.cert");
+        put("other.key", directory + "a.key");
+        RegistryClient client = client(Map.of());
+        assertThatIOException().isThrownBy(() -> ping(client, name));
+
+        put(form + ".cert", directory + "client.cert");
+        assertThatIOException().isThrownBy(() -> ping(client, name)).withMessageContaining("missing key client.key");
+
+        Files.delete(host.resolve(directory + "client.cert"));
+        Path key = put("other.key", directory + "client.key");
+        assertThatIOException().isThrownBy(() -> ping(client, name)).withMessageContaining("missing client cert");
+
+        put(form + ".cert", directory + "client.cert");
+        assertThatIOException().isThrownBy(() -> ping(client, name)).withMessageContaining("does not match");
+
+        Files.write(key, Files.readAllBytes(made.resolve(form + ".key")));
+        ping(client, name);
+    }
+
+    @Test
+    void theProxyAloneGetsItsPasswordAndTheTokenServerSharesTheRegistrysCertificates() throws Exception {
+        int tokens = registry(true, exchange -> {
+            headersAtRegistry.addAll(exchange.getRequestHeaders().keySet());
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write("{\"token\":\"t\"}".getBytes(ISO_8859_1));
+        });
+        String name = "registry.example:"
+                + registry(true, exchange -> {
+                    exchange.getResponseHeaders()
+                            .set("WWW-Authenticate", "Bearer realm=\"https://tokens.example:%d/\"".formatted(tokens));
+                    exchange.sendResponseHeaders(
+                            exchange.getRequestHeaders().containsKey("Authorization") ? 200 : 401, -1);
+                });
+        put("ca.cert", "certs.d/" + name + "/ca.crt");
+        put("sec1.cert", "certs.d/" + name + "/client.cert");
+        put("sec1.key", "certs.d/" + name + "/client.key");
+        String proxy = "@127.0.0.1:" + proxy();
+
+        ping(client(Map.of("https_proxy", "http://ann:m%40rker!" + proxy)), name);
+
+        assertThat(proxied).contains("CONNECT " + name, "CONNECT tokens.example:" + tokens);
+        assertThat(headersAtRegistry).isNotEmpty().noneMatch(header -> header.startsWith("Proxy"));
+        assertThatIOException()
+                .isThrownBy(() -> ping(client(Map.of("https_proxy", "http://ann:wrong-marker" + proxy)), name))
+                .withMessageContaining("refuses the user and password")
+                .withMessageNotContaining("marker");
+    }
+
+    @Test
+    void behindAProxyAnInternalRegistryMayBePlainUntilItHasAnAuthority() throws Exception {
+        String name = "registry.internal:" + start(HttpServer.create(ANY_PORT, 0), this::welcome);
+        String proxy = "ann:m@rker!@127.0.0.1:" + proxy();
+        RegistryClient client = client(Map.of("HTTP_PROXY", proxy, "HTTPS_PROXY", "127.0.0.1:1"));
+
+        ping(client, name);
+        assertThat(proxied).contains("GET http://" + name + "/v2/");
+
+        put("ca.cert", "certs.d/" + name + "/ca.crt");
+        assertThatIOException()
+                .isThrownBy(() -> ping(client, name))
+                .withMessageEndingWith("proxyconnect tcp: dial tcp 127.0.0.1:1: connect: connection refused");
+    }
+
+    private RegistryClient client(Map<String, String> proxies) {
+        Map<String, String> environment = new HashMap<>(proxies);
+        environment.put("SSL_CERT_FILE", host + "/bundle.pem");
+        environment.put("SSL_CERT_DIR", host + "/first:" + host + "/second");
+        var client = new RegistryClient(
+                "panal-test", List.of(), List.of(), new Outside(environment, host.resolve("certs.d")));
+        opened.add(client);
+        return client;
+    }
+
+    private static void ping(RegistryClient client, String name) throws IOException {
+        client.ping(name, RegistryCredentials.anonymous());
+    }
+
+    private Path put(String file, String place) throws IOException {
+        Files.createDirectories(host.resolve(place).getParent());
+        return Files.copy(made.resolve(file), host.resolve(place));
+    }
+
+    private interface Answer {
+        void to(HttpExchange exchange) throws IOException;
+    }
+
+    private void welcome(HttpExchange exchange) throws IOException {
+        exchange.sendResponseHeaders(200, -1);
+    }
+
+    /// @return its port
+    private int registry(boolean wantsCertificate, Answer answer) throws IOException {
+        var context = TlsContexts.of(
+                Optional.of(TlsContexts.keys(made.resolve("server.cert"), made.resolve("server.key"))),
+                TlsContexts.trusting(Pem.certificates(made.resolve("ca.cert"))));
+        HttpsServer server = HttpsServer.create(ANY_PORT, 0);
+        server.setHttpsConfigurator(new HttpsConfigurator(context) {
+            @Override
+            public void configure(HttpsParameters parameters) {
+                SSLParameters wanted = context.getDefaultSSLParameters();
+                wanted.setNeedClientAuth(wantsCertificate);
+                parameters.setSSLParameters(wanted);
+            }
+        });
+        return start(server, answer);
+    }
+
+    private int start(HttpServer server, Answer answer) {
+        server.createContext("/", exchange -> {
+            try (exchange) {
+                answer.to(exchange);
+            }
+        });
+        server.start();
+        opened.add(() -> server.stop(0));
+        return server.getAddress().getPort();
+    }
+
+    /// Starts a proxy for Ann, for which every name means this host.
+    private int proxy() throws IOException {
+        var listener = new ServerSocket(0, 0, LOOPBACK);
+        opened.add(listener);
+        background(() -> {
+            while (true) {
+                Socket client = listener.accept();
+                background(() -> relay(client));
+            }
+        });
+        return listener.getLocalPort();
+    }
+
+    private void relay(Socket client) throws IOException {
+        try (client) {
+            String head = head(client.getInputStream());
+            if (!head.contains("Proxy-Authorization: " + ANN)) {
+                client.getOutputStream()
+                        .write("HTTP/1.1 407 Who\r\nProxy-Authenticate: Basic realm=\"p\"\r\nContent-Length: 0\r\n\r\n"
+                                .getBytes(ISO_8859_1));
+                return;
+            }
+            String[] words = head.split(" ", 3);
+            proxied.add(words[0] + " " + words[1]);
+            boolean isTunnel = words[0].equals("CONNECT");
+            int port = URI.create(isTunnel ? "//" + words[1] : words[1]).getPort();
+            try (var server = new Socket(LOOPBACK, port)) {
+                (isTunnel ? client : server)
+                        .getOutputStream()
+                        .write((isTunnel ? "HTTP/1.1 200 OK\r\n\r\n" : head).getBytes(ISO_8859_1));
+                background(() -> client.getInputStream().transferTo(server.getOutputStream()));
+                server.getInputStream().transferTo(client.getOutputStream());
+            }
+        }
+    }
+
+    private static String head(InputStream in) throws IOException {
+        var head = new StringBuilder();
+        for (int each = in.read(); each >= 0; each = in.read()) {
+            if (head.append((char) each).indexOf("\r\n\r\n") >= 0) {
+                break;
+            }
+        }
+        return head.toString();
+    }
+
+    private interface Work {
+        void run() throws IOException;
+    }
+
+    /// The work ends when its socket closes.
+    private static void background(Work work) {
+        Thread.ofVirtual().start(new FutureTask<>(() -> {
+            work.run();
+            return true;
+        }));
+    }
+}
