@@ -208,7 +208,8 @@ public final class Daemon {
                     new ContainerNetworks(opened.dataplane(), networks, attachments),
                     volumes,
                     options.directories().data());
-            SharedImages shared = new SharedImages(opened.containers().images(), SharedImages.PORT);
+            SharedImages shared = new SharedImages(
+                    opened.containers().images(), options.swarm().transferPort());
             LocalImages images = new LocalImages(
                     opened.containers().images(),
                     registries,

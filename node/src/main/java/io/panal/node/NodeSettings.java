@@ -1,5 +1,6 @@
 package io.panal.node;
 
+import io.panal.core.model.Node;
 import io.panal.core.model.TaskSpec.GenericResource;
 import io.panal.node.configuration.Configuration;
 import io.panal.node.swarm.NodeOptions;
@@ -19,7 +20,16 @@ final class NodeSettings {
         return new NodeOptions(
                 labels(configuration.list("labels")),
                 resources(configuration.list("node-generic-resources")),
-                configuration.text("swarm-default-advertise-addr").orElse(""));
+                configuration.text("swarm-default-advertise-addr").orElse(""),
+                transferPort(configuration));
+    }
+
+    private static int transferPort(Configuration configuration) throws IOException {
+        long port = configuration.value("swarm-transfer-port").asLong(Node.TRANSFER_PORT);
+        if (port < 1 || port > 65_535) {
+            throw new IOException("swarm-transfer-port: %d is not between 1 and 65535".formatted(port));
+        }
+        return (int) port;
     }
 
     private static Map<String, String> labels(List<String> texts) throws IOException {

@@ -103,6 +103,7 @@ final class DaemonCommand implements Subcommand.Action {
             -s, --storage-driver string   Not supported: images lie in containerd's overlayfs
             --storage-opt list   Not supported: images lie in containerd's overlayfs, which takes none
             --swarm-default-advertise-addr string   Address or interface that swarm init and join advertise when they name none
+            --swarm-transfer-port int   Panal's own: TCP port on which other nodes of the swarm fetch images and volumes from this one (default 7946)
             --tls   TLS on TCP sockets; implied by tlsverify
             --tlscacert string   Certificate of who signs the clients' certificates
             --tlscert string   This server's certificate

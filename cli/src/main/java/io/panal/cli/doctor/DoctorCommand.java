@@ -105,6 +105,9 @@ public final class DoctorCommand implements Subcommand.Action {
 
     private void swarm(Session session, JsonObject info, Map<String, List<Finding>> checks)
             throws CommandFailure, IOException {
+        if (info.text("Swarm.LocalNodeState").equals("active")) {
+            checks.put("ports", PortChecks.reported(info));
+        }
         String error = info.text("Swarm.Error");
         if (!error.isEmpty()) {
             String cure = switch (info.text("Swarm.LocalNodeState")) {

@@ -8,7 +8,6 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 
 /// The parts of this host that the checks use.
 ///
@@ -89,24 +88,6 @@ record InspectedHost(Path root, Programs programs, Reach reach) {
             return Files.readAllLines(at(path), StandardCharsets.ISO_8859_1);
         } catch (IOException _) {
             return List.of();
-        }
-    }
-
-    /// The names in a directory; empty if it is unreadable.
-    List<String> names(String path) {
-        try (Stream<Path> entries = Files.list(at(path))) {
-            return entries.map(entry -> entry.getFileName().toString()).sorted().toList();
-        } catch (IOException _) {
-            return List.of();
-        }
-    }
-
-    /// The target of a link; empty if it is missing or unreadable.
-    String link(String path) {
-        try {
-            return Files.readSymbolicLink(at(path)).toString();
-        } catch (IOException _) {
-            return "";
         }
     }
 

@@ -1,79 +1,50 @@
 package io.panal.cli.doctor;
 
+import io.panal.cli.json.JsonObject;
+import io.panal.kernel.system.PortOwners;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
-import java.util.Optional;
-import java.util.Set;
 
-/// Finds the programs that use a node's ports. Source: proc(5), `/proc/net/tcp`.
+/// Finds other programs on a node's ports.
 final class PortChecks {
-    private static final int ADDRESS = 1;
-    private static final int STATE = 3;
-    private static final int INODE = 9;
-    private static final String LISTENS = "0A";
     private static final String DAEMON = "io.panal.program.Main";
 
     /// @param what the port's purpose
-    private record Port(String protocol, int number, String what) {}
+    /// @param option chooses another port
+    private record Port(String protocol, int number, String what, String option) {}
 
     private static final List<Port> PORTS = List.of(
-            new Port("tcp", 2377, "managers"),
-            new Port("tcp", 7946, "images from other nodes"),
-            new Port("udp", 4789, "overlays"));
+            new Port("tcp", 2377, "managers", "--listen-addr 0.0.0.0:PORT of swarm init and join"),
+            new Port("tcp", 7946, "images from other nodes", "swarm-transfer-port in /etc/panal/daemon.json"),
+            new Port("udp", 4789, "overlays", "--data-path-port of swarm init"));
 
     private PortChecks() {}
 
+    /// For a node in a swarm, which may have other ports than the default ones.
+    ///
+    /// @param info the answer to `GET /info`
+    static List<Finding> reported(JsonObject info) {
+        return info.texts("Swarm.Warnings").stream()
+                .map(warning -> new Finding(warning, "systemctl restart panal"))
+                .toList();
+    }
+
+    /// Checks the default ports. A socket without a visible process may be one of Panal's overlays.
     static List<Finding> taken(InspectedHost host) {
+        var owners = new PortOwners(host.at("/proc"), host.at("/proc/net"));
         List<Finding> findings = new ArrayList<>();
         for (Port port : PORTS) {
-            owner(host, sockets(host, port))
-                    .ifPresent(owner -> findings.add(new Finding(
-                            "port %d/%s, for %s, is in use by %s"
-                                    .formatted(port.number(), port.protocol(), port.what(), owner),
-                            owner.startsWith("dockerd")
-                                    ? "let Docker leave its swarm (docker swarm leave), or run systemctl disable --now docker.service docker.socket"
-                                    : "stop that program, or give it another port")));
+            if (owners.find(port.protocol(), port.number()).orElse(null) instanceof PortOwners.Owner.Program program
+                    && !String.join(" ", host.lines("/proc/%d/cmdline".formatted(program.id())))
+                            .contains(DAEMON)) {
+                findings.add(new Finding(
+                        "port %d/%s, for %s, is in use by %s"
+                                .formatted(port.number(), port.protocol(), port.what(), program.shown()),
+                        program.name().equals("dockerd")
+                                ? "give Panal another port, as docs/moving.md describes: " + port.option()
+                                : "stop that program, or give Panal another port: " + port.option()));
+            }
         }
         return findings;
-    }
-
-    /// The inodes of the sockets on this port.
-    private static Set<String> sockets(InspectedHost host, Port port) {
-        Set<String> inodes = new HashSet<>();
-        String end = String.format(Locale.ROOT, ":%04X", port.number());
-        for (String family : List.of("", "6")) {
-            for (String line : host.lines("/proc/net/" + port.protocol() + family)) {
-                String[] fields = line.strip().split("\\s+", -1);
-                if (fields.length > INODE
-                        && fields[ADDRESS].endsWith(end)
-                        && (port.protocol().equals("udp") || fields[STATE].equals(LISTENS))) {
-                    inodes.add("socket:[" + fields[INODE] + "]");
-                }
-            }
-        }
-        return inodes;
-    }
-
-    /// The program that owns one of these sockets, unless it is Panal's daemon. Sockets of the kernel have no
-    /// process.
-    private static Optional<String> owner(InspectedHost host, Set<String> sockets) {
-        if (sockets.isEmpty()) {
-            return Optional.empty();
-        }
-        for (String process : host.names("/proc")) {
-            if (process.matches("[0-9]+")
-                    && host.names("/proc/" + process + "/fd").stream()
-                            .anyMatch(file -> sockets.contains(host.link("/proc/" + process + "/fd/" + file)))) {
-                String words = String.join(" ", host.lines("/proc/" + process + "/cmdline"));
-                String name = String.join("", host.lines("/proc/" + process + "/comm"))
-                        .strip();
-                return words.contains(DAEMON)
-                        ? Optional.empty()
-                        : Optional.of("%s (process %s)".formatted(name, process));
-            }
-        }
-        return Optional.empty();
     }
 }

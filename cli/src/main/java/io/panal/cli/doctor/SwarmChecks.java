@@ -14,7 +14,6 @@ import java.util.TreeSet;
 /// Checks a swarm, with information from one of its managers.
 final class SwarmChecks {
     private static final Duration LEAST_LIFE = Duration.ofDays(30);
-    private static final int MANAGERS = 2377;
     private static final int IMAGES = 7946;
     /// The size of the IP and ICMP headers.
     private static final int HEADERS_BYTES = 28;
@@ -122,14 +121,13 @@ final class SwarmChecks {
     }
 
     private static void way(InspectedHost host, JsonObject node, String address, List<Finding> findings) {
-        boolean isManager = node.has("ManagerStatus");
-        for (int port : isManager ? new int[] {MANAGERS, IMAGES} : new int[] {IMAGES}) {
+        for (int port : ports(node)) {
             if (!host.reach().reaches(address, port)) {
                 findings.add(
                         new Finding(
                                 "port %d/tcp of node %s (%s) accepts no connections from here"
                                         .formatted(port, name(node), address),
-                                "open it in the firewalls between them: 2377/tcp of managers, 7946/tcp and 4789/udp of all nodes"));
+                                "open it in the firewalls between them: by default 2377/tcp of managers, 7946/tcp and 4789/udp of all nodes"));
             }
         }
         int whole = mtu(host, address) - HEADERS_BYTES;
@@ -144,6 +142,15 @@ final class SwarmChecks {
                                     .formatted(whole + HEADERS_BYTES, name(node), address),
                             "create networks with the path's MTU: docker network create -d overlay --opt com.docker.network.driver.mtu=BYTES"));
         }
+    }
+
+    /// The TCP ports on which a node listens.
+    private static List<Integer> ports(JsonObject node) {
+        int transfer = node.has("Description.TransferPort") ? (int) node.number("Description.TransferPort") : IMAGES;
+        String manager = node.text("ManagerStatus.Addr");
+        return manager.matches(".*:[0-9]{1,5}")
+                ? List.of(Integer.parseInt(manager.substring(manager.lastIndexOf(':') + 1)), transfer)
+                : List.of(transfer);
     }
 
     /// The MTU of the interface that leads there; 0 if unknown.

@@ -159,7 +159,7 @@ class HostChecksTest {
 
         write("/proc/12/cmdline", "/usr/bin/dockerd");
         write("/proc/12/comm", "dockerd\n");
-        isCured(PortChecks.taken(host), "in use by dockerd", "docker swarm leave");
+        isCured(PortChecks.taken(host), "in use by dockerd", "--listen-addr");
     }
 
     @Test

@@ -28,11 +28,14 @@ class SwarmChecksTest {
     private static JsonObject node(int number, String state, String reachability) throws IOException {
         return tree("""
                 {"ID":"n%d","Description":{"Hostname":"host-%d"},"Status":{"State":"%s","Addr":"10.0.0.%d"}%s}""".formatted(
-                number,
-                number,
-                state,
-                number,
-                reachability.isEmpty() ? "" : ",\"ManagerStatus\":{\"Reachability\":\"%s\"}".formatted(reachability)));
+                        number,
+                        number,
+                        state,
+                        number,
+                        reachability.isEmpty()
+                                ? ""
+                                : ",\"ManagerStatus\":{\"Reachability\":\"%s\",\"Addr\":\"10.0.0.%d:2387\"}"
+                                        .formatted(reachability, number)));
     }
 
     @ParameterizedTest(name = "{0} managers, {1} reachable: {2}")
@@ -94,7 +97,7 @@ class SwarmChecksTest {
                 words -> words.contains("route")
                         ? new InspectedHost.Outcome(0, "10.0.0.2 dev eth0 src 10.0.0.1 uid 0\n    cache\n")
                         : new InspectedHost.Outcome(words.contains("1472") ? 1 : 0, ""),
-                (address, port) -> port != 7946);
+                (address, port) -> port == 2387);
 
         List<Finding> findings = SwarmChecks.ways(
                 host,

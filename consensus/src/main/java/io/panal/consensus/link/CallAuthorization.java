@@ -22,6 +22,9 @@ final class CallAuthorization implements ServerInterceptor {
     static final Context.Key<Caller> CALLER = Context.key("caller");
 
     private static final String LOG_SERVICES = "ratis.";
+    private static final String NOT_FOR_DOCKER =
+            "this is a swarm of Panal, which Docker's daemon cannot join, because their nodes speak different protocols:"
+                    + " install Panal on this host, and run docker -H unix:///run/panal/docker.sock swarm join";
     private static final Map<String, Audience> AUDIENCES = Map.of(
             LinkProtocol.ROOTS, Audience.ANYBODY,
             LinkProtocol.ENROLL, Audience.ANYBODY,
@@ -67,7 +70,9 @@ final class CallAuthorization implements ServerInterceptor {
                 .filter(LinkProtocol.SERVICE::equals)
                 .map(_ -> AUDIENCES.get(call.getMethodDescriptor().getBareMethodName()))
                 .orElse(Audience.NOBODY);
-        Optional<Status> refusal = refusal(audience, caller.name());
+        Optional<Status> refusal = service.equals(LinkProtocol.DOCKERS_SERVICE)
+                ? Optional.of(denied(NOT_FOR_DOCKER))
+                : refusal(audience, caller.name());
         if (refusal.isPresent()) {
             call.close(refusal.get(), new Metadata());
             return new ServerCall.Listener<>() {};
@@ -77,7 +82,8 @@ final class CallAuthorization implements ServerInterceptor {
                 Contexts.interceptCall(known, call, headers, next), call, () -> refusal(audience, caller.name()));
     }
 
-    /// Checks the caller again before each message and before the call is carried out, because its node may have been
+    /// Checks the caller again before each message and before the call is carried out, because its node may
+    /// have been
     /// removed since the call began.
     private static final class Watched<Q> extends SimpleForwardingServerCallListener<Q> {
         private final ServerCall<Q, ?> call;

@@ -125,6 +125,8 @@ public final class CertificateRenewal implements AutoCloseable {
                             () -> "could not renew the certificate manager=%s reason=%s".formatted(manager, why));
                 case CertificateRequests.Joined.OtherSwarm _ ->
                     throw new IllegalStateException("a renewal has no token");
+                case CertificateRequests.Joined.OtherProgram _ ->
+                    LOG.log(WARNING, () -> "another program answers in place of manager=" + manager);
                 case CertificateRequests.Joined.Unanswered(String why, boolean _) ->
                     LOG.log(
                             INFO,

@@ -35,6 +35,10 @@ public final class CertificateRequests {
         /// The manager's root is not the token's, so it belongs to another swarm. It has not got the token.
         record OtherSwarm() implements Joined {}
 
+        /// A server of gRPC without Panal's services answered, as Docker's managers do. It has not got the
+        /// token.
+        record OtherProgram() implements Joined {}
+
         /// No manager answered within the limit; the caller may try again.
         ///
         /// @param isPortClosed whether the host refused the last connection
@@ -121,6 +125,9 @@ public final class CertificateRequests {
                 why = String.valueOf(e.getMessage());
                 if (Status.fromThrowable(e).getCode() == Status.Code.PERMISSION_DENIED) {
                     return new Joined.Refused(why);
+                }
+                if (Status.fromThrowable(e).getCode() == Status.Code.UNIMPLEMENTED) {
+                    return new Joined.OtherProgram();
                 }
                 address = manager;
             }

@@ -138,7 +138,7 @@ final class LinkClient {
                 channel, method(name, MethodDescriptor.MethodType.BIDI_STREAMING), CallOptions.DEFAULT));
     }
 
-    private static MethodDescriptor<byte[], byte[]> method(String name, MethodDescriptor.MethodType type) {
+    static MethodDescriptor<byte[], byte[]> method(String name, MethodDescriptor.MethodType type) {
         return MethodDescriptor.<byte[], byte[]>newBuilder()
                 .setType(type)
                 .setFullMethodName(MethodDescriptor.generateFullMethodName(LinkProtocol.SERVICE, name))

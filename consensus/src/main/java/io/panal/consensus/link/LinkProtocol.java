@@ -16,6 +16,8 @@ import java.util.Optional;
 /// Names, limits and frames of the protocol between nodes. Core defines the contents of messages.
 final class LinkProtocol {
     static final String SERVICE = "panal.Link";
+    /// What a joining dockerd asks for first (swarmkit, `api/ca.proto`).
+    static final String DOCKERS_SERVICE = "docker.swarmkit.v1.CA";
     /// For callers without a certificate: returns the trusted roots as text.
     static final String ROOTS = "Roots";
     /// For callers without a certificate: token and certificate request, answered by an [IssuedCertificate].

@@ -90,6 +90,19 @@ public final class LinkServer implements PortServices, AutoCloseable {
         builder.callExecutor(new OwnThreads());
         builder.intercept(authorization);
         builder.addService(definition());
+        builder.addService(dockersFirstCall());
+    }
+
+    /// [CallAuthorization] refuses this call with a reason; gRPC would only say that it does not know the method.
+    private static ServerServiceDefinition dockersFirstCall() {
+        MethodDescriptor<byte[], byte[]> method = unary(LinkProtocol.ROOTS).toBuilder()
+                .setFullMethodName(LinkProtocol.DOCKERS_SERVICE + "/GetRootCACertificate")
+                .build();
+        return ServerServiceDefinition.builder(LinkProtocol.DOCKERS_SERVICE)
+                .addMethod(method, (_, _) -> {
+                    throw new IllegalStateException("a call of dockerd passed the authorization");
+                })
+                .build();
     }
 
     /// [CallAuthorization] checks who may make each call.
@@ -198,7 +211,8 @@ public final class LinkServer implements PortServices, AutoCloseable {
                 .build();
     }
 
-    /// Our calls may block, so each has a virtual thread; strangers' calls share one thread, and the log's calls use
+    /// Our calls may block, so each has a virtual thread; strangers' calls share one thread, and the log's
+    /// calls use
     /// Ratis's own.
     private final class OwnThreads implements ServerCallExecutorSupplier {
         @Override

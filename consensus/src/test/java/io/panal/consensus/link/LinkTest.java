@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.grpc.CallOptions;
 import io.grpc.ManagedChannel;
+import io.grpc.MethodDescriptor;
+import io.grpc.stub.ClientCalls;
 import io.panal.consensus.identity.Authority;
 import io.panal.consensus.identity.CertificateFiles;
 import io.panal.consensus.identity.Credentials;
@@ -13,6 +16,7 @@ import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.JoinToken;
 import io.panal.consensus.identity.NodeName;
 import io.panal.consensus.identity.NodeRole;
+import io.panal.consensus.identity.PinnedTrust;
 import io.panal.consensus.identity.SigningRequest;
 import io.panal.consensus.log.Consensus;
 import io.panal.consensus.log.ConsensusListener;
@@ -389,6 +393,18 @@ class LinkTest {
         meanwhile.run();
         calls.join(first.address(), manager.consensus, Duration.ofSeconds(30));
         return manager;
+    }
+
+    @Test
+    void aJoiningDockerdIsToldWhyItCannot() {
+        ManagedChannel channel = LinkClient.channel(first.address(), PinnedTrust.anyone());
+        open.add(channel::shutdownNow);
+        var asked = LinkClient.method(LinkProtocol.ROOTS, MethodDescriptor.MethodType.UNARY).toBuilder()
+                .setFullMethodName("docker.swarmkit.v1.CA/GetRootCACertificate")
+                .build();
+
+        assertThatThrownBy(() -> ClientCalls.blockingUnaryCall(channel, asked, CallOptions.DEFAULT, new byte[0]))
+                .hasMessageContaining("this is a swarm of Panal, which Docker's daemon cannot join");
     }
 
     @Test

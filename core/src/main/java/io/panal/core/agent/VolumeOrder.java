@@ -66,7 +66,8 @@ public record VolumeOrder(Id<Volume> volume, String name, Map<String, String> la
     public sealed interface Source {}
 
     /// @param address without port
-    public record FromNode(Id<Node> node, String address) implements Source {}
+    /// @param port the node's [Node#transferPort]
+    public record FromNode(Id<Node> node, String address, int port) implements Source {}
 
     /// @param repository as in [Backup]
     /// @param volume the name under which it was saved

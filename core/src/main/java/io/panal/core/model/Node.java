@@ -28,6 +28,9 @@ public record Node(
         Optional<String> managerAddress,
         List<Task.Attachment> attachments)
         implements Stored<Node> {
+    /// The default port for images and volumes. Docker's documentation asks for it to be open between nodes.
+    public static final int TRANSFER_PORT = 7946;
+
     /// Managers copy a node's names into events, volumes and the host names of its tasks. Linux allows 64
     /// characters.
     private static final int NAME_CHARACTERS_MAX = 255;
@@ -109,6 +112,11 @@ public record Node(
                         .isPresent();
     }
 
+    /// The TCP port on which it serves images and volumes to other nodes.
+    public int transferPort() {
+        return description.flatMap(Description::transferPort).orElse(TRANSFER_PORT);
+    }
+
     public String hostname() {
         return description.map(Description::hostname).orElse("");
     }
@@ -127,7 +135,19 @@ public record Node(
     /// What a node reports about itself when it asks to join.
     ///
     /// @param address at which other nodes reach it; if empty, the leader uses the connection's address
-    public record Arrival(Description description, Availability availability, String address) {}
+    /// @param udpPorts those that programs of its host use; only the managers know the swarm's data path port
+    public record Arrival(Description description, Availability availability, String address, List<UsedPort> udpPorts) {
+        public Arrival {
+            udpPorts = List.copyOf(udpPorts);
+        }
+
+        public Arrival(Description description, Availability availability, String address) {
+            this(description, availability, address, List.of());
+        }
+    }
+
+    /// @param owner who uses it, for messages
+    public record UsedPort(int number, String owner) {}
 
     /// @param state only the dispatcher changes it
     /// @param addr the node's address, without port
@@ -138,6 +158,7 @@ public record Node(
     /// @param hostSubnets subnets in which the host has addresses or to which it has routes, such as
     ///     192.168.1.0/24. New networks avoid them. Not shown to users.
     /// @param hostAddresses of its interfaces, on which services can publish ports. Not shown to users.
+    /// @param transferPort where it serves images and volumes; empty for [#TRANSFER_PORT]
     @JsonInclude(Include.NON_EMPTY)
     public record Description(
             String hostname,
@@ -146,7 +167,8 @@ public record Node(
             Engine engine,
             TlsInfo tlsInfo,
             List<String> hostSubnets,
-            List<String> hostAddresses) {
+            List<String> hostAddresses,
+            Optional<Integer> transferPort) {
         public Description {
             hostname = Printable.line(hostname, NAME_CHARACTERS_MAX);
             // A request to join may lack it.
@@ -157,6 +179,7 @@ public record Node(
             }
             hostSubnets = List.copyOf(hostSubnets);
             hostAddresses = List.copyOf(hostAddresses);
+            transferPort = transferPort.filter(port -> port != TRANSFER_PORT && port > 0 && port <= 65_535);
         }
 
         /// A host that reports no addresses.
@@ -167,12 +190,18 @@ public record Node(
                 Engine engine,
                 TlsInfo tlsInfo,
                 List<String> hostSubnets) {
-            this(hostname, platform, resources, engine, tlsInfo, hostSubnets, List.of());
+            this(hostname, platform, resources, engine, tlsInfo, hostSubnets, List.of(), Optional.empty());
         }
 
         /// The same description with the node's new certificate.
         public Description certified(TlsInfo next) {
-            return new Description(hostname, platform, resources, engine, next, hostSubnets, hostAddresses);
+            return new Description(
+                    hostname, platform, resources, engine, next, hostSubnets, hostAddresses, transferPort);
+        }
+
+        public Description withTransferPort(int port) {
+            return new Description(
+                    hostname, platform, resources, engine, tlsInfo, hostSubnets, hostAddresses, Optional.of(port));
         }
 
         /// Requests to join must be small, and a host can have thousands of routes. The node reports them

@@ -66,7 +66,7 @@ public final class Dataplane implements Closeable {
     private final PeriodicCheck periodicCheck;
     /// The last orders. They still contain tasks on unresponsive nodes, unlike the state of [TaskAttachments].
     private Optional<NetworkState> orders = Optional.empty();
-    private List<String> problems = List.of();
+    private volatile List<String> problems = List.of();
 
     /// The directories and namespaces that a data plane uses.
     ///
@@ -93,6 +93,11 @@ public final class Dataplane implements Closeable {
         }
 
         Path overlays() {
+            return overlaysIn(runDirectory);
+        }
+
+        /// The directory with the namespace of each overlay.
+        public static Path overlaysIn(Path runDirectory) {
             return runDirectory.resolve("network/overlays");
         }
 
@@ -366,9 +371,7 @@ public final class Dataplane implements Closeable {
 
     /// The result of the last [#apply].
     public List<String> problems() {
-        try (var _ = lock()) {
-            return problems;
-        }
+        return problems;
     }
 
     /// Prepares a task's network. If the task already has a network, it is kept and changed: the task leaves the

@@ -157,6 +157,7 @@ final class DriftCheck implements Closeable {
         any |= watches.firewalls().hasChanged();
         any |= overlays.hasChanged();
         any |= tasks.hasChanged();
+        any |= devices.ports().reserveFreed();
         any |= devices.settings().hasChanged();
         return any;
     }

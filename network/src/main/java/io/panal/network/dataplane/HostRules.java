@@ -25,13 +25,15 @@ final class HostRules {
     private static final int SOURCE4 = 12;
     private static final int DESTINATION4 = 16;
     private static final int SOURCE6 = 8;
+    /// Docker's swarm redirects a port at priority -100 even if it could not open it; the later rule would win.
+    private static final int BEFORE_IPTABLES = -101;
 
     private HostRules() {}
 
     /// Adds all sets, maps and chains to an empty table.
     static void add(Nftables table, HostTable.RuleInputs entry) {
-        table.chain("arriving", "nat", Nftables.Hook.PREROUTING, -100);
-        table.chain("own", "nat", Nftables.Hook.OUTPUT, -100);
+        table.chain("arriving", "nat", Nftables.Hook.PREROUTING, BEFORE_IPTABLES);
+        table.chain("own", "nat", Nftables.Hook.OUTPUT, BEFORE_IPTABLES);
         // A nat chain sees only the first packet of each connection.
         table.chain("refuse", "nat", Nftables.Hook.INPUT, 100);
         for (PortScope scope : PortScope.values()) {

@@ -149,7 +149,7 @@ final class NodePorts implements Closeable {
         reservations.keep(keep);
         for (HostPortKey port : List.copyOf(wanted.keySet())) {
             try {
-                reservations.reserve(port);
+                reservations.reserveOrAwait(port);
             } catch (PortTakenException taken) {
                 if (taken.isAddressMissing()) {
                     // Another node has the address. The rules apply as soon as it moves to this one.
@@ -158,9 +158,16 @@ final class NodePorts implements Closeable {
                 // Another program uses the port; a redirection would
                 // take its clients away.
                 wanted.remove(port);
-                found.add(String.valueOf(taken.getMessage()));
+                found.add(taken.getMessage() + "; this node publishes it as soon as it is free");
             }
         }
+    }
+
+    /// Reserves the wanted ports that other programs have given up. The next [#match] redirects them.
+    ///
+    /// @return whether there was one
+    boolean reserveFreed() throws IOException {
+        return reservations.reserveFreed();
     }
 
     /// Reserves all ports of a new task, or none.
@@ -173,7 +180,8 @@ final class NodePorts implements Closeable {
                                 () -> new IOException("port %d/%s cannot be published: Panal supports only tcp and udp"
                                         .formatted(port.publishedPort(), port.protocol())));
                 if (reservations.holds(key)) {
-                    throw new PortTakenException(key);
+                    throw new PortTakenException(
+                            key, "a container or service of Panal: `docker ps` and `docker service ls` show which");
                 }
                 reservations.reserve(key);
                 held.add(key);

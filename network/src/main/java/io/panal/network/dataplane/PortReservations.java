@@ -1,6 +1,7 @@
 package io.panal.network.dataplane;
 
 import io.panal.kernel.system.NetworkNamespace;
+import io.panal.kernel.system.PortOwners;
 import io.panal.kernel.system.SocketFailure;
 import io.panal.network.plan.HostPortKey;
 import io.panal.network.task.TcpRelay;
@@ -33,6 +34,9 @@ final class PortReservations implements Closeable {
 
     private final NetworkNamespace host;
     private final Map<HostPortKey, Closeable> sockets = new TreeMap<>();
+    /// Who has the wanted ports that could not be reserved. Finding out reads the files of all processes.
+    private final Map<HostPortKey, String> owners = new TreeMap<>();
+
     private final AtomicInteger turn = new AtomicInteger();
 
     /// The tasks to which clients are relayed directly, by their ports.
@@ -49,14 +53,58 @@ final class PortReservations implements Closeable {
         }
         try {
             sockets.put(port, open(port));
+            owners.remove(port);
         } catch (BindException taken) {
             boolean isForeignAddress = SocketFailure.of(taken) == SocketFailure.NO_SUCH_ADDRESS;
-            PortTakenException clear =
-                    isForeignAddress ? PortTakenException.noSuchAddress(port) : new PortTakenException(port);
+            PortTakenException clear = isForeignAddress
+                    ? PortTakenException.noSuchAddress(port)
+                    : new PortTakenException(port, owner(port));
             clear.initCause(taken);
             throw clear;
         } catch (UnsupportedAddressTypeException withoutIpv6) {
             throw PortTakenException.noSuchAddress(port);
+        }
+    }
+
+    private String owner(HostPortKey port) throws IOException {
+        String owner = owners.get(port);
+        return owner != null
+                ? owner
+                : host.enter(() -> PortOwners.HERE
+                        .find(port.protocol().word(), port.port())
+                        .map(found -> found.isSelf() ? "Panal" : found.shown())
+                        .orElse("another program"));
+    }
+
+    /// As [#reserve], for a port that remains wanted if it is in use; [#reserveFreed] then tries it again.
+    void reserveOrAwait(HostPortKey port) throws IOException {
+        try {
+            reserve(port);
+        } catch (PortTakenException taken) {
+            if (!taken.isAddressMissing()) {
+                owners.put(port, taken.owner());
+            }
+            throw taken;
+        }
+    }
+
+    /// Reserves the awaited ports that have become free.
+    ///
+    /// @return whether there was one
+    boolean reserveFreed() throws IOException {
+        boolean any = false;
+        for (HostPortKey port : List.copyOf(owners.keySet())) {
+            any |= tryToReserve(port);
+        }
+        return any;
+    }
+
+    private boolean tryToReserve(HostPortKey port) throws IOException {
+        try {
+            reserve(port);
+            return true;
+        } catch (PortTakenException _) {
+            return false;
         }
     }
 
@@ -71,6 +119,7 @@ final class PortReservations implements Closeable {
 
     /// Releases all other ports.
     void keep(Set<HostPortKey> wanted) throws IOException {
+        owners.keySet().retainAll(wanted);
         Set<HostPortKey> gone = new TreeSet<>(sockets.keySet());
         gone.removeAll(wanted);
         for (HostPortKey port : gone) {

@@ -3,7 +3,7 @@ package io.panal.network.dataplane;
 import io.panal.network.plan.HostPortKey;
 import java.io.IOException;
 
-/// A port of this node is in use. The message says how to find the program that uses it.
+/// A port of this node is in use. The message names the program that uses it.
 public final class PortTakenException extends IOException {
     private static final long serialVersionUID = 1L;
 
@@ -11,14 +11,21 @@ public final class PortTakenException extends IOException {
     /// address.
     private final String dockerMessage;
 
+    private final String owner;
+
     private PortTakenException(String why) {
         super(why);
+        owner = "";
         dockerMessage = "";
     }
 
     /// The message for users of Docker.
     public String dockerMessage() {
         return dockerMessage + getMessage();
+    }
+
+    String owner() {
+        return owner;
     }
 
     /// Whether no interface of this node has the port's address.
@@ -32,10 +39,11 @@ public final class PortTakenException extends IOException {
                         .formatted(port.address(), port.port(), port.protocol().word()));
     }
 
-    PortTakenException(HostPortKey port) {
-        super(
-                "port %d/%s is already in use on this node: `ss -lnp 'sport = :%d'` on that node shows which program uses it"
-                        .formatted(port.port(), port.protocol().word(), port.port()));
+    /// @param owner who uses it
+    PortTakenException(HostPortKey port, String owner) {
+        super("port %d/%s is already in use on this node by %s"
+                .formatted(port.port(), port.protocol().word(), owner));
+        this.owner = owner;
         dockerMessage = "Bind for %s:%d failed: port is already allocated: "
                 .formatted(port.address().isEmpty() ? "0.0.0.0" : port.address(), port.port());
     }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.panal.kernel.system.NetworkNamespace;
+import io.panal.kernel.time.Deadline;
 import io.panal.network.plan.NetworkState;
 import io.panal.network.plan.OverlayNetwork;
 import io.panal.network.task.ReplyRouting;
@@ -17,6 +18,7 @@ import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -302,6 +304,41 @@ class RoutingMeshTest {
                 .contains("port 9090/tcp is already in use on this node");
         assertThat(hosts.fetch(Hosts.client(), Hosts.address(3), 9090)).isEqualTo("other " + Hosts.CLIENT);
         assertThat(hosts.fetch(Hosts.client(), Hosts.address(3), 8080)).isEqualTo("task1 " + Hosts.CLIENT);
+    }
+
+    @Test
+    void takesAPortAsSoonAsItsProgramEnds() throws Exception {
+        List<OverlayNetwork.Published> port =
+                List.of(new OverlayNetwork.Published("tcp", 9090, 80, List.of("10.0.0.11")));
+        Process other = new ProcessBuilder(
+                        "nsenter", "--net=" + Hosts.host(3).path(), "busybox", "httpd", "-f", "-p", "9090")
+                .start();
+        try {
+            while (Hosts.in(3, "ss", "-Hltn", "sport = :9090").isBlank()) {
+                assertThat(other.isAlive()).isTrue();
+            }
+            assertThat(of(3).apply(Hosts.state(3, COUNT, TASK_HOSTS, port)))
+                    .singleElement()
+                    .asString()
+                    .contains("in use on this node by busybox (process %d)".formatted(other.pid()));
+        } finally {
+            other.destroyForcibly().waitFor();
+        }
+        Deadline end = Deadline.after(Duration.ofSeconds(30));
+        while (!of(3).problems().isEmpty() && !end.isOver()) {
+            Thread.sleep(20);
+        }
+        assertThat(hosts.fetch(Hosts.client(), Hosts.address(3), 9090)).isEqualTo("task1 " + Hosts.CLIENT);
+    }
+
+    @Test
+    void aLaterRedirectionOfAnotherProgramDoesNotTakeAPort() throws IOException {
+        hosts.serve(Hosts.host(3), "other", 9090);
+        Hosts.in(3, "nft", """
+                table ip other {
+                    chain arriving { type nat hook prerouting priority -100; tcp dport 8080 redirect to :9090; }
+                }""");
+        assertThat(hosts.fetch(Hosts.client(), Hosts.address(3), 8080)).startsWith("task");
     }
 
     @Test

@@ -59,6 +59,7 @@ public final class Keys {
             registry-mirrors*/registry-mirror | LIST | Mirrors of the public registry: http://HOST:PORT or https://HOST
             runtimes/add-runtime | OBJECT | Programs for docker run --runtime beside runc: NAME=PATH, or NAME=SHIM as containerd calls it
             swarm-default-advertise-addr* | TEXT | Address or interface that swarm init and join advertise when they name none
+            swarm-transfer-port | NUMBER | Panal's own: TCP port on which other nodes of the swarm fetch images and volumes from this one (default 7946)
             tls | SWITCH | TLS on TCP sockets; implied by tlsverify
             tlscacert | TEXT | Certificate of who signs the clients' certificates
             tlscert | TEXT | This server's certificate

@@ -298,9 +298,9 @@ public final class ContainerNetworks {
                 .orElse(List.of());
     }
 
-    /// How many problems the networks have.
-    public int problems() {
-        return dataplane.map(plane -> plane.problems().size()).orElse(0);
+    /// A sentence for each problem of the networks.
+    public List<String> problems() {
+        return dataplane.map(Dataplane::problems).orElse(List.of());
     }
 
     public NetworkHealth health(boolean mending) throws IOException {

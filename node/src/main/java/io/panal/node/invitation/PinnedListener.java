@@ -9,6 +9,7 @@ import io.panal.http.ClientLimits;
 import io.panal.http.Handler;
 import io.panal.http.HttpRefusal;
 import io.panal.http.HttpServer;
+import io.panal.kernel.system.PortOwners;
 import io.panal.kernel.system.SocketFailure;
 import java.io.Closeable;
 import java.io.IOException;
@@ -60,8 +61,8 @@ final class PinnedListener implements Closeable {
             throw SocketFailure.of(failed) == SocketFailure.ADDRESS_IN_USE
                     ? new HttpRefusal(
                             409,
-                            "port %d is in use by another program (see ss -ltnp): choose another one with --port"
-                                    .formatted(port))
+                            "port %d is in use by %s: choose another one with --port"
+                                    .formatted(port, PortOwners.HERE.shown("tcp", port)))
                     : failed;
         }
     }

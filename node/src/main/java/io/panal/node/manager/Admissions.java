@@ -95,6 +95,16 @@ final class Admissions implements Enrollment {
         if (arrival.filter(said -> !ManagerRuntime.isAddress(said.address())).isPresent()) {
             return new Verdict.Refused("the node's address is not an IP address");
         }
+        int dataPathPort = cluster.get().addressing().dataPathPort();
+        Optional<Node.UsedPort> taken = arrival.stream()
+                .flatMap(said -> said.udpPorts().stream())
+                .filter(port -> port.number() == dataPathPort)
+                .findFirst();
+        if (taken.isPresent()) {
+            return new Verdict.Refused(
+                    "port %d/udp, which this swarm uses for overlay networks, is in use on the joining host by %s: free it, or create the swarm with another --data-path-port"
+                            .formatted(dataPathPort, taken.get().owner()));
+        }
         // The id comes from the key, so a node that repeats its request gets the same id.
         Id<Node> id = new Id<>(Ids.of(applicant.key()));
         return admitted(

@@ -13,6 +13,7 @@ import io.panal.images.client.RegistryException;
 import io.panal.images.registry.ContentFiles;
 import io.panal.images.registry.RegistryServer;
 import io.panal.images.registry.Upstream;
+import io.panal.kernel.system.PortOwners;
 import io.panal.kernel.time.Deadline;
 import io.panal.node.sharing.SharedImages;
 import java.io.IOException;
@@ -233,8 +234,7 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
             return RegistryPort.open(loopback(port), this::connect);
         } catch (IOException taken) {
             throw new IOException(
-                    "port %d is already in use on this node: `ss -lnp 'sport = :%d'` on that node shows which program uses it"
-                            .formatted(port, port),
+                    "port %d is already in use on this node by %s".formatted(port, PortOwners.HERE.shown("tcp", port)),
                     taken);
         }
     }

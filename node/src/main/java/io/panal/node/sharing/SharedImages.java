@@ -6,6 +6,7 @@ import static java.lang.System.Logger.Level.WARNING;
 import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.NodeRole;
 import io.panal.containers.store.ImageStore;
+import io.panal.core.agent.VolumeOrder;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.sharing.LeaderWord;
@@ -16,6 +17,7 @@ import io.panal.images.client.RegistryException;
 import io.panal.images.reference.Digest;
 import io.panal.images.registry.RegistryServer;
 import io.panal.images.transfer.Origin;
+import io.panal.kernel.system.PortOwners;
 import io.panal.kernel.time.Deadline;
 import java.io.IOException;
 import java.net.Socket;
@@ -35,9 +37,6 @@ import java.util.function.LongFunction;
 /// Shares images with the swarm's other nodes: asks the leader where to fetch pieces, and serves nodes that the
 /// leader permits.
 public final class SharedImages implements AutoCloseable {
-    /// Docker's documentation asks for this port to be open between the nodes of a swarm.
-    public static final int PORT = 7946;
-
     private static final System.Logger LOG = System.getLogger(SharedImages.class.getName());
     /// Usually there is another leader before that.
     private static final Duration LEADERLESS = Duration.ofSeconds(10);
@@ -110,11 +109,10 @@ public final class SharedImages implements AutoCloseable {
 
     /// Opens the connection on which another node sends a volume.
     ///
-    /// @param address the node's, without port
     /// @throws RefusedException with that node's reason
-    public Socket connectToVolume(Id<Node> node, String address, String request) throws IOException {
-        return PieceDownload.connect(
-                identity(), new LeaderWord.Lender(node, address, PORT), SharingProtocol.VOLUME + request);
+    public Socket connectToVolume(VolumeOrder.FromNode source, String request) throws IOException {
+        var lender = new LeaderWord.Lender(source.node(), source.address(), source.port());
+        return PieceDownload.connect(identity(), lender, SharingProtocol.VOLUME + request);
     }
 
     private record Membership(Identity identity, Leader leader, Optional<PieceServer> server) {}
@@ -127,6 +125,25 @@ public final class SharedImages implements AutoCloseable {
     private SharedImages(Optional<ImageStore> store, int port) {
         this.store = store;
         this.port = port;
+    }
+
+    /// The TCP port that this node opens for other nodes in a swarm; 0 if it takes any free one.
+    public int port() {
+        return port;
+    }
+
+    /// Why other nodes cannot fetch from this one; empty if they can, or if it is in no swarm.
+    public Optional<String> problem() {
+        return membership
+                .filter(now -> store.isPresent() && now.server().isEmpty())
+                .map(_ ->
+                        "other nodes cannot fetch images and volumes from this node, because port %d/tcp was in use when it started; now %s has it: free it or set swarm-transfer-port in Panal's daemon.json, then restart Panal"
+                                .formatted(
+                                        port,
+                                        PortOwners.HERE
+                                                .find("tcp", port)
+                                                .map(PortOwners.Owner::shown)
+                                                .orElse("no program")));
     }
 
     /// For a host without images; it serves nothing.

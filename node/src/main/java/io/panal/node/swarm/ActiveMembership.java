@@ -327,8 +327,8 @@ final class ActiveMembership implements AutoCloseable {
     }
 
     private Node.Description describe() throws IOException {
-        return NodeDescription.describe(
-                host.engineVersion(), host.options().get(), TlsFacts.of(identity.credentials()));
+        return NodeDescription.describe(host.engineVersion(), host.options().get(), TlsFacts.of(identity.credentials()))
+                .withTransferPort(host.images().port());
     }
 
     /// Sends the managers a new description of this node.

@@ -40,6 +40,7 @@ final class JoinAttempt {
         MembershipFile.Details details = membership.exclusively(() -> {
             membership.refuseIfJoined();
             MembershipFile.Details asked = asked(order);
+            new SwarmPorts(membership.host()).requireFree(asked, Optional.empty());
             membership.joinBegins(asked);
             return asked;
         });
@@ -127,7 +128,8 @@ final class JoinAttempt {
                                 TlsFacts.NONE)
                         .withoutSubnets(),
                 Node.Availability.of(order.availability()),
-                details.dataPathAddress());
+                details.dataPathAddress(),
+                new SwarmPorts(membership.host()).udp());
         Credentials credentials = SwarmEntry.enrolled(order, arrival);
         NodeName name = credentials.name();
         MembershipFile.Details own = details.admitted(name.clusterId(), name.nodeId(), name.role() == NodeRole.MANAGER);

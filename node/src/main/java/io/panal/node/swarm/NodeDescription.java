@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /// Describes this host to the managers: name, processors, memory, engine.
@@ -30,7 +31,8 @@ public final class NodeDescription {
                 new Node.Engine(engineVersion, options.labels(), plugins()),
                 tlsInfo,
                 HostAddresses.ofOthers(),
-                HostAddresses.own());
+                HostAddresses.own(),
+                Optional.empty());
     }
 
     /// The scheduler gives a task only to a node that names its drivers here.

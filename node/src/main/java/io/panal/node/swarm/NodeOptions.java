@@ -1,5 +1,6 @@
 package io.panal.node.swarm;
 
+import io.panal.core.model.Node;
 import io.panal.core.model.TaskSpec;
 import java.util.List;
 import java.util.Map;
@@ -10,10 +11,14 @@ import java.util.TreeMap;
 /// @param labels engine labels, for constraints (`engine.labels`)
 /// @param resources generic resources of the node
 /// @param advertiseAddress default address or interface to advertise; empty chooses one
+/// @param transferPort for images and volumes that other nodes fetch
 public record NodeOptions(
-        Map<String, String> labels, List<TaskSpec.GenericResource> resources, String advertiseAddress) {
+        Map<String, String> labels,
+        List<TaskSpec.GenericResource> resources,
+        String advertiseAddress,
+        int transferPort) {
     /// No options set.
-    public static final NodeOptions NONE = new NodeOptions(Map.of(), List.of(), "");
+    public static final NodeOptions NONE = new NodeOptions(Map.of(), List.of(), "", Node.TRANSFER_PORT);
 
     public NodeOptions {
         labels = new TreeMap<>(labels);

@@ -46,6 +46,11 @@ public interface Swarm {
     /// The swarm's part of `docker info`; answers even without a quorum.
     Membership membership();
 
+    /// Why other nodes cannot fetch images and volumes from this one; empty if they can.
+    default Optional<String> portProblem() {
+        return Optional.empty();
+    }
+
     /// Facts for metrics that the state does not contain; empty outside a swarm.
     default Optional<Measures> measures() {
         return Optional.empty();

@@ -96,15 +96,14 @@ public final class SwarmEntry {
                 Meta.UNSTAMPED,
                 spec,
                 authority,
-                new Cluster.Addressing(
-                        order.addressPools(),
-                        order.subnetSize(),
-                        order.dataPath().port() == 0
-                                ? VXLAN_PORT
-                                : order.dataPath().port()),
+                new Cluster.Addressing(order.addressPools(), order.subnetSize(), dataPathPort(order)),
                 spec.encryptionConfig().autoLockManagers()
                         ? Optional.of(EncryptionKey.fresh().unlockKey())
                         : Optional.empty());
+    }
+
+    static int dataPathPort(Swarm.Init order) {
+        return order.dataPath().port() == 0 ? VXLAN_PORT : order.dataPath().port();
     }
 
     public static Node self(MembershipFile.Details details, Node.Description description, String availability) {
@@ -144,6 +143,11 @@ public final class SwarmEntry {
                 throw new HttpRefusal(400, "rpc error: code = InvalidArgument desc = " + why);
             case CertificateRequests.Joined.OtherSwarm _ ->
                 throw new HttpRefusal(500, "remote CA does not match fingerprint. Expected: " + token.fingerprint());
+            case CertificateRequests.Joined.OtherProgram _ ->
+                throw new HttpRefusal(
+                        400,
+                        "%s is not a manager of Panal; probably it is one of Docker. Panal cannot join a Docker swarm, because their nodes speak different protocols: create a swarm of Panal beside it and move the stacks, as docs/moving.md describes"
+                                .formatted(address));
             case CertificateRequests.Joined.Unanswered(String why, boolean isPortClosed) -> {
                 LOG.log(INFO, () -> "not admitted yet manager=%s reason=%s".formatted(address, why));
                 if (isPortClosed) {

@@ -49,6 +49,7 @@ public final class SwarmInitialization {
             }
             membership.refuseIfJoined();
             MembershipFile.Details details = details(membership, order, Ids.fresh());
+            new SwarmPorts(membership.host()).requireFree(details, Optional.of(SwarmEntry.dataPathPort(order)));
             begin(order, details);
             LOG.log(INFO, () -> "swarm created cluster=%s node=%s".formatted(details.clusterId(), details.nodeId()));
             return details.nodeId();

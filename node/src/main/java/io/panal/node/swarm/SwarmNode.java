@@ -173,6 +173,11 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     }
 
     @Override
+    public Optional<String> portProblem() {
+        return membership.host().images().problem();
+    }
+
+    @Override
     public View view() throws IOException {
         ManagerRole manager = requireManager();
         try {

@@ -42,6 +42,10 @@ final class SwarmRestoration {
         MembershipFile.Details details = former.isPresent()
                 ? SwarmInitialization.formerAddresses(order, former.get())
                 : SwarmInitialization.details(membership, order, cluster.id().value());
+        if (former.isEmpty()) {
+            new SwarmPorts(membership.host())
+                    .requireFree(details, Optional.of(cluster.addressing().dataPathPort()));
+        }
         Credentials credentials = SwarmEntry.signed(
                 cluster,
                 new NodeName(details.nodeId(), NodeRole.MANAGER, details.clusterId()),

@@ -124,14 +124,14 @@ final class Receptions {
         Deadline end = Deadline.after(PATIENCE);
         while (true) {
             try {
-                return parts.shared().connectToVolume(source.node(), source.address(), request.text());
+                return parts.shared().connectToVolume(source, request.text());
             } catch (SharedImages.RefusedException refused) {
                 throw refused;
             } catch (IOException failed) {
                 if (end.isOver()) {
                     throw new IOException(
                             "the source does not answer at %s, TCP port %d (%s): open that port between the nodes, and try again"
-                                    .formatted(source.address(), SharedImages.PORT, failed.getMessage()),
+                                    .formatted(source.address(), source.port(), failed.getMessage()),
                             failed);
                 }
                 Thread.sleep(PAUSE);

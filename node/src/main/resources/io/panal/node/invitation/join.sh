@@ -74,7 +74,11 @@ await_daemon() {
 
 join() {
     case $state in
-        inactive) echo "$token" | ask swarm join --token - "$manager" >&2 || fail "this host has not joined; once that is mended, run the same line again" ;;
+        inactive)
+            # A swarm beside Docker's has another port than 2377, probably on all hosts.
+            echo "$token" | ask swarm join --listen-addr "0.0.0.0:${manager##*:}" --token - "$manager" >&2 ||
+                fail "this host has not joined; once that is mended, run the same line again"
+            ;;
         active)
             case " $(ask info --format '{{range .Swarm.RemoteManagers}}{{.Addr}} {{end}}')" in
                 *" $manager "*) say "this host is in the swarm already" ;;

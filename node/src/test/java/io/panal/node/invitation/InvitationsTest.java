@@ -178,8 +178,8 @@ class InvitationsTest {
         try (var _ = new ServerSocket(port, 1, InetAddress.ofLiteral("::1"))) {
             assertThatThrownBy(() -> open(NodeRole.WORKER, HOUR))
                     .isInstanceOf(HttpRefusal.class)
-                    .hasMessage("port %d is in use by another program (see ss -ltnp): choose another one with --port"
-                            .formatted(port));
+                    .hasMessage("port %d is in use by java (process %d): choose another one with --port"
+                            .formatted(port, ProcessHandle.current().pid()));
         }
         Files.delete(packer);
         assertThatThrownBy(() -> open(NodeRole.WORKER, HOUR))

@@ -167,9 +167,8 @@ class SwarmRegistryTest {
                 registry.keptBy(KEEPER, false);
                 assertThat(registry.await(now -> now.keeper().equals(KEEPER), PATIENCE)
                                 .problem())
-                        .isEqualTo(
-                                "port %d is already in use on this node: `ss -lnp 'sport = :%d'` on that node shows which program uses it"
-                                        .formatted(port, port));
+                        .isEqualTo("port %d is already in use on this node by java (process %d)"
+                                .formatted(port, ProcessHandle.current().pid()));
                 try (var client = new RegistryClient("panal-test")) {
                     client.use(registry);
                     assertThatThrownBy(() -> client.catalog("localhost:" + port, RegistryCredentials.anonymous()))

@@ -78,7 +78,7 @@ final class VolumeOrders {
                 .or(() -> volume.owner()
                         .flatMap(view.nodes()::find)
                         .map(owner -> new VolumeOrder.FromNode(
-                                owner.id(), owner.status().addr())));
+                                owner.id(), owner.status().addr(), owner.transferPort())));
     }
 
     private static List<TaskImage> images(Volume volume, View view) {

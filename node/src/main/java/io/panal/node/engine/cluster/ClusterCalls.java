@@ -5,10 +5,13 @@ import io.panal.core.api.ApiResult;
 import io.panal.core.api.ClusterApi;
 import io.panal.core.api.Standing;
 import io.panal.core.manager.control.Answer;
+import io.panal.core.manager.control.Command;
+import io.panal.core.model.PortConfig;
 import io.panal.core.store.View;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
+import io.panal.kernel.system.PortOwners;
 import io.panal.network.local.LocalNetworks;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.swarm.Swarm;
@@ -22,6 +25,8 @@ import java.util.stream.Stream;
 public final class ClusterCalls {
     private static final String DIGITS = "0123456789abcdefghijklmnopqrstuvwxyz";
     private static final int NAME_LENGTH = 25;
+    /// Each takes milliseconds, and a service may publish thousands.
+    private static final int PORTS_CHECKED = 10;
 
     private final Swarm swarm;
     private final SecureRandom random = new SecureRandom();
@@ -88,7 +93,7 @@ public final class ClusterCalls {
         if (!(api.handle(completed, view, swarm.standing()) instanceof ApiResult.Submit submit)) {
             return Optional.empty();
         }
-        Answer answer = swarm.submit(digests.added(submit.command()));
+        Answer answer = submit(submit.command());
         return ServiceBodies.hasLostItsName(request, completed, answer)
                 ? Optional.empty()
                 : Optional.of(submit.outcome(answer));
@@ -110,7 +115,7 @@ public final class ClusterCalls {
             case ApiResult.Listed listed ->
                 JsonBodies.list(call, listed.elements().iterator());
             case ApiResult.Submit submit -> {
-                Answer answer = swarm.submit(digests.added(submit.command()));
+                Answer answer = submit(submit.command());
                 if (ServiceBodies.hasLostItsName(request, completed, answer)) {
                     answerFromNewestState(call, request);
                 } else {
@@ -119,6 +124,36 @@ public final class ClusterCalls {
             }
             case ApiResult.NotMine _ -> Router.notFound(call);
         }
+    }
+
+    private Answer submit(Command command) throws IOException {
+        List<PortConfig> ports = List.of();
+        if (command instanceof Command.CreateService create) {
+            ports = create.spec().ports();
+        } else if (command instanceof Command.UpdateService update && !update.rollback()) {
+            ports = update.spec().ports();
+        }
+        return warned(swarm.submit(digests.added(command)), takenPorts(ports));
+    }
+
+    /// Warns of ports of the routing mesh that other programs have on this node; the service looks healthy anyway.
+    private static List<String> takenPorts(List<PortConfig> ports) {
+        return ports.stream()
+                .filter(port -> port.publishMode() == PortConfig.PublishMode.INGRESS
+                        && port.publishedPort() != 0
+                        && PortConfig.addressIn(port.name()).isEmpty())
+                .limit(PORTS_CHECKED)
+                .flatMap(port -> PortOwners.HERE
+                        .find(port.protocol().word(), port.publishedPort())
+                        .filter(owner -> !owner.isSelf())
+                        .map(owner ->
+                                "port %d/%s is in use on this node by %s; this node publishes it as soon as it is free. `panal network doctor` checks all nodes"
+                                        .formatted(
+                                                port.publishedPort(),
+                                                port.protocol().word(),
+                                                owner.shown()))
+                        .stream())
+                .toList();
     }
 
     private static Answer warned(Answer answer, List<String> more) {

@@ -117,6 +117,6 @@ public record HostMetrics(EngineFacts facts, ContainerServices host, EventFeed e
         out.gauge(
                 "panal_network_problems",
                 "Number of network problems on this node; run panal network doctor for details",
-                host.networks().problems());
+                host.networks().problems().size());
     }
 }

@@ -15,6 +15,7 @@ import io.panal.http.Router;
 import io.panal.images.outside.Proxies;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.engine.images.ImageJson;
+import io.panal.node.host.ContainerNetworks;
 import io.panal.node.host.ContainerServices;
 import io.panal.node.host.EventFeed;
 import io.panal.node.host.HostFacts;
@@ -23,6 +24,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import tools.jackson.databind.node.ArrayNode;
@@ -35,12 +37,14 @@ public final class InfoCalls {
     private final EngineFacts facts;
     private final Swarm swarm;
     private final Containers containers;
+    private final ContainerNetworks networks;
     private final EventFeed events;
 
     public InfoCalls(EngineFacts facts, Swarm swarm, ContainerServices host, EventFeed events) {
         this.facts = facts;
         this.swarm = swarm;
         this.containers = host.containers();
+        this.networks = host.networks();
         this.events = events;
     }
 
@@ -111,15 +115,23 @@ public final class InfoCalls {
     }
 
     private void warn(ObjectNode node) {
+        List<String> warnings = new ArrayList<>();
         long free = facts.dataRoot().toFile().getUsableSpace() >> 20;
         if (free < NodeHealth.FREE_MEBIBYTES_MIN) {
-            node.putArray("Warnings")
-                    .add(
-                            ("WARNING: the disk of %s is full: %d MiB free. Containers keep running, but nothing new can be stored until there"
-                                            + " is room")
-                                    .formatted(facts.dataRoot(), free));
-        } else {
+            warnings.add(
+                    "the disk of %s is full: %d MiB free. Containers keep running, but nothing new can be stored until there is room"
+                            .formatted(facts.dataRoot(), free));
+        }
+        swarm.portProblem().ifPresent(problem -> {
+            warnings.add(problem);
+            node.withObjectProperty("Swarm").putArray("Warnings").add(problem);
+        });
+        warnings.addAll(networks.problems());
+        if (warnings.isEmpty()) {
             node.putNull("Warnings");
+        } else {
+            ArrayNode shown = node.putArray("Warnings");
+            warnings.forEach(warning -> shown.add("WARNING: " + warning));
         }
     }
 

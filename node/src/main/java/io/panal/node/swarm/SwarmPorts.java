@@ -1,0 +1,95 @@
+package io.panal.node.swarm;
+
+import io.panal.core.model.Node;
+import io.panal.http.HttpRefusal;
+import io.panal.kernel.system.PortOwners;
+import io.panal.kernel.system.SocketFailure;
+import io.panal.network.dataplane.Dataplane;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// Finds out, before a node enters a swarm, whether other programs have the ports that it will need.
+final class SwarmPorts {
+    /// A request to join must be small.
+    private static final int REPORTED_MAX = 50;
+
+    private final SwarmNode.Host host;
+
+    SwarmPorts(SwarmNode.Host host) {
+        this.host = host;
+    }
+
+    /// Checks the managers' port also for a worker, because it cannot choose another one when it is promoted.
+    ///
+    /// @param dataPathPort empty if it is not known yet
+    /// @throws HttpRefusal that names each port in use, its program, and the option that chooses another
+    void requireFree(MembershipFile.Details details, Optional<Integer> dataPathPort) throws IOException {
+        List<String> taken = new ArrayList<>();
+        NodeAddresses.HostPort listen = NodeAddresses.split(details.listenAddress(), NodeAddresses.MANAGER_PORT);
+        if (isInUse(listen.socket())) {
+            taken.add("%d/tcp, for managers, by %s: choose another with --listen-addr 0.0.0.0:PORT"
+                    .formatted(listen.port(), PortOwners.HERE.shown("tcp", listen.port())));
+        }
+        int transfer = host.images().port();
+        if (isInUse(new InetSocketAddress(transfer))) {
+            taken.add(
+                    "%d/tcp, for images and volumes, by %s: set \"swarm-transfer-port\" in Panal's daemon.json (/etc/panal), and restart Panal"
+                            .formatted(transfer, PortOwners.HERE.shown("tcp", transfer)));
+        }
+        if (dataPathPort.isPresent() && !hasOverlays()) {
+            PortOwners.HERE
+                    .find("udp", dataPathPort.get())
+                    .ifPresent(owner -> taken.add(
+                            "%d/udp, for overlay networks, by %s: choose another with docker swarm init --data-path-port PORT"
+                                    .formatted(dataPathPort.get(), owner.shown())));
+        }
+        if (!taken.isEmpty()) {
+            throw new HttpRefusal(
+                    409,
+                    "ports that the swarm needs are in use on this host, and nothing was changed: "
+                            + String.join("; ", taken));
+        }
+    }
+
+    /// Other failures show when the port is opened.
+    private static boolean isInUse(InetSocketAddress address) {
+        try (ServerSocket probe = new ServerSocket()) {
+            probe.bind(address);
+            return false;
+        } catch (IOException failed) {
+            return SocketFailure.of(failed) == SocketFailure.ADDRESS_IN_USE;
+        }
+    }
+
+    /// The UDP ports in use, for the managers to compare with their data path port. Tunnels come first.
+    List<Node.UsedPort> udp() throws IOException {
+        if (hasOverlays()) {
+            return List.of();
+        }
+        return PortOwners.HERE.all("udp").entrySet().stream()
+                .sorted(Comparator.comparing(port -> port.getValue() instanceof PortOwners.Owner.Program))
+                .limit(REPORTED_MAX)
+                .map(port -> new Node.UsedPort(port.getKey(), port.getValue().shown()))
+                .toList();
+    }
+
+    /// Whether overlays of an earlier swarm remain, as after the loss of the data root. Their socket cannot be told
+    /// from another program's, and the next orders remove them.
+    private boolean hasOverlays() throws IOException {
+        Path overlays = Dataplane.Place.overlaysIn(host.run());
+        if (!Files.isDirectory(overlays)) {
+            return false;
+        }
+        try (Stream<Path> files = Files.list(overlays)) {
+            return files.findAny().isPresent();
+        }
+    }
+}
