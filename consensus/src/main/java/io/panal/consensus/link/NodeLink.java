@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -42,7 +42,10 @@ public final class NodeLink implements AutoCloseable {
     private final Executor threads = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("node-link-", 0).factory());
     private final Thread thread;
-    private final Map<String, Deadline> unresponsive = new HashMap<>();
+    /// Managers whose last attempt failed, the most recent one last.
+    private final Map<String, Deadline> unresponsive = new LinkedHashMap<>();
+    /// The manager of the last session.
+    private String served = "";
 
     /// The open streams by their numbers.
     private final Map<String, ClientStream> streams = new ConcurrentHashMap<>();
@@ -131,12 +134,18 @@ public final class NodeLink implements AutoCloseable {
         }
     }
 
-    // Chooses a manager; those that recently failed to answer come last.
+    // Chooses a manager. Those that failed take turns, so that dead ones cannot keep a node from the one that lives.
     private Optional<String> any() {
         var known = new ArrayList<>(managers.get());
         unresponsive.keySet().retainAll(known);
         Collections.shuffle(known);
-        return known.stream().min(Comparator.comparing(this::isUnresponsive));
+        if (known.contains(served) && !unresponsive.containsKey(served)) {
+            return Optional.of(served);
+        }
+        List<String> failed = List.copyOf(unresponsive.keySet());
+        return known.stream()
+                .min(Comparator.comparingInt(
+                        address -> isUnresponsive(address) ? failed.size() : failed.indexOf(address)));
     }
 
     private boolean isUnresponsive(String address) {
@@ -194,11 +203,11 @@ public final class NodeLink implements AutoCloseable {
             why = "cannot read a message of the manager: " + notUnderstood;
         }
         session = null;
-        if (!isLost && (connected || elsewhere.isPresent())) {
-            unresponsive.remove(address);
-        } else {
+        unresponsive.remove(address);
+        if (isLost || !(connected || elsewhere.isPresent())) {
             unresponsive.put(address, Deadline.after(UNRESPONSIVE));
         }
+        served = connected ? address : "";
         if (connected) {
             services.disconnected(why);
         } else if (elsewhere.isEmpty() && !why.equals(refused)) {

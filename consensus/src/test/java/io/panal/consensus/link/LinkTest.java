@@ -520,6 +520,25 @@ class LinkTest {
     }
 
     @Test
+    void aNodeWhoseSessionEndsAsksTheSameManagerFirst() throws Exception {
+        List<String> known = new CopyOnWriteArrayList<>(List.of(first.address()));
+        List<String> dialled = new CopyOnWriteArrayList<>();
+        Agent agent = connect(worker(), known, address -> {
+            dialled.add(address);
+            return address;
+        });
+        await("the session", () -> agent.heard.contains("connected " + first.address()));
+        for (int port = 1; port <= 20; port++) {
+            known.add("127.0.0.1:" + port);
+        }
+
+        links.getFirst().reconnect("test");
+
+        await("another attempt", () -> dialled.size() >= 2);
+        assertThat(dialled.get(1)).isEqualTo(first.address());
+    }
+
+    @Test
     void aSessionCarriesMessagesInBothDirectionsAndIsReopened() throws Exception {
         Identity worker = worker();
         Agent agent = connect(worker, List.of(first.address()));

@@ -10,6 +10,8 @@ import org.junit.jupiter.api.Test;
 
 /// A forced new swarm after the loss of its managers.
 class SurvivorIT {
+    private static final String TASK_ID = "{{.Label \"com.docker.swarm.task.id\"}}";
+
     private ThreeManagers swarm;
     private Place place;
 
@@ -99,6 +101,14 @@ class SurvivorIT {
         place.docker("two", "secret", "create", "backups", file).must();
         place.docker("two", "swarm", "update", "--autolock").must();
         String key = place.docker("two", "swarm", "unlock-key", "-q").must();
+        // The worker may still run tasks of the swarm that it led.
+        Eventually.asserted(() -> assertThat(
+                        place.docker("three", "ps", "--format", TASK_ID).must().lines())
+                .containsExactlyInAnyOrderElementsOf(
+                        place.docker("two", "node", "ps", "-q", "--no-trunc", "-f", "desired-state=running", "three")
+                                .must()
+                                .lines()
+                                .toList()));
         String tasks = place.docker("three", "ps", "-q").must();
         place.panal("two", "swarm", "backup", "--to", "backups").must();
         place.docker("two", "secret", "create", "later", file).must();
