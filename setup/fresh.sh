@@ -4,6 +4,7 @@
 #
 #   setup/fresh.sh DIRECTORY ./panal lab             its own root, network and processes, a clone of this tree, then the command
 #   setup/fresh.sh --bare DIRECTORY ./panal lab      the same without Maven
+#   setup/fresh.sh --no-jdk DIRECTORY ./panal lab    the same with neither Maven nor a JDK
 #   setup/fresh.sh --boot DIRECTORY COMMAND...       boots it with systemd first, with neither JDK nor Maven: a server
 #   setup/fresh.sh --debian 13 ...                   any of these with Debian 13
 #   setup/fresh.sh --rm DIRECTORY                    takes it away
@@ -17,11 +18,13 @@ tree=$(cd "$(dirname "$(readlink -f "$0")")/.." && pwd)
 packages=maven
 debian=12
 boot=
+lend=yes
 remove=
 while :; do
     case ${1:-} in
         --bare) packages=; shift ;;
-        --boot) packages=systemd,systemd-sysv,dbus,kmod,ca-certificates boot=yes; shift ;;
+        --no-jdk) packages='' lend=; shift ;;
+        --boot) packages=systemd,systemd-sysv,dbus,kmod,ca-certificates boot=yes lend=; shift ;;
         --debian) debian=${2:-}; shift; [ $# -eq 0 ] || shift ;;
         --rm) remove=yes; shift ;;
         *) break ;;
@@ -67,7 +70,7 @@ jdk=
 for candidate in "${JAVA_HOME:-}" /usr/lib/jvm/*25*; do
     [ -z "$candidate" ] || [ ! -x "$candidate/bin/javac" ] || { jdk=$(readlink -f "$candidate"); break; }
 done
-[ -n "$jdk" ] || [ -n "$boot" ] || fail "no JDK 25 here to lend: set JAVA_HOME"
+[ -n "$jdk" ] || [ -z "$lend" ] || fail "no JDK 25 here to lend: set JAVA_HOME"
 
 if [ ! -e "$place/made" ]; then
     began=$(date +%s)
@@ -75,7 +78,7 @@ if [ ! -e "$place/made" ]; then
     debootstrap --variant=minbase ${packages:+--include=$packages} "$suite" "$root" ${DEBIAN_MIRROR:-} >"$place/debootstrap.log" 2>&1 ||
         fail "debootstrap failed: see $place/debootstrap.log"
     mkdir -p "$root/usr/lib/jvm" "$root/root/panal"
-    if [ -z "$boot" ]; then
+    if [ -n "$lend" ]; then
         # With the certificates it trusts, which it may keep in /etc.
         cp -a "$jdk" "$root/usr/lib/jvm/jdk-25"
         cp -L --remove-destination "$jdk/lib/security/cacerts" "$root/usr/lib/jvm/jdk-25/lib/security/cacerts"

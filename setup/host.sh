@@ -6,6 +6,8 @@ PANAL_NEEDS='containerd:containerd runc:runc nft:nftables ip:iproute2 iptables:i
 # What the tests need beside that.
 PANAL_TEST_NEEDS='git:git bzip2:bzip2 xz:xz-utils zstd:zstd skopeo:skopeo docker-registry:docker-registry htpasswd:apache2-utils busybox:busybox-static python3:python3 curl:curl openssl:openssl wrk:wrk npm:npm chromium:chromium buildah:buildah debootstrap:debootstrap zip:zip strip:binutils ssh:openssh-client dropbear:dropbear-bin cfssl:golang-cfssl btrfs:btrfs-progs'
 
+PANAL_JDK=openjdk-25-jdk-headless
+
 # Java names files in the locale's letters, and has plain ASCII where the one that is named was never generated, as after
 # ssh from elsewhere: names such as año.txt need UTF-8.
 LC_ALL=C.UTF-8
@@ -15,15 +17,51 @@ panal_say() { printf 'panal: %s\n' "$*" >&2; }
 
 panal_fail() { panal_say "$*"; exit 1; }
 
-# A JDK 25 as JAVA_HOME, or a sentence that says what to do.
-panal_jdk() {
-    for home in "${JAVA_HOME:-}" /usr/lib/jvm/*25* /usr/lib/jvm/*; do
-        if [ -n "$home" ] && [ -x "$home/bin/javac" ] && grep -q '^JAVA_VERSION="25' "$home/release" 2>/dev/null; then
-            export JAVA_HOME="$home"
-            return
+# Sets JAVA_HOME to a JDK 25, if there is one where the launcher looks too.
+panal_find_jdk() {
+    for jdk in "${JAVA_HOME:-}" /usr/lib/jvm/*25* /usr/lib/jvm/* /opt/*25* /opt/java/* "${HOME:-/root}"/.sdkman/candidates/java/25* \
+        /home/"${SUDO_USER:-root}"/.sdkman/candidates/java/25* "$(readlink -f "$(command -v javac)" | sed 's,/bin/javac$,,')"; do
+        if [ -n "$jdk" ] && [ -x "$jdk/bin/javac" ] && grep -qs '^JAVA_VERSION="25' "$jdk/release"; then
+            export JAVA_HOME="$jdk"
+            return 0
         fi
     done
-    panal_fail "no JDK 25 found: install one under /usr/lib/jvm (Temurin 25 for example), or set JAVA_HOME to it"
+    return 1
+}
+
+panal_offers_jdk() { apt-cache policy "$PANAL_JDK" 2>/dev/null | grep -q 'Candidate: [0-9]'; }
+
+# A JDK 25 as JAVA_HOME. Root gets the distribution's if there is none.
+panal_jdk() {
+    panal_find_jdk && return 0
+    if [ "$(id -u)" -eq 0 ] && { panal_offers_jdk || { apt-get update -q >/dev/null 2>&1; panal_offers_jdk; }; }; then
+        panal_install "$PANAL_JDK"
+        panal_find_jdk && return 0
+    fi
+    panal_no_jdk
+}
+
+# Says how to get a JDK 25 on this host, and fails. Panal never adds a source of packages itself.
+panal_no_jdk() {
+    panal_say "a JDK 25 is needed, and there is none in JAVA_HOME, /usr/lib/jvm, /opt or on the path."
+    vendor=https://packages.adoptium.net/artifactory
+    # shellcheck disable=SC1091
+    suite=$(. /etc/os-release 2>/dev/null && echo "${UBUNTU_CODENAME:-${VERSION_CODENAME:-}}") || suite=
+    if panal_offers_jdk; then
+        echo "Install it as root, then run this again:"
+        echo "    apt-get install -y $PANAL_JDK"
+    elif [ -n "$suite" ] && command -v apt-get >/dev/null 2>&1; then
+        cat <<LINES
+apt knows no $PANAL_JDK here. Paste these lines as root to install Eclipse Temurin 25, then run this again:
+    apt-get update && apt-get install -y ca-certificates curl && mkdir -p /etc/apt/keyrings
+    curl -fsSL -o /etc/apt/keyrings/adoptium.asc $vendor/api/gpg/key/public
+    echo 'deb [signed-by=/etc/apt/keyrings/adoptium.asc] $vendor/deb $suite main' >/etc/apt/sources.list.d/adoptium.list
+    apt-get update && apt-get install -y temurin-25-jdk
+LINES
+    else
+        echo "Install your distribution's (on Fedora: dnf install java-25-openjdk-devel), or unpack Eclipse Temurin 25 under /usr/lib/jvm."
+    fi >&2
+    exit 1
 }
 
 # apt-get without starting the services of the packages: Panal runs its own containerd, under its own directories.
@@ -36,10 +74,11 @@ panal_install() {
         printf '#!/bin/sh\nexit 101\n' >"$policy" && chmod 755 "$policy" && made=yes
     fi
     panal_say "installing Debian packages: $*"
+    result=0
     DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends -o DPkg::Lock::Timeout=300 "$@" >/tmp/panal-apt.$$ 2>&1 ||
         { apt-get update -q >/dev/null 2>&1
-          DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends -o DPkg::Lock::Timeout=300 "$@" >/tmp/panal-apt.$$ 2>&1; }
-    result=$?
+          DEBIAN_FRONTEND=noninteractive apt-get install -y -q --no-install-recommends -o DPkg::Lock::Timeout=300 "$@" >/tmp/panal-apt.$$ 2>&1; } ||
+        result=$?
     [ -z "$made" ] || rm -f "$policy"
     trap - INT TERM HUP
     [ "$result" -eq 0 ] || { tail -n 5 /tmp/panal-apt.$$ >&2; rm -f /tmp/panal-apt.$$; panal_fail "apt-get could not install: $*"; }
