@@ -12,6 +12,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Objects;
+import java.util.stream.Stream;
 
 /// One change that a package's maintainer script would make, or that an image needs.
 sealed interface PackageStep {
@@ -119,7 +120,7 @@ sealed interface PackageStep {
         Path home = Path.of(System.getProperty("java.home"));
         Files.createDirectories(at.resolveSibling("."));
         if (isWhole) {
-            HostProgram.of("cp", "-a", home.toString(), at.toString()).run();
+            copyWithLinkedFiles(home, at);
             // Omits Java's sources, and modules that only jlink needs.
             Files.deleteIfExists(at.resolve("lib/src.zip"));
             FileTrees.delete(at.resolve("jmods"));
@@ -137,6 +138,20 @@ sealed interface PackageStep {
                         "--output",
                         at.toString())
                 .run();
+    }
+
+    /// Copies a directory, with the files that its links lead to: Debian's JDK has its configuration in `/etc`.
+    static void copyWithLinkedFiles(Path from, Path to) throws IOException {
+        HostProgram.of("cp", "-a", from.toString(), to.toString()).run();
+        try (Stream<Path> files = Files.walk(to)) {
+            for (Path link : files.filter(Files::isSymbolicLink).toList()) {
+                Path original = from.resolve(to.relativize(link));
+                Files.delete(link);
+                if (Files.isRegularFile(original)) {
+                    copy(original, link);
+                }
+            }
+        }
     }
 
     private static void applets(Path root) throws IOException {

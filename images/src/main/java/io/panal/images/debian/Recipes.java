@@ -146,7 +146,8 @@ final class Recipes {
         List<PackageStep> steps = new ArrayList<>(BASE_STEPS);
         steps.add(new PackageStep.Java("opt/java/openjdk", isWhole));
         List<String> others = new ArrayList<>(BASE);
-        others.addAll(List.of("ca-certificates", "curl", "zlib1g"));
+        // Debian's JDK uses the system's libraries.
+        others.addAll(List.of("ca-certificates", "curl", "zlib1g", "libstdc++6"));
         Map<String, String> environment = new LinkedHashMap<>();
         environment.put("JAVA_HOME", "/opt/java/openjdk");
         environment.put("PATH", "/opt/java/openjdk/bin:" + PATH);
