@@ -2,6 +2,7 @@ package io.panal.program;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import java.io.IOException;
 import java.io.InputStream;
@@ -12,6 +13,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -57,7 +59,8 @@ class HonouredFieldsTest {
     private static final Map<Row, String> SEEN_WITHOUT = new HashMap<>();
 
     /// @param request the container's name, followed by `+WORD` for an update
-    record Row(String request, String part, String command, String effect) {
+    /// @param lack finds in the output that the kernel cannot do it
+    record Row(String request, String part, String command, String effect, Optional<String> lack) {
         String container() {
             return request.replaceFirst("\\+.*", "");
         }
@@ -86,7 +89,12 @@ class HonouredFieldsTest {
                 .lines()
                 .filter(line -> !line.isEmpty() && !line.startsWith("#"))
                 .map(line -> line.split(" ¦ "))
-                .map(cells -> new Row(cells[0], cells[1], cells[2], cells[3]))
+                .map(cells -> new Row(
+                        cells[0],
+                        cells[1],
+                        cells[2],
+                        cells[3],
+                        Stream.of(cells).skip(4).findFirst()))
                 .toList();
     }
 
@@ -187,9 +195,16 @@ class HonouredFieldsTest {
     @MethodSource("rows")
     void aFieldHasItsEffect(Row row) {
         Pattern effect = Pattern.compile(row.effect(), Pattern.MULTILINE);
+        assumeFalse(
+                row.lack()
+                        .filter(lack ->
+                                Pattern.compile(lack).matcher(SEEN.get(row)).find())
+                        .isPresent(),
+                "this kernel ignores " + row.part().replaceAll("`HostConfig`:\\{|`(:.*)?", ""));
+        assumeFalse(row.part().contains("CpusetCpus") && hasOneCore(), "this host has only one core");
 
         assertThat(SEEN.get(row)).containsPattern(effect);
-        if (row.isInside() && !(row.part().contains("CpusetCpus") && hasOneCore())) {
+        if (row.isInside()) {
             assertThat(SEEN_WITHOUT.get(row)).as("without the field").doesNotContainPattern(effect);
         }
     }

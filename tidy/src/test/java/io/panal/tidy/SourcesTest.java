@@ -22,7 +22,8 @@ class SourcesTest {
     /// The formatter puts the closing brace on a line of its own; a comment that says why nothing is to be done is
     /// enough.
     private static final Pattern EMPTY_CATCH = Pattern.compile("catch \\([^)]*\\) \\{\\s*\\}");
-    private static final Pattern SKIPPED = Pattern.compile("@[D]isabled\\b|\\bassum[e](True|False|That)\\(");
+    private static final Pattern SKIPPED = Pattern.compile("@[D]isabled\\b");
+    private static final Pattern ASSUMPTION = Pattern.compile("\\bassum[e](True|False|That)\\([^;]*;");
     private static final Pattern THROWS = Pattern.compile("/// @throws (?:\\w+\\.)*(\\w+)");
     private static final int LOOP_REACH = 10;
     private static final Pattern CLASS = Pattern.compile("\\bio\\.panal(\\.[a-z]\\w*)+\\.[A-Z]\\w*");
@@ -111,8 +112,15 @@ class SourcesTest {
     }
 
     @Test
-    void noTestIsSkipped() {
+    void aTestIsSkippedOnlyWhereTheKernelOrTheHostCannotRunIt() {
         assertThat(linesWith(SKIPPED, "/src/test/java/")).isEmpty();
+        assertThat(Sources.ending(".java").stream()
+                        .flatMap(source -> ASSUMPTION
+                                .matcher(String.join("\n", Sources.lines(source)))
+                                .results())
+                        .map(assumption -> assumption.group()))
+                .as("the reason begins with \"this kernel\" or \"this host\"")
+                .allMatch(assumption -> assumption.contains("\"this kernel") || assumption.contains("\"this host"));
     }
 
     /// A pause between two looks at a condition is polling; a pause alone is a guess.

@@ -2,6 +2,7 @@ package io.panal.network.dataplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.panal.kernel.system.NetworkNamespace;
 import io.panal.kernel.system.TapDevice;
@@ -13,7 +14,6 @@ import io.panal.network.plan.TaskNetwork;
 import io.panal.network.task.ReplyRouting;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.lang.System.Logger.Level;
 import java.lang.foreign.Arena;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
@@ -37,14 +37,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
-import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /// Two hosts with one task each in an encrypted overlay, on real kernels. The test reads and sends packets on the
 /// network between them. It runs with encryption by both daemons, by both kernels, and by one of each.
 @ParameterizedClass(name = "{0}")
-@MethodSource("modes")
+@EnumSource(EncryptedOverlayTest.Mode.class)
 class EncryptedOverlayTest {
-    private static final System.Logger LOG = System.getLogger(EncryptedOverlayTest.class.getName());
     private static final int ENCRYPTION_PORT = 4790;
     private static final int TUNNEL_PORT = 4789;
     private static final int PROTOCOL_OFFSET = 23;
@@ -77,19 +76,18 @@ class EncryptedOverlayTest {
     EncryptedOverlayTest(Mode mode) {
         this.mode = mode;
     }
-    /// All modes that this kernel supports. It logs which ones are skipped.
-    static List<Mode> modes() throws IOException {
+
+    private static boolean hasIpsec() throws IOException {
         Optional<KernelEncryption> kernel = KernelEncryption.of(NetworkNamespace.own());
         if (kernel.isPresent()) {
             kernel.get().close();
-            return List.of(Mode.values());
         }
-        LOG.log(Level.WARNING, "skipped encryption by the kernel, because this one has no IPsec; see setup/vm.sh");
-        return List.of(Mode.DAEMONS);
+        return kernel.isPresent();
     }
 
     @BeforeEach
     void startHosts() throws IOException {
+        assumeTrue(mode == Mode.DAEMONS || hasIpsec(), "this kernel has no IPsec");
         hosts = new Hosts(2);
         first = start(1, keys(1));
         second = start(2, keys(1));
@@ -101,7 +99,9 @@ class EncryptedOverlayTest {
 
     @AfterEach
     void stopHosts() throws Exception {
-        hosts.close();
+        if (hosts != null) {
+            hosts.close();
+        }
     }
 
     private Dataplane start(int host, OverlayKeys keys) throws IOException {

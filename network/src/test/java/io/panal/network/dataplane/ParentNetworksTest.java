@@ -2,6 +2,7 @@ package io.panal.network.dataplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.panal.kernel.netlink.Links;
 import io.panal.kernel.system.NetworkNamespace;
@@ -66,7 +67,7 @@ class ParentNetworksTest {
         assertThat(inside(web, "address")).contains("02:42:c0:a8:42:32");
     }
 
-    /// If the kernel lacks an interface type, the error message says so.
+    /// If the kernel lacks an interface type, the error message says so, and the rest is skipped.
     @ParameterizedTest
     @CsvSource({"macvlan, 4, 50", "ipvlan, 0, 0", "ipvlan, 0, 50"})
     void supportsVlanParentsAndBothDrivers(String kind, int mode, int vlan) throws IOException {
@@ -74,18 +75,21 @@ class ParentNetworksTest {
         Parent parent = vlan == 0 ? new Parent.Present("eth0") : new Parent.Vlan("eth0.50", "eth0", vlan);
         var type = new Links.ChildType(kind, mode, 0);
         var network = new ParentNetwork("tagged-id", "tagged", parent, type, List.of(), List.of());
-        if (!isKnown("vlan") || !isKnown(kind)) {
+        boolean isSupported = isKnown(kind) && (vlan == 0 || isKnown("vlan"));
+        if (!isSupported) {
             assertThatThrownBy(() -> {
                         assertThat(dataplane.hostNetworks().matchParents(List.of(network)))
                                 .isEmpty();
                         attach(dataplane, container("web", network, "10.9.1.2/24"));
                     })
                     .hasMessageContaining("this kernel lacks the interface type");
-            return;
         }
+        assumeTrue(isSupported, "this kernel lacks VLANs or ipvlan");
         assertThat(dataplane.hostNetworks().matchParents(List.of(network))).isEmpty();
-        Hosts.run("ip", "-n", client, "link", "add", "link", "eth0", "eth0.50", "type", "vlan", "id", "50");
-        Hosts.run("ip", "-n", client, "link", "set", "eth0.50", "up");
+        if (vlan != 0) {
+            Hosts.run("ip", "-n", client, "link", "add", "link", "eth0", "eth0.50", "type", "vlan", "id", "50");
+            Hosts.run("ip", "-n", client, "link", "set", "eth0.50", "up");
+        }
         Hosts.run("ip", "-n", client, "address", "add", "10.9.1.1/24", "dev", parent.device());
         hosts.serve(attach(dataplane, container("web", network, "10.9.1.2/24")), "web", 80);
 

@@ -2,6 +2,8 @@ package io.panal.node.host;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assumptions.assumeFalse;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.panal.containers.plan.IsolationPlan;
 import io.panal.core.api.HostRequests;
@@ -48,16 +50,18 @@ class SecurityOptionsTest {
     }
 
     @Test
-    void aLabelIsRefusedOnlyOnHostsWithSelinux() throws Exception {
-        var label = "label=type:web_t";
+    void aLabelIsRefusedOnHostsWithSelinux() {
+        assumeTrue(SecurityOptions.hasLabels(), "this kernel has no SELinux");
+        assertThatThrownBy(() -> SecurityOptions.of(List.of("label=type:web_t")))
+                .hasMessageContaining("label=type:web_t");
+    }
 
-        if (SecurityOptions.hasLabels()) {
-            assertThatThrownBy(() -> SecurityOptions.of(List.of(label))).hasMessageContaining(label);
-        } else {
-            assertThat(SecurityOptions.of(List.of(label))).isEqualTo(SecurityOptions.of(List.of()));
-            assertThat(UnsupportedCombinations.warnings(host("{'SecurityOpt':['label=type:web_t']}")))
-                    .containsExactly("this host has no SELinux: --security-opt label is ignored.");
-        }
+    @Test
+    void aLabelIsIgnoredWithAWarningOnOtherHosts() throws Exception {
+        assumeFalse(SecurityOptions.hasLabels(), "this kernel has SELinux");
+        assertThat(SecurityOptions.of(List.of("label=type:web_t"))).isEqualTo(SecurityOptions.of(List.of()));
+        assertThat(UnsupportedCombinations.warnings(host("{'SecurityOpt':['label=type:web_t']}")))
+                .containsExactly("this host has no SELinux: --security-opt label is ignored.");
     }
 
     @Test
