@@ -33,14 +33,20 @@ final class Lab implements AutoCloseable {
     }
 
     static Lab in(String network, List<String> daemon) throws IOException {
-        // Do not use /tmp: a machine's own /tmp would hide a storage that should not be visible.
-        var storage = Files.createTempDirectory(Path.of("/var/tmp"), "panal-machines-test-");
+        var storage = directory();
         var site = new MachineSite(
                 storage,
                 daemon,
                 List.of(Path.of(System.getProperty("java.home")), classes()),
                 Map.of("JAVA_HOME", System.getProperty("java.home")));
         return new Lab(storage, site, Machines.at(site), MachineSubnet.parse(network));
+    }
+
+    /// A new directory, which `setup/clean-run` finds by the run's name. It is not in /tmp, because a machine's own
+    /// /tmp would hide a storage that should not be visible.
+    static Path directory() throws IOException {
+        var run = System.getenv().getOrDefault("PANAL_TEST_RUN", "");
+        return Files.createTempDirectory(Path.of("/var/tmp"), "panal-machines-test-" + run);
     }
 
     private static List<String> daemon() {

@@ -70,7 +70,7 @@ final class SshHost implements AutoCloseable {
 
     /// @param network three octets; this host gets .1 and the other one .2
     static SshHost at(String network) throws Exception {
-        var place = Files.createTempDirectory(Path.of("/var/tmp"), "panal-machines-test-");
+        var place = Lab.directory();
         Files.createDirectory(place.resolve("top"));
         Files.createDirectory(place.resolve("root"));
         sh(filled(BEGIN, place, network));

@@ -25,7 +25,7 @@ class CopiedProgramIT {
     @Test
     void aCopyStartsItsOwnDaemonWithOrWithoutTheOriginal() throws IOException {
         String original = Distribution.launcher().getParent().toString();
-        Path place = Files.createTempDirectory(Path.of("/var/tmp"), "panal-it-copy-");
+        Path place = Scratch.directory("copy-");
         try {
             // With the jars' times, because Java would otherwise not use the caches.
             Commands.run("cp", "-a", original, place + "/copy").must();

@@ -14,7 +14,6 @@ import io.panal.web.play.PlaySession;
 import io.panal.web.play.Playground;
 import io.panal.web.server.LessonMachines;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -33,7 +32,7 @@ class LessonIT {
     @Test
     void eachCheckSeesWhetherItsStepIsDone() throws Exception {
         Path home = Distribution.launcher().getParent();
-        Path directory = Files.createTempDirectory(Path.of("/var/tmp"), "panal-it-lesson-");
+        Path directory = Scratch.directory("lesson-");
         var allowance = new Allowance(5, Duration.ofHours(1), MachineLimits.none(), MachineLimits.none());
         var playground = new Playground(directory, home, allowance, InstantSource.system());
         var courses = new Courses(List.of(Path.of("..", "examples", "lessons")));

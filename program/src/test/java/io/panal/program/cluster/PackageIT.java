@@ -25,7 +25,7 @@ class PackageIT {
 
     @BeforeEach
     void make() throws IOException {
-        folder = Files.createTempDirectory(Path.of("/var/tmp"), "panal-it-package-");
+        folder = Scratch.directory("package-");
     }
 
     @AfterEach

@@ -42,8 +42,7 @@ final class Place implements AutoCloseable {
     /// @param cidr the host's address in the machines' network, such as `192.168.181.1/24`
     static Place in(String cidr) {
         try {
-            // Do not use /tmp: a machine's own /tmp would hide a storage that should not be visible.
-            Path storage = Files.createTempDirectory(Path.of("/var/tmp"), "panal-it-");
+            Path storage = Scratch.directory("");
             MachineLogs.watch(storage);
             return new Place(Distribution.launcher(), storage, cidr, Commands.require("docker"));
         } catch (IOException failed) {

@@ -32,7 +32,7 @@ class PlayIT {
     @BeforeEach
     void prepare() throws IOException {
         Path _ = Distribution.launcher();
-        directory = Files.createTempDirectory(Path.of("/var/tmp"), "panal-it-play-");
+        directory = Scratch.directory("play-");
     }
 
     @AfterEach
