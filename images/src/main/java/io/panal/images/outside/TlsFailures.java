@@ -47,9 +47,9 @@ public final class TlsFailures {
                     .orElse("");
             return Optional.of("remote error: tls: " + alert.get().replace('_', ' ') + advice);
         }
-        if (causes.stream().anyMatch(TlsFailures::isUnknownAuthority)) {
+        if (isUnknownAuthority(failure)) {
             return Optional.of(UNVERIFIED
-                    + "certificate signed by unknown authority; on this node, put the certificate of the authority of %s %s%s"
+                    + "certificate signed by unknown authority; on this node, put the PEM certificate of the authority of %s %s%s"
                             .formatted(
                                     host,
                                     directory
@@ -69,7 +69,11 @@ public final class TlsFailures {
                 : Optional.empty();
     }
 
-    private static boolean isUnknownAuthority(Throwable cause) {
+    static boolean isUnknownAuthority(Throwable failure) {
+        return causes(failure).stream().anyMatch(TlsFailures::meansUnknownAuthority);
+    }
+
+    private static boolean meansUnknownAuthority(Throwable cause) {
         return switch (cause) {
             case CertPathBuilderException _ -> true;
             // An authority of the same name with another key has signed it.

@@ -211,7 +211,7 @@ public final class WebClient implements AutoCloseable {
         for (CertificateFile file : own.authorities()) {
             roots.addAll(file.authorities());
         }
-        return TlsContexts.of(own.keys(), TlsContexts.trusting(List.copyOf(roots)));
+        return TlsContexts.of(own.keys(), new ServerTrust(List.copyOf(roots)));
     }
 
     private HttpClient build(Route route, SSLContext context) throws IOException {

@@ -35,6 +35,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// A registry with a private authority, client certificates, or a proxy before it.
@@ -62,6 +63,10 @@ class CompanyRegistryTest {
                 openssl genpkey -algorithm ed25519 -out pkcs8.key
                 new ca
                 new other
+                again() { name=$1; shift; openssl req -x509 -subj /CN=ca -key ca.key -out $name.cert "$@"; }
+                again limited -addext nameConstraints=critical,permitted\\;DNS:elsewhere.example
+                again fitting -addext nameConstraints=critical,permitted\\;DNS:example,permitted\\;DNS:internal
+                openssl x509 -in ca.cert -key ca.key -days -1 -out expired.cert
                 for name in server sec1 pkcs1 pkcs8; do
                     new $name -CA ca.cert -CAkey ca.key -addext basicConstraints=CA:FALSE \\
                         -addext subjectAltName=IP:0.0.0.0,DNS:registry.example,DNS:tokens.example,DNS:registry.internal
@@ -100,6 +105,18 @@ class CompanyRegistryTest {
 
         Files.write(file, Files.readAllBytes(made.resolve("other.cert")));
         assertThatIOException().isThrownBy(() -> ping(client, name)).withMessageContaining("unknown authority");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"limited, may not sign for its names", "expired, is valid only from"})
+    void anAuthoritysOwnLimitsHold(String root, String why) throws Exception {
+        String name = "0.0.0.0:" + registry(false, this::welcome);
+        put(root + ".cert", "certs.d/" + name + "/old.crt");
+        RegistryClient client = client(Map.of());
+        assertThatIOException().isThrownBy(() -> ping(client, name)).withMessageContaining(why);
+
+        put("fitting.cert", "certs.d/" + name + "/renewed.crt");
+        ping(client, name);
     }
 
     @Test

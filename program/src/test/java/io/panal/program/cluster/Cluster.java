@@ -3,6 +3,7 @@ package io.panal.program.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.images.client.RegistryClient;
+import io.panal.images.outside.Outside;
 import io.panal.images.debian.DebianImages;
 import io.panal.images.reference.InvalidReferenceException;
 import io.panal.images.reference.Reference;
@@ -55,7 +56,7 @@ final class Cluster implements AutoCloseable {
     }
 
     private void fill() throws IOException {
-        try (RegistryClient client = new RegistryClient("panal-it")) {
+        try (RegistryClient client = new RegistryClient("panal-it", List.of(), List.of(), Outside.direct())) {
             DebianImages.push(DebianImages.busybox(CACHE, _ -> {}), reference("busybox"), client);
             DebianImages.push(DebianImages.nginx(CACHE, _ -> {}), reference("nginx"), client);
         }

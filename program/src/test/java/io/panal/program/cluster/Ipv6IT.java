@@ -3,6 +3,7 @@ package io.panal.program.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.images.client.RegistryClient;
+import io.panal.images.outside.Outside;
 import io.panal.images.debian.DebianImages;
 import io.panal.images.reference.Reference;
 import io.panal.images.registry.RegistryServer;
@@ -36,7 +37,7 @@ class Ipv6IT {
         try (RegistryServer _ = RegistryServer.start(
                         new InetSocketAddress(place.host(), REGISTRY_PORT),
                         place.storage().resolve("registry"));
-                RegistryClient client = new RegistryClient("panal-it")) {
+                RegistryClient client = new RegistryClient("panal-it", List.of(), List.of(), Outside.direct())) {
             DebianImages.push(
                     DebianImages.busybox(Path.of("/var/cache/panal/images"), _ -> {}),
                     Reference.parse(image).taggedByDefault(),

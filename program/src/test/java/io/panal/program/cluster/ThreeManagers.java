@@ -3,6 +3,7 @@ package io.panal.program.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.images.client.RegistryClient;
+import io.panal.images.outside.Outside;
 import io.panal.images.debian.DebianImages;
 import io.panal.images.reference.Reference;
 import io.panal.images.registry.RegistryServer;
@@ -45,7 +46,7 @@ final class ThreeManagers implements AutoCloseable {
     }
 
     private void fill() throws Exception {
-        try (RegistryClient client = new RegistryClient("panal-it")) {
+        try (RegistryClient client = new RegistryClient("panal-it", List.of(), List.of(), Outside.direct())) {
             DebianImages.push(
                     DebianImages.busybox(CACHE, _ -> {}),
                     Reference.parse(image()).taggedByDefault(),

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.panal.cli.json.Json;
 import io.panal.cli.json.JsonObject;
 import io.panal.images.client.RegistryClient;
+import io.panal.images.outside.Outside;
 import io.panal.images.debian.DebianImages;
 import io.panal.images.reference.Reference;
 import java.io.IOException;
@@ -58,7 +59,7 @@ class VolumeIT {
         swarm = ThreeManagers.in("192.168.177.1/24");
         place = swarm.place();
         String image = swarm.image().replace("busybox", "postgres");
-        try (var registry = new RegistryClient("panal-it")) {
+        try (var registry = new RegistryClient("panal-it", List.of(), List.of(), Outside.direct())) {
             DebianImages.push(
                     DebianImages.find("library/postgres", "latest", Path.of("/var/cache/panal/images"), _ -> {})
                             .orElseThrow(),

@@ -1,0 +1,115 @@
+package io.panal.images.outside;
+
+import io.panal.kernel.crypto.TlsContexts;
+import java.io.IOException;
+import java.net.Socket;
+import java.security.cert.CertificateException;
+import java.security.cert.X509CertSelector;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.net.ssl.SSLEngine;
+import javax.net.ssl.X509ExtendedTrustManager;
+
+/// Accepts the servers that one of some authorities has certified.
+///
+/// Like Docker, and unlike the JDK alone, it honours a root's own dates and the names to which it is limited.
+final class ServerTrust extends X509ExtendedTrustManager {
+    private static final String NAME_CONSTRAINTS = "2.5.29.30";
+
+    private final List<X509Certificate> roots;
+
+    ServerTrust(List<X509Certificate> roots) {
+        this.roots = List.copyOf(roots);
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
+        List<X509Certificate> usable = roots.stream()
+                .filter(root -> objection(root, chain[0]).isEmpty())
+                .toList();
+        try {
+            ((X509ExtendedTrustManager) TlsContexts.trusting(usable)).checkServerTrusted(chain, type, engine);
+        } catch (CertificateException | RuntimeException refused) {
+            // Without any root, the JDK throws an unchecked exception.
+            Optional<String> reason = roots.stream()
+                    .filter(root -> TlsFailures.isUnknownAuthority(refused) && hasIssued(root, chain))
+                    .flatMap(root -> objection(root, chain[0]).stream())
+                    .findFirst();
+            if (reason.isPresent()) {
+                throw new CertificateException(reason.get());
+            }
+            throw refused;
+        }
+    }
+
+    private static boolean hasIssued(X509Certificate root, X509Certificate[] chain) {
+        return Stream.of(chain).anyMatch(each -> each.getIssuerX500Principal().equals(root.getSubjectX500Principal()));
+    }
+
+    private static Optional<String> objection(X509Certificate root, X509Certificate server) {
+        Instant now = Instant.now();
+        Instant first = root.getNotBefore().toInstant();
+        Instant last = root.getNotAfter().toInstant();
+        if (now.isBefore(first) || now.isAfter(last)) {
+            return Optional.of("its authority \"%s\" is valid only from %s to %s; check this node's clock, or replace it"
+                    .formatted(root.getSubjectX500Principal(), first, last));
+        }
+        return maySign(root, server)
+                ? Optional.empty()
+                : Optional.of("its authority \"%s\" may not sign for its names".formatted(root.getSubjectX500Principal()));
+    }
+
+    private static boolean maySign(X509Certificate root, X509Certificate server) {
+        byte[] wrapped = root.getExtensionValue(NAME_CONSTRAINTS);
+        if (wrapped == null) {
+            return true;
+        }
+        // The value is inside a DER octet string, whose length has one byte or says how many follow.
+        int start = wrapped[1] >= 0 ? 2 : 2 + (wrapped[1] & 0x7f);
+        try {
+            var names = new X509CertSelector();
+            names.setNameConstraints(Arrays.copyOfRange(wrapped, start, wrapped.length));
+            return names.match(server);
+        } catch (IOException | UnsupportedOperationException _) {
+            return false;
+        }
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
+        throw unused();
+    }
+
+    @Override
+    public void checkServerTrusted(X509Certificate[] chain, String type) throws CertificateException {
+        throw unused();
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type, SSLEngine engine) throws CertificateException {
+        throw unused();
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type, Socket socket) throws CertificateException {
+        throw unused();
+    }
+
+    @Override
+    public void checkClientTrusted(X509Certificate[] chain, String type) throws CertificateException {
+        throw unused();
+    }
+
+    private static CertificateException unused() {
+        return new CertificateException("only the JDK's HTTP client may use these authorities");
+    }
+
+    @Override
+    public X509Certificate[] getAcceptedIssuers() {
+        return new X509Certificate[0];
+    }
+}
