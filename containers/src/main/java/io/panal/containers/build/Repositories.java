@@ -3,6 +3,7 @@ package io.panal.containers.build;
 import io.panal.containers.lifecycle.FileArchive;
 import io.panal.images.archive.TarWriter;
 import io.panal.images.outside.Outside;
+import io.panal.images.outside.TlsFailures;
 import io.panal.kernel.system.FileTrees;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
@@ -26,6 +27,9 @@ final class Repositories {
     private static final Pattern ADDRESS =
             Pattern.compile("((?:git|ssh)://[^#]+|git@[^#:]+:[^#]+|https?://[^#?]+\\.git)(?:#([^:]*)(?::(.*))?)?");
     private static final Pattern SERVER = Pattern.compile("(https?://)(?:[^/@]*@)?([^/]+)/");
+    /// The words of curl with GnuTLS and with OpenSSL.
+    private static final Pattern UNVERIFIED = Pattern.compile("verification failed|SSL certificate problem");
+
     private static final int LONGEST_TEXT = 2000;
 
     private Repositories() {}
@@ -208,7 +212,11 @@ final class Repositories {
                     allowance.checkRoom(files);
                 }
                 if (process.exitValue() != 0) {
-                    throw new BuildException("git %s failed: %s".formatted(words[0], beginning(complaints)));
+                    String said = beginning(complaints);
+                    String advice = UNVERIFIED.matcher(said).find()
+                            ? "; if the server has a private authority, put its PEM certificate " + TlsFailures.SYSTEM
+                            : "";
+                    throw new BuildException("git %s failed: %s%s".formatted(words[0], said, advice));
                 }
                 return beginning(printed);
             } finally {

@@ -85,10 +85,13 @@ final class Dialer {
     private RegistryEndpoint dial(String host, URI https, boolean hasCertificates)
             throws IOException, InterruptedException {
         URI http = URI.create("http://" + host);
-        if (web.proxies().isUsedFor(https) || web.proxies().isUsedFor(http)) {
-            return insecure.holds(https.getAuthority(), addressesBehindProxy(https), hasCertificates)
-                    ? askInsecure(https, http)
-                    : new RegistryEndpoint(https, true);
+        boolean isProxied = web.proxies().isUsedFor(https);
+        if ((isProxied || web.proxies().isUsedFor(http))
+                && insecure.holds(https.getAuthority(), addressesBehindProxy(https), hasCertificates)) {
+            return askInsecure(https, http);
+        }
+        if (isProxied) {
+            return new RegistryEndpoint(https, true);
         }
         List<InetAddress> addresses;
         try {

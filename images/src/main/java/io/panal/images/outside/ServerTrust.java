@@ -55,12 +55,14 @@ final class ServerTrust extends X509ExtendedTrustManager {
         Instant first = root.getNotBefore().toInstant();
         Instant last = root.getNotAfter().toInstant();
         if (now.isBefore(first) || now.isAfter(last)) {
-            return Optional.of("its authority \"%s\" is valid only from %s to %s; check this node's clock, or replace it"
-                    .formatted(root.getSubjectX500Principal(), first, last));
+            return Optional.of(
+                    "its authority \"%s\" is valid only from %s to %s; check this node's clock, or replace it"
+                            .formatted(root.getSubjectX500Principal(), first, last));
         }
         return maySign(root, server)
                 ? Optional.empty()
-                : Optional.of("its authority \"%s\" may not sign for its names".formatted(root.getSubjectX500Principal()));
+                : Optional.of(
+                        "its authority \"%s\" may not sign for its names".formatted(root.getSubjectX500Principal()));
     }
 
     private static boolean maySign(X509Certificate root, X509Certificate server) {

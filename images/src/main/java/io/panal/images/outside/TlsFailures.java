@@ -19,7 +19,9 @@ import javax.net.ssl.SSLException;
 /// Says why a TLS handshake failed, beginning with docker's words, and what to do.
 public final class TlsFailures {
     private static final String UNVERIFIED = "tls: failed to verify certificate: x509: ";
-    private static final String SYSTEM =
+
+    /// Where a certificate belongs that counts for all servers.
+    public static final String SYSTEM =
             "among this host's authorities (Debian: /usr/local/share/ca-certificates/NAME.crt, then update-ca-certificates)";
 
     /// The JDK reports the server's alert only in words.

@@ -33,6 +33,9 @@ import org.junit.jupiter.api.io.TempDir;
 class MirrorTest {
     private static final InetSocketAddress ANYWHERE = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
+    /// Made before this class's plain HTTP client, which would fix the JDK's settings for all later tests.
+    private static final Outside DIRECT = Outside.direct();
+
     @TempDir
     Path directory;
 
@@ -41,7 +44,7 @@ class MirrorTest {
                 "panal-test",
                 List.of(),
                 List.of("http://127.0.0.1:" + mirror.address().getPort()),
-                Outside.direct());
+                DIRECT);
     }
 
     @Test

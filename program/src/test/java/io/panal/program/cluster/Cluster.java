@@ -3,8 +3,8 @@ package io.panal.program.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.images.client.RegistryClient;
-import io.panal.images.outside.Outside;
 import io.panal.images.debian.DebianImages;
+import io.panal.images.outside.Outside;
 import io.panal.images.reference.InvalidReferenceException;
 import io.panal.images.reference.Reference;
 import io.panal.images.registry.RegistryServer;
