@@ -156,6 +156,15 @@ class CompanyRegistryTest {
     }
 
     @Test
+    void aRegistryThatIsNotCheckedGetsItsClientCertificateToo() throws Exception {
+        String name = "127.0.0.1:" + registry(true, this::welcome);
+        put("sec1.cert", "certs.d/" + name + "/client.cert");
+        put("sec1.key", "certs.d/" + name + "/client.key");
+
+        ping(client(Map.of()), name);
+    }
+
+    @Test
     void theProxyAloneGetsItsPasswordAndTheTokenServerSharesTheRegistrysCertificates() throws Exception {
         int tokens = registry(true, exchange -> {
             headersAtRegistry.addAll(exchange.getRequestHeaders().keySet());
