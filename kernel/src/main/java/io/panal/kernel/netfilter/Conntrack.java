@@ -46,6 +46,8 @@ public final class Conntrack {
     /// A conntrack entry as its client sees it, before address translation.
     ///
     /// @param destination the address that the client sends to, such as a virtual address with a published port
+    /// @param server from which replies come; it differs from the destination if a rule has changed that
+    /// @param isSourceChanged whether a rule has changed the client's address
     /// @param protocol number in the IP header
     /// @param isOpen whether the TCP connection may still transfer data; false for other protocols
     /// @param removal the request that deletes exactly this entry. It identifies the entry by its reply tuple,
@@ -53,27 +55,26 @@ public final class Conntrack {
     public record Connection(
             InetSocketAddress client,
             InetSocketAddress destination,
+            InetSocketAddress server,
+            boolean isSourceChanged,
             byte protocol,
             boolean isOpen,
-            NetlinkMessage removal) {}
+            NetlinkMessage removal) {
+        public boolean isRedirected() {
+            return !server.getAddress().equals(destination.getAddress());
+        }
+
+        public boolean isUntranslated() {
+            return !isRedirected() && !isSourceChanged;
+        }
+    }
 
     /// The entries whose replies come from one of some addresses.
     public static List<Connection> repliedBy(Netlink netlink, Predicate<InetAddress> replying) throws IOException {
-        return list(
-                netlink,
-                attributes -> source(attributes, REPLY).filter(replying).isPresent());
+        return matching(netlink, each -> replying.test(each.server().getAddress()));
     }
 
-    /// The entries without address translation.
-    public static List<Connection> untranslated(Netlink netlink, Predicate<Connection> which) throws IOException {
-        List<Connection> connections = list(
-                netlink,
-                attributes -> source(attributes, REPLY).equals(target(attributes, ORIGINAL))
-                        && target(attributes, REPLY).equals(source(attributes, ORIGINAL)));
-        return connections.stream().filter(which).toList();
-    }
-
-    private static List<Connection> list(Netlink netlink, Predicate<NetlinkReply.Attributes> which) throws IOException {
+    public static List<Connection> matching(Netlink netlink, Predicate<Connection> which) throws IOException {
         List<Connection> connections = new ArrayList<>();
         // The count is per namespace and cheap, but a dump walks through the entries of all namespaces.
         if (netlink.askNumber("count connections", SUBSYSTEM | GET_COUNT).equals(Optional.of(0))) {
@@ -82,10 +83,7 @@ public final class Conntrack {
         NetlinkMessage request = new NetlinkMessage("list connections", SUBSYSTEM | GET, 0);
         request.fixed8(0).fixed8(0).fixed16(0);
         for (NetlinkReply reply : netlink.dump(request)) {
-            NetlinkReply.Attributes attributes = reply.attributes(4);
-            if (which.test(attributes)) {
-                connection(reply.body().get(0), attributes).ifPresent(connections::add);
-            }
+            connection(reply.body().get(0), reply.attributes(4)).filter(which).ifPresent(connections::add);
         }
         return connections;
     }
@@ -98,8 +96,9 @@ public final class Conntrack {
     private static Optional<Connection> connection(int family, NetlinkReply.Attributes attributes) {
         Optional<InetAddress> client = source(attributes, ORIGINAL);
         Optional<InetAddress> destination = target(attributes, ORIGINAL);
+        Optional<InetAddress> server = source(attributes, REPLY);
         Optional<byte[]> replyTuple = attributes.bytes(REPLY);
-        if (client.isEmpty() || destination.isEmpty() || replyTuple.isEmpty()) {
+        if (client.isEmpty() || destination.isEmpty() || server.isEmpty() || replyTuple.isEmpty()) {
             return Optional.empty();
         }
         boolean isOpen = attributes
@@ -109,8 +108,10 @@ public final class Conntrack {
                 .filter(state -> state[0] < TIME_WAIT)
                 .isPresent();
         return Optional.of(new Connection(
-                new InetSocketAddress(client.get(), port(attributes, SOURCE_PORT)),
-                new InetSocketAddress(destination.get(), port(attributes, TARGET_PORT)),
+                new InetSocketAddress(client.get(), port(attributes, ORIGINAL, SOURCE_PORT)),
+                new InetSocketAddress(destination.get(), port(attributes, ORIGINAL, TARGET_PORT)),
+                new InetSocketAddress(server.get(), port(attributes, REPLY, SOURCE_PORT)),
+                !target(attributes, REPLY).equals(client),
                 protocol(attributes),
                 isOpen,
                 removal(family, replyTuple.get())));
@@ -149,9 +150,9 @@ public final class Conntrack {
     }
 
     /// 0 for a protocol without ports.
-    private static int port(NetlinkReply.Attributes connection, int which) {
+    private static int port(NetlinkReply.Attributes connection, int direction, int which) {
         return connection
-                .nested(ORIGINAL)
+                .nested(direction)
                 .flatMap(tuple -> tuple.nested(TUPLE_PROTOCOL))
                 .flatMap(protocol -> protocol.bytes(which))
                 .map(bytes -> Short.toUnsignedInt(

@@ -32,7 +32,7 @@ final class DeadEndpoints {
 
     private final ReentrantLock lock = new ReentrantLock();
     private final Map<ConnectionTable, Predicate<InetAddress>> dead = new HashMap<>();
-    private final Map<ConnectionTable, Predicate<Conntrack.Connection>> untranslated = new HashMap<>();
+    private final Map<ConnectionTable, Predicate<Conntrack.Connection>> misdirected = new HashMap<>();
     private final AtomicBoolean cannotAbort = new AtomicBoolean();
     private boolean working;
 
@@ -47,18 +47,18 @@ final class DeadEndpoints {
         begin(() -> addresses.forEach((table, which) -> dead.merge(table, which, Predicate::or)));
     }
 
-    /// Deletes conntrack entries without address translation, on another thread. The kernel chooses a task
+    /// Deletes conntrack entries that lead to no task, on another thread. The kernel chooses a task
     /// only for a connection's first packet. Without this, packets that began before the service existed
     /// would never reach it, and each of them would keep the entry alive.
-    void deleteUntranslated(Map<ConnectionTable, Predicate<Conntrack.Connection>> connections) {
-        begin(() -> connections.forEach((table, which) -> untranslated.merge(table, which, Predicate::or)));
+    void deleteMisdirected(Map<ConnectionTable, Predicate<Conntrack.Connection>> connections) {
+        begin(() -> connections.forEach((table, which) -> misdirected.merge(table, which, Predicate::or)));
     }
 
     private void begin(Runnable addition) {
         lock.lock();
         try {
             addition.run();
-            if (!working && !(dead.isEmpty() && untranslated.isEmpty())) {
+            if (!working && !(dead.isEmpty() && misdirected.isEmpty())) {
                 working = true;
                 Thread.ofVirtual().name("dead-endpoints").start(this::work);
             }
@@ -72,18 +72,18 @@ final class DeadEndpoints {
             next.dead()
                     .forEach((table, addresses) ->
                             guarded(() -> endConnections(table, Conntrack.repliedBy(table.netfilter(), addresses))));
-            next.untranslated()
-                    .forEach((table, which) -> guarded(() ->
-                            Conntrack.delete(table.netfilter(), Conntrack.untranslated(table.netfilter(), which))));
+            next.misdirected()
+                    .forEach((table, which) -> guarded(
+                            () -> Conntrack.delete(table.netfilter(), Conntrack.matching(table.netfilter(), which))));
         }
     }
 
     /// Requests that are handled together.
     private record Work(
             Map<ConnectionTable, Predicate<InetAddress>> dead,
-            Map<ConnectionTable, Predicate<Conntrack.Connection>> untranslated) {
+            Map<ConnectionTable, Predicate<Conntrack.Connection>> misdirected) {
         boolean isEmpty() {
-            return dead.isEmpty() && untranslated.isEmpty();
+            return dead.isEmpty() && misdirected.isEmpty();
         }
     }
 
@@ -158,9 +158,9 @@ final class DeadEndpoints {
     private Work take() {
         lock.lock();
         try {
-            Work taken = new Work(new HashMap<>(dead), new HashMap<>(untranslated));
+            Work taken = new Work(new HashMap<>(dead), new HashMap<>(misdirected));
             dead.clear();
-            untranslated.clear();
+            misdirected.clear();
             working = !taken.isEmpty();
             return taken;
         } finally {

@@ -21,6 +21,7 @@ import io.panal.network.task.TableCheck;
 import java.io.IOException;
 import java.net.Inet6Address;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -29,6 +30,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -163,6 +165,15 @@ final class HostTable {
         return lastEntry.isEmpty()
                 ? Optional.empty()
                 : check.difference(netlink, TABLE_ID, other -> new HostTable(other).match(lastEntry.get(), ports));
+    }
+
+    /// The addresses and ports of all targets.
+    Set<InetSocketAddress> servers() {
+        return written.values().stream()
+                .flatMap(List::stream)
+                .flatMap(target -> Stream.concat(Stream.of(target.address()), target.ipv6().stream())
+                        .map(address -> new InetSocketAddress(address, target.port())))
+                .collect(Collectors.toSet());
     }
 
     private boolean isStored() throws IOException {

@@ -24,6 +24,7 @@ import java.io.Closeable;
 import java.io.IOException;
 import java.net.Inet4Address;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -33,6 +34,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -222,26 +224,32 @@ final class LocalTasks implements Closeable {
                 .toList();
         Set<InetAddress> opened = task.services().match(backends, differences);
         if (!opened.isEmpty()) {
-            deadEndpoints.deleteUntranslated(Map.of(
+            deadEndpoints.deleteMisdirected(Map.of(
                     task.connections(),
-                    each -> opened.contains(each.destination().getAddress())));
+                    each -> each.isUntranslated()
+                            && opened.contains(each.destination().getAddress())));
         }
     }
 
-    /// Handles ports of this node that lead to a task now and did not before.
+    /// Handles ports of this node that lead to a task now and did not before. A saved copy of the table may have
+    /// redirected their clients to tasks of the past.
     ///
+    /// @param servers the tasks behind all ports
     /// @param host conntrack entries of the host's namespace
-    void published(Set<HostPortKey> opened, DeadEndpoints.ConnectionTable host) {
+    void published(
+            Set<HostPortKey> opened, Supplier<Set<InetSocketAddress>> servers, DeadEndpoints.ConnectionTable host) {
         // Only UDP clients may have an entry: TCP connections were rejected.
         Set<Integer> ports = opened.stream()
                 .filter(key -> key.protocol() == Protocol.UDP)
                 .map(HostPortKey::port)
                 .collect(Collectors.toSet());
         if (!ports.isEmpty()) {
-            deadEndpoints.deleteUntranslated(Map.of(
+            Set<InetSocketAddress> present = servers.get();
+            deadEndpoints.deleteMisdirected(Map.of(
                     host,
                     each -> each.protocol() == Protocol.UDP.number()
-                            && ports.contains(each.destination().getPort())));
+                            && ports.contains(each.destination().getPort())
+                            && (each.isUntranslated() || (each.isRedirected() && !present.contains(each.server())))));
         }
     }
 

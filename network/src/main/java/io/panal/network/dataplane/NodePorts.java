@@ -170,6 +170,11 @@ final class NodePorts implements Closeable {
         return reservations.reserveFreed();
     }
 
+    /// The tasks to which the host's table leads.
+    Set<InetSocketAddress> servers() {
+        return table.servers();
+    }
+
     /// Reserves all ports of a new task, or none.
     void reserve(List<TaskNetwork.HostPort> wanted) throws IOException {
         List<HostPortKey> held = new ArrayList<>();

@@ -132,7 +132,7 @@ final class TaskAttachments {
     void matchPorts(List<String> found) throws IOException {
         if (mayReplaceTable()) {
             Set<HostPortKey> opened = devices.ports().match(state, tasks.readyPlans(), tasks.preparing(), found);
-            tasks.published(opened, hostConnections());
+            tasks.published(opened, devices.ports()::servers, hostConnections());
         }
     }
 

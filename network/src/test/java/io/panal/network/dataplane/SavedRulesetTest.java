@@ -9,10 +9,15 @@ import io.panal.network.plan.NetworkState;
 import io.panal.network.plan.OverlayNetwork;
 import io.panal.network.plan.TaskNetwork;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -165,6 +170,31 @@ class SavedRulesetTest {
         reports.awaitRepair("nftables table inet panal", ALL, () -> answers(9090));
         assertThat(dataplane.examine(false)).isEmpty();
         assertThat(Rulesets.list(Hosts.host(1))).doesNotContain("8080").contains("table inet own");
+    }
+
+    /// Sensors and log senders never change their port, so the kernel would keep its first choice for ever.
+    @Test
+    void aUdpClientThatAStaleCopyHasMisledReachesTheService() throws IOException {
+        publish(8080);
+        dataplane.close();
+        Rulesets.load(
+                Hosts.host(1), Rulesets.FLUSH + Rulesets.list(Hosts.host(1)).replaceAll("(?m) \\. 80\\b", " . 81"));
+        try (DatagramChannel sensor = Hosts.client().enter(DatagramChannel::open)) {
+            sensor.configureBlocking(false);
+            InetSocketAddress port = new InetSocketAddress(Hosts.address(1), 8080);
+            Instant deadline = Instant.now().plusSeconds(20);
+            do {
+                assertThat(Instant.now()).as("misled").isBefore(deadline);
+                sensor.send(ByteBuffer.allocate(1), port);
+            } while (!Hosts.in(1, "cat", "/proc/net/nf_conntrack").contains("sport=81 "));
+            dataplane = hosts.dataplane(1, RepairReports.often());
+            dataplane.apply(state(8080));
+            do {
+                assertThat(Instant.now()).as("answered").isBefore(deadline);
+                sensor.send(ByteBuffer.allocate(1), port);
+                LockSupport.parkNanos(1_000_000);
+            } while (sensor.receive(ByteBuffer.allocate(100)) == null);
+        }
     }
 
     @Test
