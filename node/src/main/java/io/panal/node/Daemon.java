@@ -26,6 +26,7 @@ import io.panal.kernel.system.ProcessSignals;
 import io.panal.kernel.system.SingleUseThread;
 import io.panal.kernel.time.Stopwatch;
 import io.panal.network.dataplane.Dataplane;
+import io.panal.network.dataplane.NodeListeners;
 import io.panal.network.local.LocalNetworks;
 import io.panal.network.local.SwarmAttachments;
 import io.panal.node.backup.Restic;
@@ -210,6 +211,7 @@ public final class Daemon {
                     options.directories().data());
             SharedImages shared = new SharedImages(
                     opened.containers().images(), options.swarm().transferPort());
+            opened.dataplane().listeners().listens(NodeListeners.Purpose.TRANSFER, Optional.of(shared.port()));
             LocalImages images = new LocalImages(
                     opened.containers().images(),
                     registries,
@@ -236,6 +238,7 @@ public final class Daemon {
                     new NodeStreams(opened.containers(), opened.dataplane(), tasksSocket(), restic),
                     attachments,
                     shared,
+                    opened.dataplane().listeners(),
                     events,
                     () -> {
                         shared.swarmLeft();

@@ -2,6 +2,7 @@ package io.panal.cli.doctor;
 
 import io.panal.cli.client.DaemonAddress;
 import io.panal.cli.client.EngineClient;
+import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
@@ -9,13 +10,18 @@ import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.Json;
 import io.panal.cli.json.JsonObject;
+import io.panal.core.host.FirewallPermission;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /// `panal doctor`: checks this host and, through a manager, its swarm.
@@ -24,7 +30,8 @@ public final class DoctorCommand implements Subcommand.Action {
             "panal doctor",
             "[OPTIONS]",
             "Find problems of this node and its swarm, and how to solve them",
-            "--json   Print all checks and problems as JSON\n",
+            "--fix   Let Panal's packets pass this host's firewall from now on, and repair its networks\n"
+            + "--json   Print all checks and problems as JSON\n",
             CommandUsage.Arity.NONE);
 
     private final InspectedHost host;
@@ -42,6 +49,9 @@ public final class DoctorCommand implements Subcommand.Action {
         Map<String, List<Finding>> checks = new LinkedHashMap<>();
         // Another host's daemon cannot report on this host.
         boolean isHere = session.endpoint().place() instanceof DaemonAddress.Place.Unix;
+        if (arguments.isOn("fix")) {
+            fix(session, isHere, arguments.isOn("json") ? session.err()::println : session.out()::println);
+        }
         String data = "/var/lib/panal";
         try {
             JsonObject info = session.engine().get("/info");
@@ -72,6 +82,33 @@ public final class DoctorCommand implements Subcommand.Action {
                             "The host's disk, programs and kernel were not checked: run panal doctor on the node itself.");
         }
         return checks.values().stream().allMatch(List::isEmpty) ? 0 : 1;
+    }
+
+    /// Permits the daemon to open the firewall, and has it do so at once.
+    ///
+    /// @param say receives a line for each change
+    private void fix(Session session, boolean isHere, Consumer<String> say) throws CommandFailure, IOException {
+        if (!isHere) {
+            throw CommandFailure.because("--fix changes the host on which it runs: run it on the node itself");
+        }
+        Path file = host.at(FirewallPermission.FILE);
+        if (!Files.exists(file)) {
+            try {
+                Files.createDirectories(file.resolveSibling(""));
+                Files.createFile(file);
+            } catch (AccessDeniedException _) {
+                throw CommandFailure.because("only root may create %s: run sudo panal doctor --fix".formatted(file));
+            }
+            say.accept("fixed  created %s: the daemon keeps the firewall open for Panal from now on".formatted(file));
+        }
+        String repair = RequestPath.of("/panal/network/repair")
+                .filters(Map.of("node", List.of("self")))
+                .toString();
+        for (JsonObject node : session.engine().post(repair, null).trees("Nodes")) {
+            for (JsonObject each : node.trees("Differences")) {
+                say.accept("fixed  %s (found: %s)".formatted(each.text("What"), each.text("Found")));
+            }
+        }
     }
 
     private void look(String data, Map<String, List<Finding>> checks) {

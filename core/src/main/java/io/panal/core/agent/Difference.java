@@ -16,6 +16,9 @@ public record Difference<T, K extends Comparable<K>>(List<T> put, List<K> gone) 
     }
 
     static <T, K extends Comparable<K>> Difference<T, K> between(List<T> before, List<T> after, Function<T, K> key) {
+        if (before.equals(after)) {
+            return new Difference<T, K>(List.of(), List.of());
+        }
         // Copying is quicker than calls to lists of several classes; a network may have ten thousand peers.
         var former = new ArrayList<>(before);
         var next = new ArrayList<>(after);

@@ -15,14 +15,16 @@ import java.util.Optional;
 /// @param overlays the overlay networks in which the node takes part
 /// @param guests the leases of the node's containers that belong to no service
 /// @param known the same networks as its users see them, without keys
+/// @param nodes the addresses from which the swarm's nodes may send, in alphabetical order
 public record NetworkOrders(
-        String nodeAddress, int dataPathPort, List<Overlay> overlays, List<Guest> guests, List<Network> known) {
-    public static final NetworkOrders NONE = new NetworkOrders("", 4789, List.of(), List.of(), List.of());
+        String nodeAddress, int dataPathPort, List<Overlay> overlays, List<Guest> guests, List<Network> known, List<String> nodes) {
+    public static final NetworkOrders NONE = new NetworkOrders("", 4789, List.of(), List.of(), List.of(), List.of());
 
     public NetworkOrders {
         overlays = List.copyOf(overlays);
         guests = List.copyOf(guests);
         known = List.copyOf(known);
+        nodes = nodes == null ? List.of() : List.copyOf(nodes);
     }
 
     /// @param mtu 0 to derive it from the underlay

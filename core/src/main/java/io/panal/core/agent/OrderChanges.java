@@ -20,8 +20,8 @@ import java.util.function.UnaryOperator;
 /// Only the connection from the leader to the node uses this record. Both ends have the complete orders.
 ///
 /// @param since the generation of the orders to which the changes apply
-/// @param rest the new orders without tasks, volumes and known networks, and without the endpoints and services of
-///   overlays
+/// @param rest the new orders without tasks, volumes, known networks and the nodes' addresses, and without the
+///   endpoints and services of overlays
 /// @param overlays the changed overlays
 public record OrderChanges(
         long since,
@@ -29,8 +29,10 @@ public record OrderChanges(
         Difference<Assignment, Id<Task>> tasks,
         Difference<VolumeOrder, String> volumes,
         Difference<Network, Id<Network>> known,
-        List<Members> overlays) {
+        List<Members> overlays,
+        Difference<String, String> nodes) {
     public OrderChanges {
+        nodes = nodes == null ? new Difference<String, String>(List.of(), List.of()) : nodes;
         overlays = List.copyOf(overlays);
     }
 
@@ -57,17 +59,18 @@ public record OrderChanges(
         }
         return new OrderChanges(
                 former.generation(),
-                with(next, List.of(), List.of(), List.of(), OrderChanges::bare),
+                with(next, List.of(), List.of(), new Lists(List.of(), List.of()), OrderChanges::bare),
                 Difference.between(former.tasks(), next.tasks(), Assignment::task),
                 Difference.between(former.volumes(), next.volumes(), VolumeOrder::key),
                 Difference.between(former.network().known(), next.network().known(), Network::id),
-                overlays);
+                overlays,
+                Difference.between(former.network().nodes(), next.network().nodes(), Function.identity()));
     }
 
     OrderChanges withFiles(UnaryOperator<String> change) {
         List<Assignment> put =
                 tasks.put().stream().map(task -> task.withFiles(change)).toList();
-        return new OrderChanges(since, rest, new Difference<>(put, tasks.gone()), volumes, known, overlays);
+        return new OrderChanges(since, rest, new Difference<>(put, tasks.gone()), volumes, known, overlays, nodes);
     }
 
     /// Applies the changes to the previous orders.
@@ -75,12 +78,14 @@ public record OrderChanges(
         Map<Id<Network>, Overlay> carried = overlays(former);
         Map<Id<Network>, Members> changed = new TreeMap<>();
         overlays.forEach(members -> changed.put(members.network(), members));
-        List<Network> networks = known.on(former.network().known(), Network::id);
+        Lists lists = new Lists(
+                known.on(former.network().known(), Network::id),
+                nodes.isEmpty() ? former.network().nodes() : nodes.on(former.network().nodes(), Function.identity()));
         return with(
                 rest,
                 tasks.on(former.tasks(), Assignment::task),
                 volumes.on(former.volumes(), VolumeOrder::key),
-                networks,
+                lists,
                 overlay -> {
                     Overlay before = carried.getOrDefault(overlay.id(), overlay);
                     Members members = changed.get(overlay.id());
@@ -102,11 +107,14 @@ public record OrderChanges(
         return overlay.with(List.of(), List.of());
     }
 
+    /// The lists of [NetworkOrders] that are sent as differences.
+    private record Lists(List<Network> known, List<String> nodes) {}
+
     private static Assignments with(
             Assignments orders,
             List<Assignment> tasks,
             List<VolumeOrder> volumes,
-            List<Network> known,
+            Lists lists,
             Function<Overlay, Overlay> overlays) {
         NetworkOrders network = orders.network();
         return new Assignments(
@@ -118,7 +126,8 @@ public record OrderChanges(
                         network.dataPathPort(),
                         network.overlays().stream().map(overlays).toList(),
                         network.guests(),
-                        known),
+                        lists.known(),
+ lists.nodes()),
                 orders.managers(),
                 orders.heartbeat(),
                 orders.role(),

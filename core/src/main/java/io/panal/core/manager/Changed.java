@@ -42,12 +42,15 @@ final class Changed {
                             && before.volumes().find(volume.id()).isEmpty()) {
                         VolumeClaims.mounting(volume, after).forEach(task -> collector.add(task, after));
                     }
+                    collector.everyNode |= object instanceof Node node
+                            && before.nodes().find(node.id()).isEmpty();
                     formerly(object, before, after, collector);
                     collector.add(object, after);
                 }
                 case Change.Delete(String kind, String id) ->
                     before.find(kind, id).ifPresent(former -> {
                         collector.add(former, before);
+                        collector.everyNode |= former instanceof Node;
                         if (former instanceof Volume volume) {
                             VolumeClaims.mounting(volume, before).forEach(task -> collector.add(task, before));
                         }
@@ -141,11 +144,12 @@ final class Changed {
             networksOf(task.networksAttachments());
         }
 
-        /// All nodes must learn when a manager's address changes or a node stops being a manager. Whether nodes
+        /// All nodes must learn when a node's addresses change or it stops being a manager. Whether nodes
         /// cut connections to stopped tasks depends on whether the tasks' node is down.
         void compare(Stored<?> former, Stored<?> next, View view) {
             if (former instanceof Node one && next instanceof Node other) {
-                everyNode |= !one.managerAddress().equals(other.managerAddress());
+                everyNode |= !one.managerAddress().equals(other.managerAddress())
+ || !one.senderAddresses().equals(other.senderAddresses());
                 if (one.isDown() != other.isDown()) {
                     view.tasksOn(other.id()).forEach(task -> networksOf(task.networksAttachments()));
                 }

@@ -10,6 +10,7 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// A host in the swarm.
 ///
@@ -34,6 +35,11 @@ public record Node(
     /// Managers copy a node's names into events, volumes and the host names of its tasks. Linux allows 64
     /// characters.
     private static final int NAME_CHARACTERS_MAX = 255;
+
+    /// All nodes receive what one says about its addresses.
+    private static final int ADDRESSES_MAX = 256;
+
+    private static final int ADDRESS_CHARACTERS_MAX = 45;
 
     public Node {
         attachments = List.copyOf(attachments);
@@ -115,6 +121,20 @@ public record Node(
     /// The TCP port on which it serves images and volumes to other nodes.
     public int transferPort() {
         return description.flatMap(Description::transferPort).orElse(TRANSFER_PORT);
+    }
+
+    /// The addresses from which it may send to other nodes. A host with several chooses by its routes, and behind
+    /// a gateway the advertised one is not its own.
+    public List<String> senderAddresses() {
+        Stream<String> advertised = managerAddress.stream()
+                .map(address -> address.replaceFirst(":[0-9]+$", "").replaceAll("[\\[\\]]", ""));
+        Stream<String> own = description.stream()
+                .flatMap(said -> said.hostAddresses().stream())
+                .filter(address -> !address.startsWith("127.") && !address.equals("::1"))
+                .filter(address -> address.length() <= ADDRESS_CHARACTERS_MAX)
+                .limit(ADDRESSES_MAX);
+        return Stream.concat(Stream.concat(Stream.of(status.addr()), advertised), own)
+                .toList();
     }
 
     public String hostname() {

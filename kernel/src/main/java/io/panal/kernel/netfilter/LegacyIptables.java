@@ -17,9 +17,15 @@ import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.NavigableSet;
-import java.util.Optional;
-import java.util.TreeSet;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /// Reads the filter tables of `iptables-legacy`, which nf_tables does not list.
 ///
@@ -31,11 +37,15 @@ public final class LegacyIptables {
     private static final int NAME_BYTES = 32;
     private static final int INFO_BYTES = 84;
     private static final int ENTRIES_OFFSET = 40;
+    private static final int INPUT_POLICY = 60;
     private static final int FORWARD_POLICY = 64;
     private static final int SIZE = 80;
     private static final int TARGET_HEADER_BYTES = 32;
-    private static final int VERDICT_DROP = -1;
-    private static final int DEVICE_BYTES = 16;
+
+    private static final Pattern RULE =
+            Pattern.compile("-A (?<chain>\\S+)(?<match>.*?)(?: -[jg] (?<target>\\S+).*)?");
+    private static final Pattern COMMENT = Pattern.compile(" -m comment --comment (\"(\\\\.|[^\"])*+\"|\\S+)");
+    private static final Pattern BROAD = Pattern.compile("( (-p|-m limit --limit|--limit-burst) \\S+)+");
 
     private static final MethodHandle GET_OPTION = Bindings.bind(
             "getsockopt", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT, ADDRESS, ADDRESS));
@@ -43,39 +53,43 @@ public final class LegacyIptables {
     private LegacyIptables() {}
 
     /// IPv4 and IPv6 have separate tables.
-    public enum Family {
-        IPV4(2, 0, "ip_tables_names", 16, 88),
-        IPV6(10, 41, "ip6_tables_names", 64, 140);
+    private enum Family {
+        IPV4(Nftables.Family.IPV4, 0, "ip_tables_names", 88),
+        IPV6(Nftables.Family.IPV6, 41, "ip6_tables_names", 140);
 
-        private final int number;
+        private final Nftables.Family family;
         private final int level;
         private final String names;
-        /// Offset in an entry of the incoming interface's name; the outgoing interface's name follows.
-        private final int devices;
-        /// Offset in an entry of its target's offset; the next entry's offset follows.
+        /// Offset in an entry of its target's offset.
         private final int offsets;
 
-        Family(int number, int level, String names, int devices, int offsets) {
-            this.number = number;
+        Family(Nftables.Family family, int level, String names, int offsets) {
+            this.family = family;
             this.level = level;
             this.names = names;
-            this.devices = devices;
             this.offsets = offsets;
         }
     }
 
-    /// What the table does with forwarded packets that no rule matches.
+    /// What is cheap to read of a filter table, and differs after nearly every change.
     ///
-    /// @param devices the interfaces that rules of the table name
-    public record Forwarding(boolean drops, NavigableSet<String> devices) {}
+    /// @param layout its size, where the chains INPUT and FORWARD end, and their policies
+    public record Shape(Nftables.Family family, List<Integer> layout) {}
 
-    /// The filter table of the calling thread's namespace; empty if there is none. Reading it does not create it.
-    public static Optional<Forwarding> forwardingHere(Family family) throws IOException {
-        Path names = Path.of("/proc/thread-self/net", family.names);
-        if (!Files.exists(names) || !Files.readAllLines(names).contains(FILTER)) {
-            return Optional.empty();
+    /// The filter tables of the calling thread's namespace. Reading them does not create them.
+    public static List<Shape> shapesHere() throws IOException {
+        List<Shape> shapes = new ArrayList<>();
+        for (Family family : Family.values()) {
+            Path names = Path.of("/proc/thread-self/net", family.names);
+            if (Files.exists(names) && Files.readAllLines(names).contains(FILTER)) {
+                shapes.add(shape(family));
+            }
         }
-        int descriptor = Sockets.packetSocket(family.number);
+        return shapes;
+    }
+
+    private static Shape shape(Family family) throws IOException {
+        int descriptor = Sockets.packetSocket(family.family.number());
         try {
             ByteBuffer info = ask(descriptor, family, GET_INFO, ByteBuffer.allocate(INFO_BYTES));
             int size = info.getInt(SIZE);
@@ -83,23 +97,62 @@ public final class LegacyIptables {
             ByteBuffer entries = ask(descriptor, family, GET_ENTRIES, request.putInt(NAME_BYTES, size))
                     .slice(ENTRIES_OFFSET, size)
                     .order(ByteOrder.nativeOrder());
-            return Optional.of(forwarding(entries, family, info.getInt(FORWARD_POLICY)));
+            List<Integer> layout = new ArrayList<>(List.of(size));
+            for (int policy : List.of(info.getInt(INPUT_POLICY), info.getInt(FORWARD_POLICY))) {
+                layout.add(policy);
+                layout.add(entries.getInt(policy + entries.getShort(policy + family.offsets) + TARGET_HEADER_BYTES));
+            }
+            return new Shape(family.family, List.copyOf(layout));
         } finally {
             SystemCalls.close(descriptor);
         }
     }
 
-    private static Forwarding forwarding(ByteBuffer entries, Family family, int policy) {
-        NavigableSet<String> devices = new TreeSet<>();
-        for (int entry = 0; entry < entries.limit(); entry += entries.getShort(entry + family.offsets + 2)) {
-            for (int device = 0; device < 2; device++) {
-                byte[] name = new byte[DEVICE_BYTES];
-                entries.get(entry + family.devices + device * DEVICE_BYTES, name);
-                devices.add(new String(name, StandardCharsets.UTF_8).trim());
+    /// The program that lists and changes the tables of a family.
+    public static String program(Nftables.Family family) {
+        return family == Nftables.Family.IPV6 ? "ip6tables-legacy" : "iptables-legacy";
+    }
+
+    /// The chains INPUT and FORWARD.
+    ///
+    /// @param listing what the program prints with `-S`
+    public static List<FilterChain> chains(Nftables.Family family, String listing) {
+        List<String> lines = listing.lines().toList();
+        Set<String> declared = Set.copyOf(lines);
+        Map<String, List<FilterChain.Rule>> chains = new HashMap<>();
+        for (String line : lines) {
+            Matcher rule = RULE.matcher(COMMENT.matcher(line).replaceAll(""));
+            if (rule.matches()) {
+                List<FilterChain.Rule> chain = chains.computeIfAbsent(rule.group("chain"), _ -> new ArrayList<>());
+                String target = Objects.requireNonNullElse(rule.group("target"), "");
+                var verdict = declared.contains("-N " + target) ? FilterChain.Verdict.JUMP : verdictOf(target);
+                chain.add(new FilterChain.Rule(chain.size() + 1L, reach(rule.group("match")), verdict, target, line));
             }
         }
-        int target = policy + entries.getShort(policy + family.offsets);
-        return new Forwarding(entries.getInt(target + TARGET_HEADER_BYTES) == VERDICT_DROP, devices);
+        return Stream.of(Nftables.Hook.INPUT, Nftables.Hook.FORWARD)
+                .map(hook -> new FilterChain(
+                        new FilterChain.Name(family, FILTER, hook.name(), true),
+                        hook,
+                        declared.contains("-P %s DROP".formatted(hook.name())),
+                        chains))
+                .toList();
+    }
+
+    private static FilterChain.Reach reach(String match) {
+        if (match.isEmpty()) {
+            return FilterChain.Reach.ALL;
+        }
+        return BROAD.matcher(match).matches() ? FilterChain.Reach.BROAD : FilterChain.Reach.SOME;
+    }
+
+    /// @param target of iptables, unless it is a chain
+    static FilterChain.Verdict verdictOf(String target) {
+        return switch (target) {
+            case "", "LOG", "NFLOG" -> FilterChain.Verdict.NONE;
+            case "DROP", "REJECT" -> FilterChain.Verdict.DROP;
+            case "RETURN" -> FilterChain.Verdict.RETURN;
+            default -> FilterChain.Verdict.OTHER;
+        };
     }
 
     /// @param request receives the table's name at its beginning

@@ -3,9 +3,12 @@ package io.panal.kernel.netfilter;
 import io.panal.kernel.netlink.Netlink;
 import io.panal.kernel.netlink.NetlinkMessage;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 
 /// A change of one nf_tables table, which the kernel applies as a whole or not at all.
 ///
@@ -21,6 +24,7 @@ public final class Nftables {
     private static final int NEW_CHAIN = 3;
     private static final int DELETE_CHAIN = 5;
     private static final int NEW_RULE = 6;
+    private static final int DELETE_RULE = 8;
     private static final int NEW_SET = 9;
     private static final int NEW_ELEMENT = 12;
     private static final int DELETE_ELEMENT = 14;
@@ -190,7 +194,38 @@ public final class Nftables {
 
     /// Appends a rule to a chain.
     public Nftables rule(String chain, Expression... expressions) {
-        message("add rule to " + chain, NEW_RULE, CREATE | APPEND)
+        NetlinkMessage _ = newRule(chain, APPEND, expressions);
+        return this;
+    }
+
+    /// Adds a rule with a comment to a chain of any program.
+    ///
+    /// @param before the handle of the rule that follows it; empty appends it
+    public Nftables insertRule(String chain, Optional<Long> before, String comment, Expression... expressions) {
+        // The format of `nft` and `iptables`: type 0, length, and the text with a final zero.
+        byte[] text = comment.getBytes(StandardCharsets.UTF_8);
+        ByteBuffer data = ByteBuffer.allocate(text.length + 3);
+        data.put((byte) 0).put((byte) (text.length + 1)).put(text);
+        NetlinkMessage rule =
+                newRule(chain, before.isEmpty() ? APPEND : 0, expressions).bytes(7, data.array());
+        before.ifPresent(handle -> rule.bytes(6, big64(handle)));
+        return this;
+    }
+
+    public Nftables removeRule(String chain, long handle) {
+        message("remove rule from " + chain, DELETE_RULE, 0)
+                .text(1, table)
+                .text(2, chain)
+                .bytes(3, big64(handle));
+        return this;
+    }
+
+    private static byte[] big64(long value) {
+        return ByteBuffer.allocate(Long.BYTES).putLong(value).array();
+    }
+
+    private NetlinkMessage newRule(String chain, int flags, Expression... expressions) {
+        return message("add rule to " + chain, NEW_RULE, CREATE | flags)
                 .text(1, table)
                 .text(2, chain)
                 .nested(4, list -> {
@@ -199,7 +234,6 @@ public final class Nftables {
                                 1, element -> element.text(1, expression.name()).nested(2, expression.data()));
                     }
                 });
-        return this;
     }
 
     public Nftables set(String name, Type... key) {

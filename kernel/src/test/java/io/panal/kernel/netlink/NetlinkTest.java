@@ -3,7 +3,8 @@ package io.panal.kernel.netlink;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.kernel.netfilter.Expression;
-import io.panal.kernel.netfilter.ForwardChains;
+import io.panal.kernel.netfilter.FilterChain;
+import io.panal.kernel.netfilter.FilterChains;
 import io.panal.kernel.netfilter.Nftables;
 import io.panal.kernel.system.NetworkNamespace;
 import java.net.InetAddress;
@@ -72,8 +73,8 @@ class NetlinkTest {
                         .rule("forward", Expression.incoming(true, name))
                         .rule("forward", Expression.drop())
                         .commit(netfilter);
-                List<ForwardChains.Chain> chains = ForwardChains.dropping(netfilter);
-                assertThat(chains).extracting(ForwardChains.Chain::table).containsExactly("tëst");
+                List<FilterChain> chains = FilterChains.read(netfilter);
+                assertThat(chains).extracting(chain -> chain.name().table()).containsExactly("tëst");
                 return chains.getFirst().mentions(name);
             }
         });

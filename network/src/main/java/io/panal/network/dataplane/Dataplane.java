@@ -1,5 +1,6 @@
 package io.panal.network.dataplane;
 
+import io.panal.core.host.FirewallPermission;
 import io.panal.kernel.netlink.Netlink;
 import io.panal.kernel.system.KernelNotifications;
 import io.panal.kernel.system.NetworkNamespace;
@@ -61,7 +62,7 @@ public final class Dataplane implements Closeable {
     private final Condition matched = lock.newCondition();
     private final AtomicBoolean isUpdatePending = new AtomicBoolean();
     private final PeerMonitor peers;
-    private final Firewalls firewalls;
+    private final HostFirewall firewall;
     private final DriftCheck driftCheck;
     private final PeriodicCheck periodicCheck;
     /// The last orders. They still contain tasks on unresponsive nodes, unlike the state of [TaskAttachments].
@@ -74,14 +75,15 @@ public final class Dataplane implements Closeable {
     /// @param host the namespace with the node's addresses
     /// @param resolvConf the host's file; its name servers answer for names outside the cluster
     /// @param pools subnets for networks of this host
-    public record Place(Path runDirectory, NetworkNamespace host, Path resolvConf, AddressPools pools) {
+    /// @param permission while this file exists, the data plane opens the firewalls of other programs for itself
+    public record Place(Path runDirectory, NetworkNamespace host, Path resolvConf, AddressPools pools, Path permission) {
         public Place(Path runDirectory, NetworkNamespace host, Path resolvConf) {
-            this(runDirectory, host, resolvConf, AddressPools.DEFAULT);
+            this(runDirectory, host, resolvConf, AddressPools.DEFAULT, runDirectory.resolve("open-firewall"));
         }
 
         /// For the namespace of this process.
         public static Place own(Path runDirectory, Path resolvConf, AddressPools pools) {
-            return new Place(runDirectory, NetworkNamespace.own(), resolvConf, pools);
+            return new Place(runDirectory, NetworkNamespace.own(), resolvConf, pools, Path.of(FirewallPermission.FILE));
         }
 
         UpstreamServers upstream() {
@@ -107,6 +109,10 @@ public final class Dataplane implements Closeable {
 
         TaskPlanFile plan(String taskId) {
             return new TaskPlanFile(plans().resolve(taskId));
+        }
+
+        Path firewall() {
+            return runDirectory.resolve("network/firewall");
         }
 
         Path settings() {
@@ -136,14 +142,13 @@ public final class Dataplane implements Closeable {
                 settings,
                 new EncryptedNetworks(place.host(), tuning.mayKernelEncrypt(), this::directPeersChanged));
         aliases = Ipv6Aliases.ofThisKernel(settings, tuning.replyRouting());
+        firewall = new HostFirewall(place, netfilter);
         devices = devices();
         tasks = new LocalTasks(Resolver.start(place.upstream()), tuning.replyRouting());
         attachments = new TaskAttachments(place, devices, tasks, tuning.replyRouting(), netfilter, lock);
-        firewalls = new Firewalls(place.host(), netfilter);
         DriftCheck.Watches watches = new DriftCheck.Watches(
                 new NamespaceChanges(place.host().enter(KernelNotifications::ofLinksHere)),
-                new TableWatch(netfilter, false),
-                firewalls);
+                new TableWatch(netfilter, false));
         driftCheck = new DriftCheck(place, overlays, devices, attachments, watches);
         peers = new PeerMonitor(place.host(), this::applyAgain);
         hostNetworks = new HostNetworks(this, route, devices, attachments);
@@ -161,7 +166,7 @@ public final class Dataplane implements Closeable {
                 bridges,
                 parents,
                 new VethPairs(route, overlays, gateway, bridges, parents),
-                new NodePorts(new PortReservations(place.host()), new HostTable(netfilter), gateway, bridges));
+                new NodePorts(new PortReservations(place.host()), new HostTable(netfilter), gateway, bridges, firewall));
     }
 
     /// Opens a data plane and adopts the existing tasks. It changes nothing until [#apply].
@@ -216,6 +221,7 @@ public final class Dataplane implements Closeable {
         try (var _ = lock()) {
             driftCheck.beforeOwnChange(tasks, this::repair);
             orders = Optional.of(newOrders);
+            firewall.ordered(orders);
             peers.monitor(newOrders.hosts(), InetAddress.ofLiteral(newOrders.nodeAddress()));
             periodicCheck.start();
             return match(newOrders, Deviations.ordered());
@@ -244,13 +250,18 @@ public final class Dataplane implements Closeable {
     /// @param mending whether to repair differences
     /// @return the differences; empty while nothing is wanted
     public List<Deviation> examine(boolean mending) throws IOException {
-        try (var _ = lock();
-                Deviations findings = Deviations.thorough(mending)) {
-            if (mending) {
-                repair(findings);
-            } else {
-                driftCheck.run(tasks, new ArrayList<>(), findings);
+        try (Deviations findings = Deviations.thorough(mending)) {
+            Firewalld firewalld;
+            try (var _ = lock()) {
+                firewall.examine(findings);
+                firewalld = firewall.firewalld();
+                if (mending) {
+                    repair(findings);
+                } else {
+                    driftCheck.run(tasks, new ArrayList<>(), findings);
+                }
             }
+            firewalld.examine(findings);
             return findings.differences();
         }
     }
@@ -272,8 +283,19 @@ public final class Dataplane implements Closeable {
     /// Repairs what other programs have changed, if the kernel has notified of any change.
     private void check() {
         try (var _ = lock()) {
+            firewall.check();
             driftCheck.check(tasks, this::repair);
         }
+    }
+
+    /// Where the daemon's listeners register their ports.
+    public NodeListeners listeners() {
+        return (purpose, port) -> {
+            try (var _ = lock()) {
+                periodicCheck.start();
+                firewall.listens(purpose, port);
+            }
+        };
     }
 
     /// Starts the periodic check for changes of other programs.
@@ -317,7 +339,6 @@ public final class Dataplane implements Closeable {
     /// Adds conflicts with other programs, logs the new problems, and keeps all for [#problems].
     List<String> report(List<String> found) throws IOException {
         List<BridgeNetwork> bridges = devices.bridges().wanted();
-        found.addAll(firewalls.problems(attachments.state(), bridges));
         found.addAll(TakenSubnets.problems(
                 route, TakenSubnets.ours(attachments.state(), devices.gateway().subnet(), bridges)));
         peers.problem().ifPresent(found::add);
@@ -369,9 +390,9 @@ public final class Dataplane implements Closeable {
         }
     }
 
-    /// The result of the last [#apply].
+    /// The result of the last [#apply], and what firewalls block.
     public List<String> problems() {
-        return problems;
+        return Stream.concat(problems.stream(), firewall.problems().stream()).toList();
     }
 
     /// Prepares a task's network. If the task already has a network, it is kept and changed: the task leaves the
@@ -429,6 +450,7 @@ public final class Dataplane implements Closeable {
             peers.monitor(Set.of());
             attachments.reset(false);
             overlays.clear();
+            firewall.ordered(orders);
             if (tasks.isGatewayUnused()) {
                 devices.gateway().remove();
             }
@@ -459,6 +481,7 @@ public final class Dataplane implements Closeable {
                 periodicCheck;
                 peers) {
             orders = Optional.empty();
+            firewall.close();
             tasks.close();
         } finally {
             lock.unlock();

@@ -32,7 +32,7 @@ final class DriftCheck implements Closeable {
     private volatile long ownChange = System.nanoTime() - TOGETHER.toNanos();
 
     /// What tells of changes in the host's namespace.
-    record Watches(NamespaceChanges links, TableWatch tables, Firewalls firewalls) {}
+    record Watches(NamespaceChanges links, TableWatch tables) {}
 
     DriftCheck(
             Dataplane.Place place,
@@ -154,7 +154,6 @@ final class DriftCheck implements Closeable {
     private boolean hasChanged(LocalTasks tasks) throws IOException {
         boolean any = watches.links().hasChanged();
         any |= watches.tables().hasChanged();
-        any |= watches.firewalls().hasChanged();
         any |= overlays.hasChanged();
         any |= tasks.hasChanged();
         any |= devices.ports().reserveFreed();

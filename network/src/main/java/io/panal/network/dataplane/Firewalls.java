@@ -1,139 +1,116 @@
 package io.panal.network.dataplane;
 
-import io.panal.kernel.netfilter.ForwardChains;
+import io.panal.kernel.netfilter.Expression;
+import io.panal.kernel.netfilter.FilterChain;
+import io.panal.kernel.netfilter.FilterChains;
 import io.panal.kernel.netfilter.LegacyIptables;
 import io.panal.kernel.netfilter.Nftables;
 import io.panal.kernel.netlink.Netlink;
 import io.panal.kernel.system.NetworkNamespace;
-import io.panal.network.plan.BridgeNetwork;
-import io.panal.network.plan.Cidr;
-import io.panal.network.plan.NetworkState;
-import io.panal.network.task.Ipv6Aliases;
+import io.panal.network.task.Deviations;
+import io.panal.network.task.TableWatch;
 import java.io.IOException;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/// Finds firewall rules of other programs that drop forwarded packets.
+/// The chains of other programs that drop by default, and Panal's one rule in each of them.
 ///
-/// An accept rule in Panal's table cannot override a drop in another one, so the other table needs its own accept
-/// rule.
+/// An accept in Panal's table cannot override a drop in another one. The rule accepts what [FirewallTable] has marked.
+/// It stands where the chain's default begins, so every rule that an administrator wrote comes first.
 final class Firewalls {
+    /// Identifies the rule, also after another program has saved and loaded it.
+    static final String COMMENT = "panal: marked packets";
+
     private final NetworkNamespace host;
     private final Netlink netfilter;
-    /// The tables of iptables-legacy. The kernel does not notify of changes to them.
-    private Map<LegacyIptables.Family, LegacyIptables.Forwarding> legacy = Map.of();
+    private final TableWatch tables;
+    /// The kernel does not notify of changes to the tables of iptables-legacy.
+    private List<LegacyIptables.Shape> legacy = List.of();
+
+    /// A chain that drops Panal's packets.
+    ///
+    /// @param failure why the rule could not be added; empty if that is not permitted
+    record Closed(FilterChain.Name name, Nftables.Hook hook, Optional<String> failure) {}
 
     /// @param netfilter a socket for the host's nf_tables
-    Firewalls(NetworkNamespace host, Netlink netfilter) {
+    Firewalls(NetworkNamespace host, Netlink netfilter) throws IOException {
         this.host = host;
         this.netfilter = netfilter;
+        tables = new TableWatch(netfilter, true);
     }
 
-    /// Whether the tables of iptables-legacy have changed since the last [#problems]. [TableWatch] watches
-    /// nf_tables.
+    /// Whether another program has changed a table since the last [#reset].
     boolean hasChanged() throws IOException {
-        return !legacy.equals(legacyTables());
+        return tables.hasChanged() || !legacy.equals(host.enter(LegacyIptables::shapesHere));
     }
 
-    private Map<LegacyIptables.Family, LegacyIptables.Forwarding> legacyTables() throws IOException {
-        return host.enter(() -> {
-            Map<LegacyIptables.Family, LegacyIptables.Forwarding> found = new EnumMap<>(LegacyIptables.Family.class);
-            for (LegacyIptables.Family family : LegacyIptables.Family.values()) {
-                LegacyIptables.forwardingHere(family).ifPresent(table -> found.put(family, table));
-            }
-            return found;
-        });
+    /// Notes that the tables are about to be compared.
+    void reset() throws IOException {
+        boolean _ = tables.hasChanged();
+        tables.reset();
+        legacy = host.enter(LegacyIptables::shapesHere);
     }
 
-    /// A sentence for each chain that drops Panal's forwarded packets, with the command that lets them pass.
-    List<String> problems(Optional<NetworkState> state, List<BridgeNetwork> bridges) throws IOException {
-        List<String> found = new ArrayList<>();
-        for (ForwardChains.Chain chain : ForwardChains.dropping(netfilter)) {
-            List<String> missing = devices(state, bridges, chain.family() == Nftables.Family.IPV6);
-            missing.removeIf(chain::mentions);
-            if (!missing.isEmpty()) {
-                found.add(problem(
-                        "chain %s of table %s".formatted(chain.name(), chain.table()), command(chain, missing, state)));
-            }
+    /// The chains that drop what no rule accepts.
+    List<FilterChain> dropping() throws IOException {
+        List<FilterChain> chains = new ArrayList<>(FilterChains.read(netfilter));
+        for (LegacyIptables.Shape table : host.enter(LegacyIptables::shapesHere)) {
+            chains.addAll(LegacyIptables.chains(table.family(), legacy(table.family(), List.of("-S"))));
         }
-        legacy = legacyTables();
-        legacy.forEach((family, table) -> {
-            boolean isIpv6 = family == LegacyIptables.Family.IPV6;
-            List<String> missing = devices(state, bridges, isIpv6);
-            missing.removeAll(table.devices());
-            if (table.drops() && !missing.isEmpty()) {
-                String program = isIpv6 ? "ip6tables-legacy" : "iptables-legacy";
-                found.add(problem("chain FORWARD of " + program, accepting(program, missing)));
-            }
-        });
-        return found;
+        return chains.stream().filter(FilterChain::drops).toList();
     }
 
-    /// The interfaces whose packets are forwarded, in a new list.
-    private static List<String> devices(Optional<NetworkState> state, List<BridgeNetwork> bridges, boolean ofIpv6) {
-        List<String> devices = new ArrayList<>();
-        boolean hasIngress = ofIpv6
-                ? state.flatMap(NetworkState::ingress)
-                        .filter(Ipv6Aliases::areIn)
-                        .isPresent()
-                : state.isPresent();
-        if (hasIngress) {
-            devices.addAll(List.of(HostTable.GATEWAY, HostTable.INGRESS));
-        }
-        bridges.stream()
-                .filter(bridge -> !bridge.traffic().internal())
-                .filter(bridge -> !ofIpv6 || bridge.gateways().stream().anyMatch(Cidr::isIpv6))
-                .forEach(bridge -> devices.add(bridge.device()));
-        return devices;
+    /// Whether marked packets reach the rule, whoever has added it.
+    static boolean isOpen(FilterChain chain) {
+        return chain.rules().stream().limit(chain.reachable()).anyMatch(Firewalls::isOwn);
     }
 
-    private static String problem(String where, String command) {
-        return ("the firewall's %s on this node drops forwarded packets, so published ports and the containers' access"
-                        + " to the outside do not work: run `%s`")
-                .formatted(where, command);
+    private static boolean isOwn(FilterChain.Rule rule) {
+        return rule.text().contains(COMMENT);
     }
 
-    /// A command of the program that manages the table, so that the rule survives a restart of the firewall. For
-    /// firewalld and ufw it also opens the UDP ports between nodes, which they close by default.
-    private static String command(ForwardChains.Chain chain, List<String> devices, Optional<NetworkState> state) {
-        if (chain.table().equals("firewalld")) {
-            return "firewall-cmd --permanent --zone=trusted"
-                    + devices.stream().map(" --add-interface="::concat).collect(Collectors.joining())
-                    + state.map(known -> "; firewall-cmd --permanent --add-port=%d-%d/udp"
-                                    .formatted(known.dataPathPort(), known.encryptionPort()))
-                            .orElse("")
-                    + "; firewall-cmd --reload";
+    /// Makes a chain have the rule once, at its place.
+    void open(FilterChain chain, Deviations findings) throws IOException {
+        List<FilterChain.Rule> own =
+                chain.rules().stream().filter(Firewalls::isOwn).toList();
+        List<FilterChain.Rule> others =
+                chain.rules().stream().filter(rule -> !isOwn(rule)).toList();
+        int place = chain.beginOfDefault(others);
+        boolean isRight = own.size() == 1 && chain.rules().indexOf(own.getFirst()) == place;
+        String what = "Panal's rule in " + chain.name().shown();
+        String found = own.isEmpty() ? "missing" : "at another place";
+        if (!findings.mendsUnless(isRight, "node", what, found, "before the default")) {
+            return;
         }
-        if (chain.mentions("ufw-user-forward")) {
-            return Stream.concat(
-                            devices.stream()
-                                    .flatMap(device -> Stream.of("in", "out")
-                                            .map(direction -> "ufw route allow %s on %s".formatted(direction, device))),
-                            state
-                                    .map(known -> "ufw allow %d:%d/udp"
-                                            .formatted(known.dataPathPort(), known.encryptionPort()))
-                                    .stream())
-                    .collect(Collectors.joining("; "));
+        FilterChain.Name name = chain.name();
+        if (name.isLegacy()) {
+            putLegacy(name, own, place);
+            return;
         }
-        if (chain.name().equals("FORWARD") && chain.table().equals("filter")) {
-            return accepting(chain.family() == Nftables.Family.IPV6 ? "ip6tables" : "iptables", devices);
-        }
-        String insert = "nft insert rule %s %s %s".formatted(chain.family().word(), chain.table(), chain.name());
-        return devices.stream()
-                .flatMap(device -> Stream.of("iifname", "oifname")
-                        .map(field -> "%s %s %s accept".formatted(insert, field, device)))
-                .collect(Collectors.joining("; "));
+        Nftables change = new Nftables(name.family(), name.table());
+        own.forEach(rule -> change.removeRule(name.chain(), rule.handle()));
+        Optional<Long> next = others.stream().skip(place).findFirst().map(FilterChain.Rule::handle);
+        Expression[] accept = Expression.all(FirewallTable.isMarked(), Expression.one(Expression.accept()));
+        change.insertRule(name.chain(), next, COMMENT, accept).commit(netfilter);
     }
 
-    private static String accepting(String program, List<String> devices) {
-        return devices.stream()
-                .flatMap(device -> Stream.of("-i", "-o")
-                        .map(option -> "%s -I FORWARD %s %s -j ACCEPT".formatted(program, option, device)))
-                .collect(Collectors.joining("; "));
+    private void putLegacy(FilterChain.Name name, List<FilterChain.Rule> own, int place) throws IOException {
+        String mark = "0x%1$x/0x%1$x".formatted(FirewallTable.MARK);
+        List<String> rule = List.of("-m", "mark", "--mark", mark, "-m", "comment", "--comment", COMMENT, "-j", "ACCEPT");
+        // By its text, because a number means another rule if a program has inserted one meanwhile.
+        for (int i = 0; i < own.size(); i++) {
+            String _ = legacy(name.family(), joined(List.of("-D", name.chain()), rule));
+        }
+        String _ = legacy(name.family(), joined(List.of("-I", name.chain(), Integer.toString(place + 1)), rule));
+    }
+
+    private String legacy(Nftables.Family family, List<String> arguments) throws IOException {
+        return FirewallCommand.run(host, joined(List.of(LegacyIptables.program(family), "-w", "5"), arguments));
+    }
+
+    private static List<String> joined(List<String> first, List<String> second) {
+        return Stream.concat(first.stream(), second.stream()).toList();
     }
 }

@@ -1,5 +1,6 @@
 package io.panal.network.dataplane;
 
+import io.panal.kernel.netfilter.Protocol;
 import io.panal.network.plan.Cidr;
 import io.panal.network.plan.HostPortKey;
 import io.panal.network.plan.NetworkState;
@@ -32,12 +33,14 @@ final class NodePorts implements Closeable {
     private final HostTable table;
     private final GatewayBridge gateway;
     private final Bridges bridges;
+    private final HostFirewall firewall;
 
-    NodePorts(PortReservations reservations, HostTable table, GatewayBridge gateway, Bridges bridges) {
+    NodePorts(PortReservations reservations, HostTable table, GatewayBridge gateway, Bridges bridges, HostFirewall firewall) {
         this.reservations = reservations;
         this.table = table;
         this.gateway = gateway;
         this.bridges = bridges;
+        this.firewall = firewall;
     }
 
     /// Compares the host's table with what was written last. If it differs, the next [#match] writes it as a whole.
@@ -83,6 +86,9 @@ final class NodePorts implements Closeable {
         reservations.relayTo(relayed(wanted));
         boolean hasIpv6Only = wanted.values().stream().flatMap(List::stream).anyMatch(HostTable.Target::isIpv6Only);
         HostTable.ContainerNetworks networks = new HostTable.ContainerNetworks(gateway.subnet(), bridges.wanted());
+        List<String> devices = new ArrayList<>(networks.devices());
+        ingress.ifPresent(_ -> devices.addFirst(HostTable.INGRESS));
+        firewall.forwards(devices, reachingSockets(wanted, ipv6.isPresent() || hasIpv6Only));
         if (!networks.isEmpty()) {
             return table.match(
                     new HostTable.RuleInputs(
@@ -98,6 +104,21 @@ final class NodePorts implements Closeable {
         }
         table.remove();
         return Set.of();
+    }
+
+    /// The ports that the kernel cannot redirect for clients of some family, which therefore connect to this host.
+    private static List<HostPortKey> reachingSockets(Map<HostPortKey, List<HostTable.Target>> wanted, boolean ipv6) {
+        List<HostPortKey> ports = new ArrayList<>();
+        wanted.forEach((key, targets) -> {
+            PortScope scope = PortScope.of(key);
+            boolean lacksIpv4 = scope.hasIpv4() && targets.stream().allMatch(HostTable.Target::isIpv6Only);
+            boolean lacksIpv6 = scope.hasIpv6()
+                    && (!ipv6 || targets.stream().allMatch(target -> target.ipv6().isEmpty()));
+            if (key.protocol() == Protocol.TCP && !targets.isEmpty() && (lacksIpv4 || lacksIpv6)) {
+                ports.add(key);
+            }
+        });
+        return ports;
     }
 
     /// The ports whose tasks a relay cannot reach through the same port of 127.0.0.1.

@@ -52,6 +52,11 @@ enum PortScope {
         return "closed" + suffix;
     }
 
+    /// The set of ports that the firewall opens to everybody.
+    String open() {
+        return "open" + suffix;
+    }
+
     /// The map from a port and a slot to a task's IPv4 address and port.
     String slots4(Protocol protocol) {
         return protocol.word() + "4" + suffix;

@@ -12,13 +12,34 @@ import java.util.stream.Collectors;
 /// @param nodeAddress the address that other nodes send tunnel packets to: the advertise or data-path address
 /// @param dataPathPort UDP port of VXLAN; Docker's default is 4789
 /// @param overlays the networks that this node takes part in
-public record NetworkState(String nodeAddress, int dataPathPort, List<OverlayNetwork> overlays) {
+/// @param nodes the addresses of all nodes of the swarm, as they report them; empty if the leader does not tell
+public record NetworkState(String nodeAddress, int dataPathPort, List<OverlayNetwork> overlays, List<String> nodes) {
     public NetworkState {
         overlays = List.copyOf(overlays);
+        nodes = List.copyOf(nodes);
+    }
+
+    public NetworkState(String nodeAddress, int dataPathPort, List<OverlayNetwork> overlays) {
+        this(nodeAddress, dataPathPort, overlays, List.of());
+    }
+
+    public NetworkState withOverlays(List<OverlayNetwork> others) {
+        return new NetworkState(nodeAddress, dataPathPort, others, nodes);
+    }
+
+    /// The addresses that may send to this node: those of all nodes, or else the hosts of remote endpoints.
+    public List<String> senders() {
+        return nodes.isEmpty()
+                ? hosts().stream().map(Cidr::shown).sorted().toList()
+                : nodes;
     }
 
     /// UDP port of encrypted networks, which follows that of VXLAN.
     public int encryptionPort() {
+        return encryptionPort(dataPathPort);
+    }
+
+    public static int encryptionPort(int dataPathPort) {
         return dataPathPort + 1;
     }
 
@@ -34,9 +55,7 @@ public record NetworkState(String nodeAddress, int dataPathPort, List<OverlayNet
     public NetworkState without(Set<InetAddress> hosts) {
         return hosts.isEmpty()
                 ? this
-                : new NetworkState(
-                        nodeAddress,
-                        dataPathPort,
+                : withOverlays(
                         overlays.stream().map(overlay -> overlay.without(hosts)).toList());
     }
 

@@ -55,9 +55,7 @@ public final class Ipv6Aliases {
         if (!areSupported || !isEnabled("all") || !isEnabled("default")) {
             return state;
         }
-        return new NetworkState(
-                state.nodeAddress(),
-                state.dataPathPort(),
+        return state.withOverlays(
                 state.overlays().stream()
                         .map(overlay -> overlay.ingress() && canHaveIpv6.test(overlay) ? withAliases(overlay) : overlay)
                         .toList());

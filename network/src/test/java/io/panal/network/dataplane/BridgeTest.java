@@ -260,16 +260,6 @@ class BridgeTest {
     }
 
     @Test
-    void reportsAFirewallThatDropsForwardedPacketsOfBridges() throws IOException {
-        Hosts.in(1, "iptables", "-P", "FORWARD", "DROP");
-        assertThat(dataplane.hostNetworks().matchBridges(List.of(APP, INNER)))
-                .singleElement()
-                .asString()
-                .contains("iptables -I FORWARD -i br-app -j ACCEPT")
-                .doesNotContain("br-inner");
-    }
-
-    @Test
     void aContainerHasAddressesAndRoutesOfIpv4AndIpv6() throws IOException {
         BridgeNetwork dual = new BridgeNetwork(
                 "dual-id",

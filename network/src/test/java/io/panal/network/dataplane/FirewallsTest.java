@@ -2,12 +2,23 @@ package io.panal.network.dataplane;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.kernel.netlink.Netlink;
+import io.panal.kernel.system.NetworkNamespace;
+import io.panal.network.dataplane.NodeListeners.Purpose;
+import io.panal.network.plan.BridgeNetwork;
+import io.panal.network.plan.Cidr;
+import io.panal.network.plan.Deviation;
 import io.panal.network.plan.NetworkState;
-import io.panal.network.plan.OverlayNetwork;
+import io.panal.network.plan.TaskNetwork;
+import io.panal.network.task.ReplyRouting;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.channels.DatagramChannel;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
@@ -15,91 +26,210 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
-/// Firewall rules of other programs on a host that forwards packets.
+/// Firewalls of other programs on the first of two nodes; the second has the task behind port 8080.
 class FirewallsTest {
-    /// The subnet of the ingress network's IPv6 aliases.
-    private static final String ALIASES = "fd70:616e:616c::a00:0/120";
+    private static final String DROPPING = "table inet own {"
+            + " chain i { type filter hook input priority 0; policy drop; icmpv6 type >= 133 accept; };"
+            + " chain f { type filter hook forward priority 0; policy drop; }; }";
 
     private Hosts hosts;
-    private Netlink netfilter;
-    private Firewalls firewalls;
+    private Dataplane first;
 
     @BeforeEach
-    void startHost() throws IOException {
-        hosts = new Hosts(1);
-        netfilter = Netlink.netfilter(Hosts.host(1));
-        firewalls = new Firewalls(Hosts.host(1), netfilter);
+    void startHosts() throws IOException {
+        hosts = new Hosts(2);
+        first = open(Duration.ofHours(1));
     }
 
     @AfterEach
-    void stopHost() throws Exception {
-        netfilter.close();
+    void stopHosts() throws Exception {
         hosts.close();
     }
 
-    private List<String> problems() throws IOException {
-        NetworkState state = Hosts.state(1, 1, List.of(), List.of());
-        OverlayNetwork ingress =
-                state.overlays().getFirst().extendedBy(List.of(new OverlayNetwork.Subnet(ALIASES, "")));
-        return firewalls.problems(
-                Optional.of(new NetworkState(state.nodeAddress(), state.dataPathPort(), List.of(ingress))), List.of());
+    private Dataplane open(Duration pause) throws IOException {
+        return hosts.dataplane(1, new Dataplane.Tuning(ReplyRouting.ofThisKernel(), pause));
+    }
+
+    private static NetworkState state(int host, String... nodes) {
+        NetworkState mesh = Hosts.state(host, 2, List.of(2), Hosts.published(Hosts.taskAddress(2)));
+        return new NetworkState(mesh.nodeAddress(), mesh.dataPathPort(), mesh.overlays(), List.of(nodes));
+    }
+
+    private void startService() throws IOException {
+        Dataplane second = hosts.dataplane(2);
+        first.apply(state(1, Hosts.address(2)));
+        second.apply(state(2, Hosts.address(1)));
+        second.attach(Hosts.task("web", 2));
+        hosts.serve(new NetworkNamespace(second.namespace("web")), "web", 80);
+    }
+
+    private List<Deviation> fix() throws IOException {
+        Files.writeString(hosts.runDirectory(1).resolve("open-firewall"), "");
+        return first.examine(true);
+    }
+
+    /// For ports that are expected to be closed; a slow host makes it wrong only in their favour.
+    private static boolean answersAtOnce(NetworkNamespace from, String address, int port) throws IOException {
+        try (Socket socket = from.enter(() -> SocketChannel.open().socket())) {
+            socket.connect(new InetSocketAddress(address, port), 100);
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"iptables", "iptables-legacy", "ip6tables", "ip6tables-legacy"})
-    void theCommandInTheMessageLetsForwardedPacketsPass(String program) throws IOException {
-        assertThat(problems()).isEmpty();
+    @CsvSource(delimiter = '|', textBlock = """
+            iptables -P INPUT DROP; iptables -P FORWARD DROP; ip6tables -P FORWARD DROP
+            iptables -A INPUT -j REJECT; iptables -N end; iptables -A end -j DROP; iptables -A FORWARD -j end
+            iptables-legacy -P INPUT DROP; iptables-legacy -A FORWARD -j REJECT; ip6tables-legacy -P FORWARD DROP
+            nft 'table inet own { chain f { type filter hook forward priority 9; meta l4proto tcp reject; drop; }; }'
+            """)
+    void aBlockedHostIsReportedAndOneStepOpensIt(String firewall) throws IOException {
+        startService();
+        Hosts.in(1, "sh", "-c", firewall);
+        assertThat(first.examine(true)).isEmpty();
+        assertThat(first.problems()).isNotEmpty().allMatch(problem -> problem.contains("panal doctor --fix"));
+        assertThat(answersAtOnce(Hosts.client(), Hosts.address(1), 8080)).isFalse();
+
+        assertThat(fix()).isNotEmpty();
+
+        assertThat(hosts.fetch(Hosts.client(), Hosts.address(1), 8080)).isEqualTo("web " + Hosts.CLIENT);
+        assertThat(hosts.fetch(Hosts.client(), Hosts.address6(1), 8080)).startsWith("web ");
+        assertThat(first.problems()).isEmpty();
+        assertThat(fix()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"iptables", "iptables-legacy"})
+    void anAdministratorsLaterRuleComesFirstAndTheLogOfTheRestLast(String program) throws IOException {
+        first.apply(state(1));
         Hosts.in(1, program, "-P", "FORWARD", "DROP");
+        fix();
+        Hosts.in(1, program, "-A", "FORWARD", "-s", "192.0.2.1", "-j", "DROP");
+        Hosts.in(1, program, "-A", "FORWARD", "-m", "limit", "--limit", "3/min", "-j", "LOG");
+        fix();
+        assertThat(Hosts.in(1, program, "-S", "FORWARD").lines().map(line -> line.replaceFirst(".* ", "")))
+                .containsExactly("DROP", "DROP", "ACCEPT", "LOG");
+    }
 
-        String problem = problems().getFirst();
-        assertThat(problem).contains(program + " -I FORWARD -i panal_gwbridge -j ACCEPT");
-        Hosts.in(1, "sh", "-c", problem.substring(problem.indexOf('`') + 1, problem.lastIndexOf('`')));
+    @Test
+    void aNewBridgeNeedsNoFurtherStepAndOtherPacketsStayBlocked() throws IOException {
+        Hosts.in(1, "nft", DROPPING);
+        fix();
+        var bridge = new BridgeNetwork(
+                "app", "app", "named", List.of(Cidr.of("10.24.0.1/24")), 1500, BridgeNetwork.Traffic.DEFAULT);
+        first.hostNetworks().matchBridges(List.of(bridge));
+        first.attach(new TaskNetwork(
+                "box",
+                "box",
+                List.of(new TaskNetwork.Attachment("app", "10.24.0.2/24", List.of())),
+                List.of(new TaskNetwork.HostPort("tcp", 8081, 80, "")),
+                true,
+                TaskNetwork.Names.NONE));
+        NetworkNamespace box = new NetworkNamespace(first.namespace("box"));
+        hosts.serve(box, "box", 80);
+        hosts.serve(Hosts.client(), "outside", 80);
+        hosts.serve(Hosts.host(1), "host", 22);
+        Hosts.in(1, "nft", "add rule inet own i ct state established accept; add rule inet own i iif lo accept");
+        Hosts.in(1, "nft", "table inet other { chain p { type filter hook prerouting priority 0; meta mark set 0xffff0000; }; }");
 
-        assertThat(problems()).isEmpty();
+        assertThat(hosts.fetch(box, Hosts.CLIENT, 80)).isEqualTo("outside " + Hosts.address(1));
+        assertThat(hosts.fetch(Hosts.client(), Hosts.address(1), 8081)).startsWith("box ");
+        assertThat(hosts.fetch(Hosts.client(), Hosts.address6(1), 8081)).startsWith("box ");
+        assertThat(answersAtOnce(Hosts.client(), Hosts.address(1), 22)).isFalse();
+    }
+
+    @Test
+    void theDaemonsPortsAreOpenToNodesAndTheManagersToStrangersOnlyWhileTheyMayNeedIt() throws IOException {
+        Hosts.in(1, "nft", DROPPING);
+        fix();
+        String own = Hosts.address(1);
+        for (int port : List.of(2377, 2378, 7946)) {
+            hosts.serve(Hosts.host(1), "daemon", port);
+        }
+        first.listeners().listens(Purpose.TRANSFER, Optional.of(7946));
+        first.listeners().listens(Purpose.MANAGER, Optional.of(2377));
+        assertThat(hosts.fetch(Hosts.client(), own, 2377)).as("before orders").startsWith("daemon");
+
+        first.apply(state(1, Hosts.address(2), Hosts.address6(2), "no address"));
+        assertThat(hosts.fetch(Hosts.host(2), own, 2377)).startsWith("daemon");
+        assertThat(hosts.fetch(Hosts.host(2), Hosts.address6(1), 7946)).startsWith("daemon");
+        assertThat(answersAtOnce(Hosts.client(), own, 2377)).isFalse();
+
+        first.listeners().listens(Purpose.INVITATION, Optional.of(2378));
+        assertThat(hosts.fetch(Hosts.client(), own, 2377)).startsWith("daemon");
+        assertThat(hosts.fetch(Hosts.client(), own, 2378)).startsWith("daemon");
+        assertThat(answersAtOnce(Hosts.client(), own, 7946)).isFalse();
+
+        first.listeners().listens(Purpose.INVITATION, Optional.empty());
+        assertThat(answersAtOnce(Hosts.client(), own, 2377)).isFalse();
+        assertThat(answersAtOnce(Hosts.client(), own, 2378)).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"false", "true"})
+    void onlyNodesCanSendVxlanAlsoToADaemonWithoutOrders(boolean isIpv6) throws IOException {
+        String own = isIpv6 ? Hosts.address6(1) : Hosts.address(1);
+        hosts.serve(Hosts.host(1), "host", 22);
+        first.apply(state(1, Hosts.address(2)));
+        assertThat(arrivesAsVxlan(Hosts.client(), 1, own)).isFalse();
+
+        first.apply(state(1, Hosts.CLIENT, Hosts.CLIENT6));
+        assertThat(arrivesAsVxlan(Hosts.client(), 1, own)).isTrue();
+
+        first.close();
+        Hosts.in(1, "nft", "flush ruleset");
+        open(Duration.ofHours(1)).listeners().listens(Purpose.TRANSFER, Optional.of(7946));
+        assertThat(arrivesAsVxlan(Hosts.client(), 1, own)).isTrue();
+        assertThat(arrivesAsVxlan(Hosts.host(2), 1, own)).isFalse();
+    }
+
+    @Test
+    void aContainerCannotSendVxlanWithItsNodesAddress() throws IOException {
+        startService();
+        hosts.serve(Hosts.host(2), "host", 22);
+        first.attach(Hosts.task("box", 1));
+        assertThat(arrivesAsVxlan(new NetworkNamespace(first.namespace("box")), 2, Hosts.address(2)))
+                .isFalse();
+        assertThat(arrivesAsVxlan(Hosts.host(1), 2, Hosts.address(2))).isTrue();
+    }
+
+    /// Whether a datagram of one byte passes a host's input hook. A connection takes the same way after it.
+    private boolean arrivesAsVxlan(NetworkNamespace from, int host, String address) throws IOException {
+        Hosts.in(
+                host,
+                "nft",
+                "table inet seen { chain i { type filter hook input priority 2000; udp length 9 counter; }; }");
+        try (DatagramChannel channel = from.enter(DatagramChannel::open)) {
+            channel.send(ByteBuffer.allocate(1), new InetSocketAddress(address, 4789));
+        }
+        assertThat(hosts.fetch(from, address, 22)).startsWith("host");
+        return Hosts.in(host, "sh", "-c", "nft list table inet seen; nft delete table inet seen")
+                .contains("packets 1 ");
+    }
+
+    @Test
+    void theDaemonOpensAFirewallAgainThatWasLoadedAnew() throws Exception {
+        first.close();
+        first = open(Duration.ofMillis(20));
+        startService();
+        fix();
+        Hosts.in(1, "nft", "flush ruleset; " + DROPPING);
+        long end = System.nanoTime() + Duration.ofSeconds(20).toNanos();
+        while (!answersAtOnce(Hosts.client(), Hosts.address(1), 8080)) {
+            assertThat(System.nanoTime()).as("the port answers again").isLessThan(end);
+            Thread.onSpinWait();
+        }
+        assertThat(first.problems()).isEmpty();
     }
 
     @Test
     void readingDoesNotCreateTablesOfLegacyIptables() throws IOException {
-        assertThat(problems()).isEmpty();
+        first.apply(state(1));
+        assertThat(first.problems()).isEmpty();
         assertThat(Hosts.host(1).enter(() -> Files.readAllLines(Path.of("/proc/thread-self/net/ip_tables_names"))))
                 .isEmpty();
-    }
-
-    @Test
-    void noticesChangesOfLegacyIptables() throws IOException {
-        assertThat(problems()).isEmpty();
-        assertThat(firewalls.hasChanged()).isFalse();
-        Hosts.in(1, "iptables-legacy", "-P", "FORWARD", "DROP");
-        assertThat(firewalls.hasChanged()).isTrue();
-        assertThat(problems()).hasSize(1);
-        assertThat(firewalls.hasChanged()).isFalse();
-    }
-
-    /// Tables in the form of firewalld and ufw, whose own commands survive a restart.
-    @ParameterizedTest
-    @CsvSource(delimiter = '|', textBlock = """
-            table inet firewalld { chain filter_FORWARD { type filter hook forward priority 10; ct state established \
-            accept; reject with icmpx admin-prohibited; }; } | firewall-cmd --permanent --zone=trusted \
-            --add-interface=panal_gwbridge --add-interface=panal_ingress; firewall-cmd --permanent --add-port=4789-4790/udp; \
-            firewall-cmd --reload
-            table ip filter { chain ufw-user-forward { }; chain FORWARD { type filter hook forward priority 0; policy \
-            drop; jump ufw-user-forward; }; } | ufw route allow in on panal_gwbridge; ufw route allow out on \
-            panal_gwbridge; ufw route allow in on panal_ingress; ufw route allow out on panal_ingress; ufw allow 4789:4790/udp
-            """)
-    void suggestsTheCommandsOfKnownFirewalls(String table, String command) throws IOException {
-        Hosts.in(1, "nft", table);
-        assertThat(problems()).singleElement().asString().endsWith("run `%s`".formatted(command));
-    }
-
-    @Test
-    void anAcceptRuleInAnotherChainOfTheTableIsEnough() throws IOException {
-        Hosts.in(
-                1,
-                "nft",
-                "table ip filter { chain allowed { iifname panal_gwbridge accept; iifname panal_ingress accept; };"
-                        + " chain FORWARD { type filter hook forward priority 0; policy drop; jump allowed; }; }");
-        assertThat(problems()).isEmpty();
     }
 }

@@ -116,7 +116,7 @@ public final class Engine implements Handler, AutoCloseable {
         new EventCalls(parts.events(), Clock.systemUTC()).routes(router);
         registries.routes(router);
         new SwarmRegistryCalls(host.registry(), parts.swarm()).routes(router);
-        invitations = new InvitationCalls(parts.swarm());
+        invitations = new InvitationCalls(parts.swarm(), shared.networks().listeners());
         invitations.routes(router);
         backups = new BackupCalls(parts.swarm(), host.restic());
         backups.routes(router);

@@ -7,6 +7,7 @@ import io.panal.containers.plan.NetworkPlan;
 import io.panal.core.api.Filters;
 import io.panal.core.host.EndpointConfig;
 import io.panal.network.dataplane.Dataplane;
+import io.panal.network.dataplane.NodeListeners;
 import io.panal.network.dataplane.Sandbox;
 import io.panal.network.local.LocalNetwork;
 import io.panal.network.local.LocalNetworks;
@@ -301,6 +302,10 @@ public final class ContainerNetworks {
     /// A sentence for each problem of the networks.
     public List<String> problems() {
         return dataplane.map(Dataplane::problems).orElse(List.of());
+    }
+
+    public NodeListeners listeners() {
+        return dataplane.map(Dataplane::listeners).orElse(NodeListeners.NONE);
     }
 
     public NetworkHealth health(boolean mending) throws IOException {

@@ -6,6 +6,7 @@ import static java.lang.System.Logger.Level.WARNING;
 import io.panal.consensus.identity.NodeRole;
 import io.panal.http.Exchange;
 import io.panal.http.HttpRefusal;
+import io.panal.network.dataplane.NodeListeners;
 import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -40,15 +41,17 @@ public final class Invitations implements Closeable {
 
     private final OwnPackage own;
     private final Ticket.Issuer issuer;
+    private final NodeListeners firewall;
     private final List<InvitationSecret> secrets = new CopyOnWriteArrayList<>();
     private final ReentrantLock lock = new ReentrantLock();
     private Optional<PinnedListener> listener = Optional.empty();
 
     /// @param packer program that builds the package from the installed files, `setup/package/pack`
     /// @param packages directory for built packages
-    public Invitations(Path packer, Path packages, Ticket.Issuer issuer) {
+    public Invitations(Path packer, Path packages, Ticket.Issuer issuer, NodeListeners firewall) {
         own = new OwnPackage(packer, packages);
         this.issuer = issuer;
+        this.firewall = firewall;
     }
 
     /// @param port 0 means the port that is already open, otherwise [#PORT]
@@ -92,6 +95,7 @@ public final class Invitations implements Closeable {
         }
         PinnedListener opened = PinnedListener.open(advertised, port == 0 ? PORT : port, this::answer);
         listener = Optional.of(opened);
+        firewall.listens(NodeListeners.Purpose.INVITATION, Optional.of(opened.port()));
         Thread _ = Thread.ofVirtual().name("invitations-end").start(() -> watch(opened));
         return opened;
     }
@@ -128,6 +132,7 @@ public final class Invitations implements Closeable {
         try {
             secrets.clear();
             if (listener.isPresent()) {
+                firewall.listens(NodeListeners.Purpose.INVITATION, Optional.empty());
                 listener.get().close();
                 LOG.log(INFO, "invitations ended");
             }

@@ -24,6 +24,7 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.store.View;
 import io.panal.kernel.time.Deadline;
+import io.panal.network.dataplane.NodeListeners;
 import io.panal.node.manager.KeyLock;
 import io.panal.node.manager.ManagerRecovery;
 import io.panal.node.manager.ManagerRole;
@@ -171,6 +172,7 @@ final class ActiveMembership implements AutoCloseable {
 
     /// Starts the manager role; with a log that cannot be opened, it starts halted.
     ManagerRole startManager(ManagerRole.Beginning beginning) throws IOException {
+        int port = NodeAddresses.split(details.listenAddress(), NodeAddresses.MANAGER_PORT).port();
         ManagerRole role = new ManagerRole(
                 settings(),
                 identity,
@@ -186,6 +188,7 @@ final class ActiveMembership implements AutoCloseable {
             host.events().publishTasks(() -> ClusterEvents.ofTasks(before, batch));
         });
         role.onLeaderChange(agent::connectAgain);
+        host.listeners().listens(NodeListeners.Purpose.MANAGER, Optional.of(port));
         manager = Optional.of(role);
         keyLock = Optional.of(new KeyLock(role, certificates, identity, renewals::atOnce));
         recoverIfHalted();
@@ -458,6 +461,7 @@ final class ActiveMembership implements AutoCloseable {
         hasFormerLog = false;
         keyLock.ifPresent(KeyLock::close);
         left.ifPresent(ManagerRole::close);
+        host.listeners().listens(NodeListeners.Purpose.MANAGER, Optional.empty());
         update(known -> known.roleChanged(false));
         try {
             // A worker starts without an unlock key.
@@ -577,5 +581,6 @@ final class ActiveMembership implements AutoCloseable {
         keyLock.ifPresent(KeyLock::close);
         manager.ifPresent(ManagerRole::close);
         links.close();
+        host.listeners().listens(NodeListeners.Purpose.MANAGER, Optional.empty());
     }
 }

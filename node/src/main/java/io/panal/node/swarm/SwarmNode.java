@@ -18,6 +18,7 @@ import io.panal.core.model.Node;
 import io.panal.core.model.Secret;
 import io.panal.core.store.View;
 import io.panal.http.HttpRefusal;
+import io.panal.network.dataplane.NodeListeners;
 import io.panal.network.local.SwarmAttachments;
 import io.panal.node.backup.Backup;
 import io.panal.node.host.EventFeed;
@@ -63,6 +64,7 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     /// @param streams answers managers' streams to this node
     /// @param attachments attachments of this host's own containers to the swarm's networks
     /// @param images images that nodes fetch from each other
+    /// @param listeners opens the manager's port in the firewall
     /// @param cleanup removes everything of the swarm from this host after the node left it
     /// @param broken ends the process
     public record Host(
@@ -74,6 +76,7 @@ public final class SwarmNode implements Swarm, AutoCloseable {
             WorkerRole.Streams streams,
             SwarmAttachments attachments,
             SharedImages images,
+            NodeListeners listeners,
             EventFeed events,
             Cleanup cleanup,
             Consumer<String> broken) {}

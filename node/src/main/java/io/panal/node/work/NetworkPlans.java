@@ -40,7 +40,8 @@ final class NetworkPlans {
                 orders.dataPathPort(),
                 orders.overlays().stream()
                         .map(overlay -> overlay(overlay, orders.nodeAddress(), known))
-                        .toList());
+                        .toList(),
+                orders.nodes());
     }
 
     private static OverlayNetwork overlay(NetworkOrders.Overlay overlay, String nodeAddress, KnownServices known) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.panal.consensus.identity.NodeRole;
 import io.panal.http.HttpRefusal;
+import io.panal.network.dataplane.NodeListeners;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -59,7 +60,7 @@ class InvitationsTest {
                 throw new HttpRefusal(503, "This node is not a manager.");
             }
             return new Ticket(manager, token.get() + " of a " + role);
-        });
+        }, NodeListeners.NONE);
     }
 
     @AfterEach

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.api.Standing;
 import io.panal.kernel.disk.DurableFile;
+import io.panal.network.dataplane.NodeListeners;
 import io.panal.network.local.LocalNetworks;
 import io.panal.network.local.SwarmAttachments;
 import io.panal.node.host.EventFeed;
@@ -40,6 +41,7 @@ class RestoreTest {
                 (kind, request, stream) -> {},
                 SwarmAttachments.none(networks),
                 SharedImages.none(),
+NodeListeners.NONE,
                 new EventFeed(),
                 forgotten::incrementAndGet,
                 why -> {}));

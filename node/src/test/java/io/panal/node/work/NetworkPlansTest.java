@@ -47,7 +47,7 @@ class NetworkPlansTest {
                 List.of(),
                 List.of(web),
                 List.of());
-        return NetworkPlans.state(new NetworkOrders(nodeAddress, 4789, List.of(ingress), List.of(), List.of()))
+        return NetworkPlans.state(new NetworkOrders(nodeAddress, 4789, List.of(ingress), List.of(), List.of(), List.of()))
                 .overlays()
                 .getFirst()
                 .published()
@@ -99,7 +99,7 @@ class NetworkPlansTest {
 
     private static NetworkOrders orders() {
         List<NetworkOrders.Overlay> overlays = List.of(overlay("inner", true), overlay("outer", false));
-        return new NetworkOrders("192.168.66.100", 4789, overlays, List.of(), List.of());
+        return new NetworkOrders("192.168.66.100", 4789, overlays, List.of(), List.of(), List.of());
     }
 
     private static boolean reachesOutside(String... networks) {

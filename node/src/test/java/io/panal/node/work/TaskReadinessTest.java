@@ -44,7 +44,7 @@ class TaskReadinessTest {
     }
 
     private static NetworkOrders orders(NetworkOrders.Overlay... overlays) {
-        return new NetworkOrders("", 4789, List.of(overlays), List.of(), List.of());
+        return new NetworkOrders("", 4789, List.of(overlays), List.of(), List.of(), List.of());
     }
 
     private static PortConfig published(PortConfig.Protocol protocol, int target) {

@@ -347,6 +347,7 @@ public final class Dispatcher {
                             stale(node, session);
                         }));
         if (concern.everyNode()) {
+            endpoints.forgetSenders();
             sessions.forEach(this::stale);
         }
         version = view.version();

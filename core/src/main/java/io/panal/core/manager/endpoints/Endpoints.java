@@ -22,6 +22,8 @@ public final class Endpoints {
 
     private final NavigableMap<Id<Network>, Known> meshes = new TreeMap<>();
     private final NavigableMap<Id<Network>, PeerLists> peers = new TreeMap<>();
+    /// The same list for all nodes, so that their orders compare quickly.
+    private Optional<List<String>> senders = Optional.empty();
 
     /// @param network from which `mesh` was computed
     private record Known(Network network, Mesh mesh) {}
@@ -62,6 +64,21 @@ public final class Endpoints {
     public void forget() {
         meshes.clear();
         peers.clear();
+        forgetSenders();
+    }
+
+    /// A node may have come, left or changed its addresses.
+    public void forgetSenders() {
+        senders = Optional.empty();
+    }
+
+    private List<String> senders(View view) {
+        if (senders.isEmpty()) {
+            NavigableSet<String> all = new TreeSet<>();
+            view.nodes().all().forEach(node -> all.addAll(node.senderAddresses()));
+            senders = Optional.of(List.copyOf(all));
+        }
+        return senders.get();
     }
 
     /// The nodes that may send packets to tasks in a network.
@@ -97,7 +114,8 @@ public final class Endpoints {
                 networks.stream()
                         .filter(network -> !network.departing())
                         .map(Network::unsealed)
-                        .toList());
+                        .toList(),
+                senders(view));
     }
 
     /// An encrypted network without keys is in no orders, so that no node sends its packets unencrypted.

@@ -9,6 +9,7 @@ import io.panal.core.store.View;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
+import io.panal.network.dataplane.NodeListeners;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.invitation.Invitations;
 import io.panal.node.invitation.Ticket;
@@ -28,10 +29,11 @@ public final class InvitationCalls implements AutoCloseable {
     private static final int LAST_PORT = 65_535;
 
     private final Swarm swarm;
-    private final Invitations invitations = new Invitations(PACKER, PACKAGES, this::ticket);
+    private final Invitations invitations;
 
-    public InvitationCalls(Swarm swarm) {
+    public InvitationCalls(Swarm swarm, NodeListeners firewall) {
         this.swarm = swarm;
+        invitations = new Invitations(PACKER, PACKAGES, this::ticket, firewall);
     }
 
     public void routes(Router router) {

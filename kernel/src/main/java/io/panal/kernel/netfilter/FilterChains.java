@@ -1,0 +1,135 @@
+package io.panal.kernel.netfilter;
+
+import io.panal.kernel.netfilter.FilterChain.Reach;
+import io.panal.kernel.netfilter.FilterChain.Rule;
+import io.panal.kernel.netfilter.FilterChain.Verdict;
+import io.panal.kernel.netlink.Netlink;
+import io.panal.kernel.netlink.NetlinkMessage;
+import io.panal.kernel.netlink.NetlinkReply;
+import io.panal.kernel.netlink.NetlinkReply.Attributes;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Reads the nf_tables chains that filter incoming and forwarded packets, also those that `iptables` writes.
+///
+/// Source: `linux/netfilter/nf_tables.h`, `nf_tables_compat.h`.
+public final class FilterChains {
+    private static final int GET_CHAIN = 4;
+    private static final int GET_RULE = 7;
+    private static final int DROP = 0;
+    private static final int JUMP = -3;
+    private static final int GO_TO = -4;
+    private static final int RETURN = -5;
+    /// `nfproto`, `l4proto` and `pkttype`.
+    private static final Set<Integer> BROAD_KEYS = Set.of(15, 16, 19);
+
+    private FilterChains() {}
+
+    /// All base chains at the input and forward hooks, of any table.
+    public static List<FilterChain> read(Netlink netlink) throws IOException {
+        List<FilterChain> found = new ArrayList<>();
+        NetlinkMessage request = new NetlinkMessage("list chains", Nftables.SUBSYSTEM | GET_CHAIN, 0);
+        for (NetlinkReply reply : netlink.dump(request.fixed8(0).fixed8(0).fixed16(0))) {
+            Attributes chain = reply.attributes(4);
+            Optional<Nftables.Family> family = Arrays.stream(Nftables.Family.values())
+                    .filter(each -> each != Nftables.Family.NETDEV
+                            && each.number() == reply.body().get(0))
+                    .findFirst();
+            Optional<Integer> number = chain.nested(4).flatMap(hook -> hook.big32(1));
+            Optional<Nftables.Hook> hook = Stream.of(Nftables.Hook.INPUT, Nftables.Hook.FORWARD)
+                    .filter(each -> number.equals(Optional.of(each.number())))
+                    .findFirst();
+            if (family.isPresent() && hook.isPresent() && chain.text(7).equals(Optional.of("filter"))) {
+                var name = new FilterChain.Name(
+                        family.get(), chain.text(1).orElse(""), chain.text(3).orElse(""), false);
+                boolean drops = chain.big32(5).equals(Optional.of(DROP));
+                found.add(new FilterChain(name, hook.get(), drops, rules(netlink, name)));
+            }
+        }
+        return found;
+    }
+
+    private static Map<String, List<Rule>> rules(Netlink netlink, FilterChain.Name of) throws IOException {
+        NetlinkMessage request = new NetlinkMessage("list rules", Nftables.SUBSYSTEM | GET_RULE, 0);
+        request.fixed8(of.family().number()).fixed8(0).fixed16(0).text(1, of.table());
+        Map<String, List<Rule>> chains = new HashMap<>();
+        for (NetlinkReply reply : netlink.dump(request)) {
+            Attributes rule = reply.attributes(4);
+            chains.computeIfAbsent(rule.text(2).orElse(""), _ -> new ArrayList<>())
+                    .add(rule(rule));
+        }
+        return chains;
+    }
+
+    private static Rule rule(Attributes rule) {
+        Reach reach = Reach.ALL;
+        Verdict verdict = Verdict.NONE;
+        String target = "";
+        for (ByteBuffer element : rule.list(4)) {
+            Attributes expression = Attributes.of(element);
+            String name = expression.text(1).orElse("");
+            Attributes data = expression.nested(2).orElse(Attributes.of(ByteBuffer.allocate(0)));
+            reach = reach(name, data).compareTo(reach) > 0 ? reach(name, data) : reach;
+            if (verdict == Verdict.NONE) {
+                verdict = verdict(name, data);
+                target = verdict == Verdict.JUMP
+                        ? code(data).flatMap(code -> code.text(2)).orElse("")
+                        : "";
+            }
+        }
+        long handle = rule.bytes(3).map(bytes -> ByteBuffer.wrap(bytes).getLong()).orElse(0L);
+        return new Rule(handle, reach, verdict, target, text(rule, 4) + text(rule, 7));
+    }
+
+    private static String text(Attributes rule, int attribute) {
+        return new String(rule.bytes(attribute).orElse(new byte[0]), StandardCharsets.UTF_8);
+    }
+
+    private static Reach reach(String expression, Attributes data) {
+        return switch (expression) {
+            case "counter", "log", "reject", "immediate", "target" -> Reach.ALL;
+            case "cmp", "limit" -> Reach.BROAD;
+            case "meta" -> BROAD_KEYS.contains(data.big32(2).orElse(0)) ? Reach.BROAD : Reach.SOME;
+            case "match" -> data.text(1).equals(Optional.of("comment")) ? Reach.ALL : Reach.SOME;
+            default -> Reach.SOME;
+        };
+    }
+
+    private static Verdict verdict(String expression, Attributes data) {
+        return switch (expression) {
+            case "reject" -> Verdict.DROP;
+            case "queue" -> Verdict.OTHER;
+            case "target" -> LegacyIptables.verdictOf(data.text(1).orElse(""));
+            // A map of verdicts writes to register 0.
+            case "lookup" -> data.big32(3).equals(Optional.of(0)) ? Verdict.OTHER : Verdict.NONE;
+            case "immediate" ->
+                code(data)
+                        .flatMap(code -> code.big32(1))
+                        .map(FilterChains::verdict)
+                        .orElse(Verdict.NONE);
+            default -> Verdict.NONE;
+        };
+    }
+
+    private static Verdict verdict(int code) {
+        return switch (code) {
+            case DROP -> Verdict.DROP;
+            case JUMP, GO_TO -> Verdict.JUMP;
+            case RETURN -> Verdict.RETURN;
+            default -> Verdict.OTHER;
+        };
+    }
+
+    private static Optional<Attributes> code(Attributes immediate) {
+        return immediate.nested(2).flatMap(value -> value.nested(2));
+    }
+}

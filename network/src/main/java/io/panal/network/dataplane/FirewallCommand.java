@@ -1,0 +1,39 @@
+package io.panal.network.dataplane;
+
+import io.panal.kernel.system.NetworkNamespace;
+import java.io.File;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Runs the program of a firewall that cannot be changed by netlink.
+final class FirewallCommand {
+    private static final String PATIENCE_SECONDS = "60";
+
+    private FirewallCommand() {}
+
+    /// @return what it printed
+    /// @throws IOException if it failed
+    static String run(NetworkNamespace host, List<String> words) throws IOException {
+        List<String> all = new ArrayList<>(List.of("timeout", PATIENCE_SECONDS, "nsenter", "--net=" + host.path()));
+        all.addAll(words);
+        Process process = new ProcessBuilder(all)
+                .redirectErrorStream(true)
+                .redirectInput(new File("/dev/null"))
+                .start();
+        try (InputStream out = process.getInputStream()) {
+            String said = new String(out.readAllBytes(), StandardCharsets.UTF_8);
+            int status = process.waitFor();
+            if (status != 0) {
+                throw new IOException("%s ended with status %d: %s".formatted(words.getFirst(), status, said.strip()));
+            }
+            return said;
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException(words.getFirst() + " was interrupted");
+        }
+    }
+}

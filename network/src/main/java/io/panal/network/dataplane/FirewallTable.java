@@ -1,0 +1,217 @@
+package io.panal.network.dataplane;
+
+import static io.panal.kernel.netfilter.Expression.FIRST;
+import static io.panal.kernel.netfilter.Expression.all;
+import static io.panal.kernel.netfilter.Expression.hasBits;
+import static io.panal.kernel.netfilter.Expression.host32;
+import static io.panal.kernel.netfilter.Expression.incoming;
+import static io.panal.kernel.netfilter.Expression.isFamily;
+import static io.panal.kernel.netfilter.Expression.one;
+import static io.panal.kernel.netfilter.Expression.outgoing;
+
+import io.panal.kernel.netfilter.Expression;
+import io.panal.kernel.netfilter.Nftables;
+import io.panal.kernel.netfilter.Protocol;
+import io.panal.kernel.netlink.Netlink;
+import io.panal.network.plan.HostPortKey;
+import io.panal.network.task.Deviations;
+import io.panal.network.task.TableCheck;
+import java.io.IOException;
+import java.net.Inet6Address;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// The host's table `inet panal_firewall`: drops VXLAN of strangers, and marks the packets of [Openings].
+///
+/// A packet has the mark only while the other firewalls' chains see it. A mark from before would let anything pass,
+/// and one that remained would pass to the packets inside a tunnel.
+final class FirewallTable {
+    /// One bit of a packet's mark.
+    static final int MARK = 0x02000000;
+
+    private static final TableCheck.Table TABLE = new TableCheck.Table(Nftables.Family.INET, "panal_firewall");
+    private static final int BEFORE_OTHERS = -400;
+    private static final int AFTER_OTHERS = 1000;
+    /// ICMP, ESP and ICMPv6.
+    private static final List<Integer> PROTOCOLS_OF_NODES = List.of(1, 50, 58);
+
+    private final Netlink netlink;
+    private Optional<Openings> written = Optional.empty();
+
+    FirewallTable(Netlink netlink) {
+        this.netlink = netlink;
+    }
+
+    /// Makes the table match in one transaction. Nodes and open ports are elements of sets, so they change no rule.
+    void match(Openings wanted) throws IOException {
+        if (written.equals(Optional.of(wanted))) {
+            return;
+        }
+        Nftables change = new Nftables(TABLE.family(), TABLE.name());
+        Optional<Openings> before = written.filter(old -> !old.equals(Openings.NONE)
+                && old.devices().equals(wanted.devices())
+                && old.forNodes().equals(wanted.forNodes())
+                && old.tunnels().equals(wanted.tunnels()));
+        if (wanted.equals(Openings.NONE)) {
+            change.removeTable();
+        } else {
+            if (before.isEmpty()) {
+                addRules(change.recreateTable(), wanted);
+            }
+            changeElements(change, before.orElse(Openings.NONE), wanted);
+        }
+        written = Optional.empty();
+        try {
+            change.commit(netlink);
+            written = Optional.of(wanted);
+        } catch (IOException failed) {
+            if (before.isEmpty()) {
+                throw failed;
+            }
+            // Another program has removed the table or an element.
+            match(wanted);
+        }
+    }
+
+    /// Compares the kernel's table with what was written last. If it differs, the next [#match] writes all of it.
+    void check(Deviations findings) throws IOException {
+        Openings last = written.orElse(Openings.NONE);
+        Optional<String> difference = last.equals(Openings.NONE)
+                ? Optional.empty()
+                : findings.tables().difference(netlink, TABLE, other -> new FirewallTable(other).match(last));
+        if (difference.isPresent() && findings.mends("node", TABLE.shown(), difference.get(), TableCheck.AS_WRITTEN)) {
+            written = Optional.empty();
+        }
+    }
+
+    private static void changeElements(Nftables change, Openings before, Openings wanted) {
+        for (boolean isIpv6 : List.of(false, true)) {
+            change.remove(nodes(isIpv6), addresses(before.nodes(), wanted.nodes(), isIpv6));
+            change.add(nodes(isIpv6), elements(addresses(wanted.nodes(), before.nodes(), isIpv6)));
+        }
+        for (PortScope scope : PortScope.values()) {
+            change.remove(scope.open(), ports(before.forAll(), wanted.forAll(), scope));
+            change.add(scope.open(), elements(ports(wanted.forAll(), before.forAll(), scope)));
+        }
+    }
+
+    private static List<byte[]> addresses(Set<InetAddress> all, Set<InetAddress> except, boolean isIpv6) {
+        return all.stream()
+                .filter(node -> (node instanceof Inet6Address) == isIpv6 && !except.contains(node))
+                .map(InetAddress::getAddress)
+                .toList();
+    }
+
+    private static List<byte[]> ports(Set<HostPortKey> all, Set<HostPortKey> except, PortScope scope) {
+        return all.stream()
+                .filter(port -> PortScope.of(port) == scope && !except.contains(port))
+                .map(HostPortKey::mapKey)
+                .toList();
+    }
+
+    private static List<Nftables.Element> elements(List<byte[]> keys) {
+        return keys.stream().map(Nftables.Element::of).toList();
+    }
+
+    private static String nodes(boolean isIpv6) {
+        return isIpv6 ? "nodes6" : "nodes4";
+    }
+
+    private static void addRules(Nftables table, Openings wanted) {
+        table.set(nodes(false), Nftables.Type.ADDRESS4).set(nodes(true), Nftables.Type.ADDRESS6);
+        addInput(table, wanted);
+        addForwarding(table, wanted.devices());
+        table.chain("after_input", "filter", Nftables.Hook.INPUT, AFTER_OTHERS);
+        table.rule("after_input", unmark());
+        table.chain("after_forward", "filter", Nftables.Hook.FORWARD, AFTER_OTHERS);
+        // Masquerading would give a container's packet the address of this node.
+        wanted.tunnels().ifPresent(port -> {
+            for (Expression[] toNode : List.of(isNode(false, 16), isNode(true, 24))) {
+                table.rule("after_forward", all(toPort(Protocol.UDP, port), isMarked(), toNode, one(Expression.drop())));
+            }
+        });
+        table.rule("after_forward", unmark());
+    }
+
+    private static void addInput(Nftables table, Openings wanted) {
+        table.chain("from_nodes");
+        for (HostPortKey port : wanted.forNodes()) {
+            table.rule("from_nodes", all(toPort(port.protocol(), port.port()), mark()));
+        }
+        for (int protocol : PROTOCOLS_OF_NODES) {
+            Expression is = Expression.equal(FIRST, new byte[] {(byte) protocol});
+            table.rule("from_nodes", all(one(Expression.load(Expression.Meta.PROTOCOL, FIRST), is), mark()));
+        }
+        table.chain("before_input", "filter", Nftables.Hook.INPUT, BEFORE_OTHERS);
+        table.rule("before_input", unmark());
+        for (PortScope scope : PortScope.values()) {
+            table.set(
+                    scope.open(),
+                    scope.key(Nftables.Type.PROTOCOL, Nftables.Type.PORT).toArray(Nftables.Type[]::new));
+            table.rule("before_input", all(scope.portKey(), one(Expression.contained(scope.open(), FIRST)), mark()));
+        }
+        for (Expression[] fromNode : List.of(isNode(false, 12), isNode(true, 8))) {
+            table.rule("before_input", all(fromNode, one(Expression.goTo("from_nodes"))));
+        }
+        wanted.tunnels()
+                .ifPresent(port -> table.rule(
+                        "before_input", all(toPort(Protocol.UDP, port), one(Expression.drop()))));
+    }
+
+    /// Marks what containers send, the answers to it, and connections to published ports.
+    private static void addForwarding(Nftables table, List<String> devices) {
+        table.chain("to_containers");
+        table.chain("before_forward", "filter", Nftables.Hook.FORWARD, BEFORE_OTHERS);
+        table.rule("before_forward", unmark());
+        for (String device : devices) {
+            table.rule("before_forward", all(incoming(true, device), mark()));
+            table.rule("to_containers", all(outgoing(true, device), mark()));
+        }
+        for (Expression[] expected : List.of(
+                hasBits(Expression.Connection.STATE, Expression.STATE_KNOWN, true),
+                hasBits(Expression.Connection.STATUS, Expression.STATUS_DESTINATION_CHANGED, true))) {
+            table.rule("before_forward", all(expected, one(Expression.goTo("to_containers"))));
+        }
+    }
+
+    /// @param offset of the address in the IP header
+    private static Expression[] isNode(boolean isIpv6, int offset) {
+        return all(
+                isFamily(isIpv6 ? Expression.FAMILY_IPV6 : Expression.FAMILY_IPV4),
+                one(
+                        Expression.load(Expression.Base.NETWORK, offset, isIpv6 ? 16 : 4, FIRST),
+                        Expression.contained(nodes(isIpv6), FIRST)));
+    }
+
+    private static Expression[] toPort(Protocol protocol, int port) {
+        return all(
+                Expression.isProtocol(protocol),
+                one(
+                        Expression.load(Expression.Base.TRANSPORT, 2, 2, FIRST),
+                        Expression.equal(FIRST, Expression.port(port))));
+    }
+
+    static Expression[] isMarked() {
+        return one(
+                Expression.load(Expression.Meta.MARK, FIRST),
+                Expression.and(FIRST, host32(MARK)),
+                Expression.equal(FIRST, host32(MARK)));
+    }
+
+    private static Expression[] mark() {
+        return all(withBit(MARK), one(Expression.accept()));
+    }
+
+    private static Expression[] unmark() {
+        return withBit(0);
+    }
+
+    private static Expression[] withBit(int bit) {
+        return one(
+                Expression.load(Expression.Meta.MARK, FIRST),
+                Expression.merge(FIRST, host32(~MARK), host32(bit)),
+                Expression.store(Expression.Meta.MARK, FIRST));
+    }
+}

@@ -1,0 +1,155 @@
+package io.panal.network.dataplane;
+
+import io.panal.kernel.disk.DurableFile;
+import io.panal.kernel.system.NetworkNamespace;
+import io.panal.network.task.Deviations;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.ReentrantLock;
+
+/// Keeps [Panal's files][FirewalldFile] in firewalld's configuration, and the running firewall equal to them.
+///
+/// firewalld cannot match a mark, and from version 2.2 on the kernel lets nobody else change its table. Its program
+/// takes a third of a second for each call, so changes are made on another thread.
+final class Firewalld {
+    static final String TABLE = "firewalld";
+
+    private static final System.Logger LOG = System.getLogger(Dataplane.class.getName());
+    private static final Path DIRECTORY = Path.of("/etc/firewalld");
+
+    private final NetworkNamespace host;
+    private final ReentrantLock lock = new ReentrantLock();
+    private final AtomicBoolean isPending = new AtomicBoolean();
+    /// Empty while firewalld does not run, or may not be changed.
+    private volatile Optional<Openings> wanted = Optional.empty();
+
+    private volatile Optional<String> failure = Optional.empty();
+    /// What the running firewall is known to have. Guarded by the lock.
+    private List<FirewalldFile> applied = List.of();
+
+    Firewalld(NetworkNamespace host) {
+        this.host = host;
+    }
+
+    /// Sets what is wanted, and changes nothing.
+    ///
+    /// @return whether [#matchSoon] has something to do
+    boolean want(Optional<Openings> next) {
+        boolean hasChanged = !wanted.equals(next);
+        wanted = next;
+        return next.isPresent() && (hasChanged || failure.isPresent());
+    }
+
+    /// Why the last change failed.
+    Optional<String> failure() {
+        return wanted.isPresent() ? failure : Optional.empty();
+    }
+
+    /// Changes during the wait for the lock are made together.
+    void matchSoon() {
+        if (isPending.compareAndSet(false, true)) {
+            Thread.ofVirtual().name("firewalld").start(() -> match(Deviations.ordered(), () -> isPending.set(false)));
+        }
+    }
+
+    /// Compares everything, and returns when the repairs are made.
+    void examine(Deviations findings) {
+        match(findings, () -> applied = List.of());
+    }
+
+    private void match(Deviations findings, Runnable first) {
+        lock.lock();
+        try {
+            first.run();
+            Optional<Openings> now = wanted;
+            if (now.isPresent()) {
+                match(FirewalldFile.of(now.get()), findings);
+            }
+            failure = Optional.empty();
+        } catch (IOException failed) {
+            Optional<String> reason = Optional.of(String.valueOf(failed.getMessage()));
+            if (!reason.equals(failure)) {
+                LOG.log(Level.WARNING, () -> "could not change firewalld, trying again reason=" + reason.get());
+            }
+            failure = reason;
+            applied = List.of();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void match(List<FirewalldFile> files, Deviations findings) throws IOException {
+        List<FirewalldFile> changed =
+                files.stream().filter(file -> !applied.contains(file)).toList();
+        for (FirewalldFile file : changed) {
+            write(file, findings);
+        }
+        boolean isLoaded = !applied.isEmpty() || words(run(List.of("--get-policies"))).contains(FirewalldFile.POLICY);
+        if (isLoaded) {
+            for (FirewalldFile file : changed) {
+                matchRunning(file, findings);
+            }
+        } else if (findings.mends("node", "Panal's zone and policy in firewalld", "not loaded", "reloaded")) {
+            // Only a reload creates zones, policies and sets.
+            String _ = run(List.of("--reload"));
+            LOG.log(Level.INFO, "firewalld reloaded with Panal's zone and policy");
+        }
+        applied = findings.isMending() ? files : List.of();
+    }
+
+    private static void write(FirewalldFile file, Deviations findings) throws IOException {
+        Path path = DIRECTORY.resolve(file.kind().directory).resolve(file.name() + ".xml");
+        boolean exists = Files.exists(path);
+        boolean isRight = exists && Files.readString(path, StandardCharsets.ISO_8859_1).equals(file.text());
+        if (findings.mendsUnless(isRight, "node", "file " + path, exists ? "different" : "missing", "Panal's")) {
+            new DurableFile(path).write(file.text().getBytes(StandardCharsets.ISO_8859_1));
+        }
+    }
+
+    private void matchRunning(FirewalldFile file, Deviations findings) throws IOException {
+        FirewalldFile.Kind kind = file.kind();
+        String object = "--%s=%s".formatted(kind.word, file.name());
+        String listed = run(List.of(object, kind.listing));
+        Set<String> running = kind == FirewalldFile.Kind.POLICY
+                ? new TreeSet<>(listed.strip().lines().toList())
+                : words(listed);
+        List<String> additions = new ArrayList<>();
+        List<String> removals = new ArrayList<>();
+        file.items().keySet().stream()
+                .filter(item -> !running.contains(item))
+                .forEach(item -> additions.add("--add-%s=%s".formatted(kind.item, item)));
+        running.stream()
+                .filter(item -> !file.items().containsKey(item))
+                .forEach(item -> removals.add("--remove-%s=%s".formatted(kind.item, item)));
+        String found = "%d missing, %d added".formatted(additions.size(), removals.size());
+        String what = "firewalld's %s %s".formatted(kind.word, file.name());
+        if (findings.mendsUnless(additions.isEmpty() && removals.isEmpty(), "node", what, found, "as in its file")) {
+            // One call cannot both add and remove entries.
+            for (List<String> changes : List.of(additions, removals)) {
+                if (!changes.isEmpty()) {
+                    changes.addFirst(object);
+                    String _ = run(changes);
+                }
+            }
+        }
+    }
+
+    private static Set<String> words(String text) {
+        return text.isBlank() ? Set.of() : new TreeSet<>(List.of(text.strip().split("\\s+", -1)));
+    }
+
+    private String run(List<String> arguments) throws IOException {
+        List<String> words = new ArrayList<>(arguments);
+        words.addFirst("firewall-cmd");
+        return FirewallCommand.run(host, words);
+    }
+}

@@ -1,0 +1,111 @@
+package io.panal.network.dataplane;
+
+import io.panal.network.plan.Cidr;
+import io.panal.network.plan.HostPortKey;
+import java.net.Inet6Address;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// One of Panal's own files in firewalld's configuration. Source: firewalld.zone(5), .policy(5), .ipset(5).
+///
+/// @param head the XML before its items
+/// @param items the XML of each, by the form in which `firewall-cmd` prints and takes it
+record FirewalldFile(Kind kind, String name, String head, Map<String, String> items) {
+    /// The firewall's rules contain this name once it has loaded the files.
+    static final String POLICY = "panal-nodes";
+
+    private static final String PREFIX = "panal";
+
+    FirewalldFile {
+        items = new TreeMap<>(items);
+    }
+
+    /// With the words that `firewall-cmd` has for it.
+    enum Kind {
+        ZONE("zone", "zones", "interface", "--list-interfaces"),
+        IPSET("ipset", "ipsets", "entry", "--get-entries"),
+        POLICY("policy", "policies", "rich-rule", "--list-rich-rules");
+
+        final String word;
+        final String directory;
+        final String item;
+        final String listing;
+
+        Kind(String word, String directory, String item, String listing) {
+            this.word = word;
+            this.directory = directory;
+            this.item = item;
+            this.listing = listing;
+        }
+    }
+
+    /// All files, each after those that it refers to. firewalld itself accepts connections to published ports.
+    static List<FirewalldFile> of(Openings wanted) {
+        return List.of(nodes(wanted, 4), nodes(wanted, 6), policy(wanted), zone(wanted));
+    }
+
+    String text() {
+        StringBuilder text = new StringBuilder("<?xml version=\"1.0\" encoding=\"utf-8\"?>\n");
+        text.append("<!-- Panal's daemon writes this file, and overwrites changes. -->\n")
+                .append(head)
+                .append('\n');
+        items.values().forEach(item -> text.append("  ").append(item).append('\n'));
+        return text.append("</%s>\n".formatted(kind.word)).toString();
+    }
+
+    /// Like Docker's zone. The pattern covers a new network from its first packet on.
+    private static FirewalldFile zone(Openings wanted) {
+        Map<String, String> items = new TreeMap<>(Map.of(PREFIX + "+", "<interface name=\"%s+\"/>".formatted(PREFIX)));
+        wanted.devices().stream()
+                // Users choose these names; firewalld takes `+` and `*` for patterns.
+                .filter(device -> !device.startsWith(PREFIX) && device.matches("[A-Za-z0-9_.-]+"))
+                .forEach(device -> items.put(device, "<interface name=\"%s\"/>".formatted(device)));
+        return new FirewalldFile(Kind.ZONE, PREFIX, "<zone target=\"ACCEPT\">", items);
+    }
+
+    private static FirewalldFile nodes(Openings wanted, int version) {
+        Map<String, String> items = new TreeMap<>();
+        wanted.nodes().stream()
+                .filter(node -> (node instanceof Inet6Address) == (version == 6))
+                .map(Cidr::shown)
+                .forEach(node -> items.put(node, "<entry>%s</entry>".formatted(node)));
+        String head = "<ipset type=\"hash:ip\"><option name=\"family\" value=\"%s\"/>"
+                .formatted(version == 6 ? "inet6" : "inet");
+        return new FirewalldFile(Kind.IPSET, POLICY + version, head, items);
+    }
+
+    private static FirewalldFile policy(Openings wanted) {
+        Map<String, String> items = new TreeMap<>();
+        for (int version : List.of(4, 6)) {
+            String source = "source ipset=\"%s%d\"".formatted(POLICY, version);
+            wanted.forNodes().forEach(port -> accept(items, family(version), List.of(source, port(port))));
+            wanted.tunnels().ifPresent(_ -> accept(items, family(version), List.of(source, "protocol value=\"50\"")));
+        }
+        for (HostPortKey port : wanted.forAll()) {
+            if (port.hasAddress()) {
+                String destination = "destination address=\"%s\"".formatted(port.address());
+                accept(items, family(port.address().contains(":") ? 6 : 4), List.of(destination, port(port)));
+            } else {
+                accept(items, "rule", List.of(port(port)));
+            }
+        }
+        String head = "<policy target=\"CONTINUE\"><ingress-zone name=\"ANY\"/><egress-zone name=\"HOST\"/>";
+        return new FirewalldFile(Kind.POLICY, POLICY, head, items);
+    }
+
+    private static String family(int version) {
+        return "rule family=\"ipv%d\"".formatted(version);
+    }
+
+    private static String port(HostPortKey port) {
+        return "port port=\"%d\" protocol=\"%s\""
+                .formatted(port.port(), port.protocol().word());
+    }
+
+    private static void accept(Map<String, String> items, String rule, List<String> conditions) {
+        items.put(
+                "%s %s accept".formatted(rule, String.join(" ", conditions)),
+                "<%s><%s/><accept/></rule>".formatted(rule, String.join("/><", conditions)));
+    }
+}

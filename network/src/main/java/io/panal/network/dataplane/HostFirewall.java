@@ -1,0 +1,288 @@
+package io.panal.network.dataplane;
+
+import io.panal.core.codec.Codec;
+import io.panal.kernel.netfilter.FilterChain;
+import io.panal.kernel.netfilter.Nftables;
+import io.panal.kernel.netfilter.Protocol;
+import io.panal.kernel.netlink.Netlink;
+import io.panal.network.dataplane.NodeListeners.Purpose;
+import io.panal.network.plan.HostPortKey;
+import io.panal.network.plan.NetworkState;
+import io.panal.network.task.Deviations;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.net.InetAddress;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// Decides what must pass this host's firewalls, and keeps them open for it if the administrator permits that.
+///
+/// Callers other than of [#problems] hold the data plane's lock. See `docs/decisions/firewalls.md`.
+final class HostFirewall {
+    private static final System.Logger LOG = System.getLogger(Dataplane.class.getName());
+
+    private final Dataplane.Place place;
+    private final FirewallTable table;
+    private final Firewalls others;
+    private final Firewalld firewalld;
+    private final Map<Purpose, Integer> listeners = new EnumMap<>(Purpose.class);
+    private Known known;
+    /// The addresses of [Known#nodes].
+    private Set<InetAddress> nodes;
+    /// Whether a leader has told this daemon who the nodes are.
+    private boolean hasOrders;
+
+    private boolean isPermitted;
+    private boolean hasFirewalld;
+    private boolean isExamined;
+    private boolean isClosed;
+    private List<Firewalls.Closed> closed = List.of();
+    private Optional<String> failure = Optional.empty();
+    private volatile List<String> problems = List.of();
+
+    /// What the next daemon must know before it has orders. Its file disappears with a reboot, as the overlays do.
+    ///
+    /// @param tunnels UDP port of VXLAN; empty outside a swarm
+    /// @param relayed published ports whose clients connect to a socket of the daemon
+    record Known(List<String> nodes, Optional<Integer> tunnels, List<String> devices, List<HostPortKey> relayed) {
+        static final Known NOTHING = new Known(List.of(), Optional.empty(), List.of(), List.of());
+    }
+
+    /// Changes nothing yet.
+    HostFirewall(Dataplane.Place place, Netlink netfilter) throws IOException {
+        this.place = place;
+        table = new FirewallTable(netfilter);
+        others = new Firewalls(place.host(), netfilter);
+        firewalld = new Firewalld(place.host());
+        known = read(place.firewall());
+        nodes = addresses(known.nodes());
+    }
+
+    private static Known read(Path file) throws IOException {
+        try {
+            return Files.exists(file) ? Codec.BINARY.read(Files.readAllBytes(file), Known.class) : Known.NOTHING;
+        } catch (Codec.Malformed damaged) {
+            LOG.log(Level.WARNING, () -> "the nodes' addresses are unknown until the next orders reason=" + damaged);
+            return Known.NOTHING;
+        }
+    }
+
+    /// Leaves out what is no address, because each node reports its own.
+    private static Set<InetAddress> addresses(List<String> texts) {
+        return Set.copyOf(texts.stream().flatMap(HostFirewall::address).toList());
+    }
+
+    private static Stream<InetAddress> address(String text) {
+        try {
+            return Stream.of(InetAddress.ofLiteral(text)).filter(address -> !address.isAnyLocalAddress());
+        } catch (IllegalArgumentException _) {
+            return Stream.empty();
+        }
+    }
+
+    /// @param state empty if this node has left its swarm
+    void ordered(Optional<NetworkState> state) throws IOException {
+        hasOrders = state.isPresent();
+        List<String> addresses = state.map(NetworkState::senders).orElse(List.of());
+        if (!addresses.equals(known.nodes())) {
+            nodes = addresses(addresses);
+        }
+        learn(new Known(addresses, state.map(NetworkState::dataPathPort), known.devices(), known.relayed()));
+    }
+
+    void forwards(List<String> devices, List<HostPortKey> relayed) throws IOException {
+        learn(new Known(known.nodes(), known.tunnels(), devices, relayed));
+    }
+
+    private void learn(Known next) throws IOException {
+        if (!next.equals(known)) {
+            known = next;
+            Path complete = place.firewall().resolveSibling("firewall.new");
+            Files.write(complete, Codec.BINARY.write(next));
+            Files.move(complete, place.firewall(), StandardCopyOption.ATOMIC_MOVE);
+        }
+        table.match(wanted());
+        update();
+    }
+
+    void listens(Purpose purpose, Optional<Integer> port) {
+        port.ifPresentOrElse(number -> listeners.put(purpose, number), () -> listeners.remove(purpose));
+        update();
+    }
+
+    private Openings wanted() {
+        List<HostPortKey> forNodes = new ArrayList<>();
+        known.tunnels().ifPresent(port -> {
+            forNodes.add(new HostPortKey(Protocol.UDP, port, ""));
+            forNodes.add(new HostPortKey(Protocol.UDP, NetworkState.encryptionPort(port), ""));
+            Stream.of(Purpose.MANAGER, Purpose.TRANSFER).forEach(each -> port(each).ifPresent(forNodes::add));
+        });
+        Set<HostPortKey> forAll = new HashSet<>(known.relayed());
+        port(Purpose.INVITATION).ifPresent(forAll::add);
+        // Managers that wait for a leader to name the nodes could not elect one.
+        if (!hasOrders || listeners.containsKey(Purpose.INVITATION)) {
+            port(Purpose.MANAGER).ifPresent(forAll::add);
+        }
+        return new Openings(known.devices(), nodes, forNodes, forAll, known.tunnels());
+    }
+
+    private Optional<HostPortKey> port(Purpose purpose) {
+        return Optional.ofNullable(listeners.get(purpose)).map(port -> new HostPortKey(Protocol.TCP, port, ""));
+    }
+
+    /// Follows a change of what is wanted.
+    private void update() {
+        attempt(() -> {
+            if (!isExamined) {
+                repair();
+            }
+            table.match(wanted());
+        });
+    }
+
+    /// Repairs what other programs have changed, and repeats what has failed.
+    void check() {
+        attempt(() -> {
+            boolean hasFailed = failure.isPresent()
+                    || closed.stream().anyMatch(each -> each.failure().isPresent());
+            if (hasFailed || others.hasChanged() || isPermitted != Files.exists(place.permission())) {
+                repair();
+            }
+        });
+    }
+
+    @FunctionalInterface
+    private interface Step {
+        void run() throws IOException;
+    }
+
+    private void attempt(Step step) {
+        if (isClosed) {
+            return;
+        }
+        try {
+            step.run();
+            if (wantOfFirewalld()) {
+                firewalld.matchSoon();
+            }
+        } catch (IOException failed) {
+            failure = Optional.of(String.valueOf(failed.getMessage()));
+        }
+        report();
+    }
+
+    private boolean wantOfFirewalld() {
+        return firewalld.want(hasFirewalld && isPermitted ? Optional.of(wanted()) : Optional.empty());
+    }
+
+    private void repair() throws IOException {
+        try (Deviations findings = Deviations.deep()) {
+            examine(findings);
+            findings.differences()
+                    .forEach(each -> LOG.log(
+                            Level.INFO,
+                            () -> "firewall changed what=\"%s\" found=\"%s\"".formatted(each.what(), each.found())));
+        }
+    }
+
+    /// Compares Panal's table and its rules in other chains with what is wanted.
+    void examine(Deviations findings) throws IOException {
+        isExamined = true;
+        boolean mayChange = Files.exists(place.permission());
+        if (findings.isMending()) {
+            others.reset();
+            isPermitted = mayChange;
+        }
+        table.check(findings);
+        if (findings.isMending()) {
+            table.match(wanted());
+        }
+        List<FilterChain> chains = others.dropping();
+        List<Firewalls.Closed> found = new ArrayList<>();
+        for (FilterChain chain : chains) {
+            examine(chain, mayChange, findings).ifPresent(found::add);
+        }
+        closed = List.copyOf(found);
+        hasFirewalld = chains.stream().anyMatch(HostFirewall::isOfFirewalld);
+        failure = Optional.empty();
+        report();
+    }
+
+    private Optional<Firewalls.Closed> examine(FilterChain chain, boolean mayChange, Deviations findings) {
+        if (!mayChange) {
+            boolean isOpen = isOfFirewalld(chain) ? chain.mentions(FirewalldFile.POLICY) : Firewalls.isOpen(chain);
+            return isOpen
+                    ? Optional.empty()
+                    : Optional.of(new Firewalls.Closed(chain.name(), chain.hook(), Optional.empty()));
+        }
+        try {
+            if (!isOfFirewalld(chain)) {
+                others.open(chain, findings);
+            }
+            return Optional.empty();
+        } catch (IOException failed) {
+            return Optional.of(
+                    new Firewalls.Closed(chain.name(), chain.hook(), Optional.of(String.valueOf(failed.getMessage()))));
+        }
+    }
+
+    private static boolean isOfFirewalld(FilterChain chain) {
+        return chain.name().table().equals(Firewalld.TABLE);
+    }
+
+    /// firewalld with what is wanted of it now. It is slow, so callers examine it without the lock.
+    Firewalld firewalld() {
+        boolean _ = wantOfFirewalld();
+        return firewalld;
+    }
+
+    /// A sentence for each kind of traffic that a firewall drops, with what to do. Needs no lock.
+    List<String> problems() {
+        return Stream.concat(problems.stream(), firewalld.failure().map("could not change firewalld: "::concat).stream())
+                .toList();
+    }
+
+    private void report() {
+        List<String> found = new ArrayList<>();
+        Openings wanted = wanted();
+        if (!wanted.devices().isEmpty()) {
+            found.addAll(problems(Nftables.Hook.FORWARD, "published ports and the containers' way out"));
+        }
+        if (wanted.hasInput()) {
+            found.addAll(problems(Nftables.Hook.INPUT, "the daemon's ports for other hosts"));
+        }
+        failure.ifPresent(reason -> found.add("could not check or change this node's firewall: " + reason));
+        found.stream()
+                .filter(problem -> !problems.contains(problem))
+                .forEach(problem -> LOG.log(Level.WARNING, () -> "network problem=" + problem));
+        problems = List.copyOf(found);
+    }
+
+    private List<String> problems(Nftables.Hook hook, String what) {
+        return closed.stream()
+                .filter(chain -> chain.hook() == hook)
+                .map(chain -> "the firewall's %s blocks %s: %s"
+                        .formatted(
+                                chain.name().shown(),
+                                what,
+                                chain.failure()
+                                        .map("could not add Panal's rule to it: "::concat)
+                                        .orElse("run `panal doctor --fix` on this node")))
+                .toList();
+    }
+
+    /// The kernel and firewalld keep their rules.
+    void close() {
+        isClosed = true;
+        boolean _ = firewalld.want(Optional.empty());
+    }
+}

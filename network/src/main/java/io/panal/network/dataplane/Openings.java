@@ -1,0 +1,35 @@
+package io.panal.network.dataplane;
+
+import io.panal.network.plan.HostPortKey;
+import java.net.InetAddress;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// What a host's firewall must let pass for Panal.
+///
+/// @param devices the interfaces whose packets are forwarded
+/// @param nodes the addresses of the swarm's nodes
+/// @param forNodes the ports that are open to these addresses; in a swarm they may also send ESP and ICMP
+/// @param forAll the ports that are open to everybody
+/// @param tunnels UDP port of VXLAN, which is closed to all others even without a firewall; empty outside a swarm
+record Openings(
+        List<String> devices,
+        Set<InetAddress> nodes,
+        List<HostPortKey> forNodes,
+        Set<HostPortKey> forAll,
+        Optional<Integer> tunnels) {
+    static final Openings NONE = new Openings(List.of(), Set.of(), List.of(), Set.of(), Optional.empty());
+
+    Openings {
+        devices = List.copyOf(devices);
+        nodes = Set.copyOf(nodes);
+        forNodes = List.copyOf(forNodes);
+        forAll = Set.copyOf(forAll);
+    }
+
+    /// Whether anything must reach the host itself.
+    boolean hasInput() {
+        return !forNodes.isEmpty() || !forAll.isEmpty();
+    }
+}
