@@ -12,6 +12,7 @@ import static io.panal.kernel.netfilter.Expression.outgoing;
 import io.panal.kernel.netfilter.Expression;
 import io.panal.kernel.netfilter.Nftables;
 import io.panal.kernel.netfilter.Protocol;
+import io.panal.kernel.netfilter.TableContent;
 import io.panal.kernel.netlink.Netlink;
 import io.panal.network.plan.HostPortKey;
 import io.panal.network.task.Deviations;
@@ -77,9 +78,12 @@ final class FirewallTable {
 
     /// Compares the kernel's table with what was written last. If it differs, the next [#match] writes all of it.
     void check(Deviations findings) throws IOException {
-        Openings last = written.orElse(Openings.NONE);
+        if (written.isEmpty()) {
+            return;
+        }
+        Openings last = written.get();
         Optional<String> difference = last.equals(Openings.NONE)
-                ? Optional.empty()
+                ? TableContent.read(netlink, TABLE.family(), TABLE.name()).map(_ -> "left over")
                 : findings.tables().difference(netlink, TABLE, other -> new FirewallTable(other).match(last));
         if (difference.isPresent() && findings.mends("node", TABLE.shown(), difference.get(), TableCheck.AS_WRITTEN)) {
             written = Optional.empty();
