@@ -31,7 +31,7 @@ public final class DoctorCommand implements Subcommand.Action {
             "[OPTIONS]",
             "Find problems of this node and its swarm, and how to solve them",
             "--fix   Let Panal's packets pass this host's firewall from now on, and repair its networks\n"
-            + "--json   Print all checks and problems as JSON\n",
+                    + "--json   Print all checks and problems as JSON\n",
             CommandUsage.Arity.NONE);
 
     private final InspectedHost host;
@@ -127,7 +127,7 @@ public final class DoctorCommand implements Subcommand.Action {
         for (JsonObject node : engine.get("/panal/network").trees("Nodes")) {
             String name = node.text("Hostname").isEmpty() ? "this node" : "node " + node.text("Hostname");
             for (String problem : node.texts("Problems")) {
-                networks.add(new Finding(name + ": " + problem, "panal network doctor"));
+                networks.add(new Finding(name + ": " + problem, "do what it says; panal network doctor checks again"));
             }
             if (!node.trees("Differences").isEmpty()) {
                 networks.add(new Finding(

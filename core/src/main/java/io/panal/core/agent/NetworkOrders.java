@@ -17,7 +17,12 @@ import java.util.Optional;
 /// @param known the same networks as its users see them, without keys
 /// @param nodes the addresses from which the swarm's nodes may send, in alphabetical order
 public record NetworkOrders(
-        String nodeAddress, int dataPathPort, List<Overlay> overlays, List<Guest> guests, List<Network> known, List<String> nodes) {
+        String nodeAddress,
+        int dataPathPort,
+        List<Overlay> overlays,
+        List<Guest> guests,
+        List<Network> known,
+        List<String> nodes) {
     public static final NetworkOrders NONE = new NetworkOrders("", 4789, List.of(), List.of(), List.of(), List.of());
 
     public NetworkOrders {

@@ -80,7 +80,9 @@ public record OrderChanges(
         overlays.forEach(members -> changed.put(members.network(), members));
         Lists lists = new Lists(
                 known.on(former.network().known(), Network::id),
-                nodes.isEmpty() ? former.network().nodes() : nodes.on(former.network().nodes(), Function.identity()));
+                nodes.isEmpty()
+                        ? former.network().nodes()
+                        : nodes.on(former.network().nodes(), Function.identity()));
         return with(
                 rest,
                 tasks.on(former.tasks(), Assignment::task),
@@ -127,7 +129,7 @@ public record OrderChanges(
                         network.overlays().stream().map(overlays).toList(),
                         network.guests(),
                         lists.known(),
- lists.nodes()),
+                        lists.nodes()),
                 orders.managers(),
                 orders.heartbeat(),
                 orders.role(),

@@ -149,7 +149,7 @@ final class Changed {
         void compare(Stored<?> former, Stored<?> next, View view) {
             if (former instanceof Node one && next instanceof Node other) {
                 everyNode |= !one.managerAddress().equals(other.managerAddress())
- || !one.senderAddresses().equals(other.senderAddresses());
+                        || !one.senderAddresses().equals(other.senderAddresses());
                 if (one.isDown() != other.isDown()) {
                     view.tasksOn(other.id()).forEach(task -> networksOf(task.networksAttachments()));
                 }

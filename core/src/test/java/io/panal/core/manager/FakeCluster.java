@@ -130,6 +130,22 @@ final class FakeCluster {
                         was.hostname(), was.platform(), was.resources(), was.engine(), was.tlsInfo(), subnets));
     }
 
+    /// Sets the addresses of a node's interfaces.
+    void addresses(Id<Node> id, List<String> own) {
+        Node.Description was = nodes.get(id).description;
+        describes(
+                id,
+                new Node.Description(
+                        was.hostname(),
+                        was.platform(),
+                        was.resources(),
+                        was.engine(),
+                        was.tlsInfo(),
+                        was.hostSubnets(),
+                        own,
+                        was.transferPort()));
+    }
+
     private void describes(Id<Node> id, Node.Description description) {
         sessions++;
         FakeNode next = nodes.get(id).again("session" + sessions);

@@ -86,7 +86,8 @@ public final class FilterChains {
                         : "";
             }
         }
-        long handle = rule.bytes(3).map(bytes -> ByteBuffer.wrap(bytes).getLong()).orElse(0L);
+        long handle =
+                rule.bytes(3).map(bytes -> ByteBuffer.wrap(bytes).getLong()).orElse(0L);
         return new Rule(handle, reach, verdict, target, text(rule, 4) + text(rule, 7));
     }
 

@@ -42,8 +42,7 @@ public final class LegacyIptables {
     private static final int SIZE = 80;
     private static final int TARGET_HEADER_BYTES = 32;
 
-    private static final Pattern RULE =
-            Pattern.compile("-A (?<chain>\\S+)(?<match>.*?)(?: -[jg] (?<target>\\S+).*)?");
+    private static final Pattern RULE = Pattern.compile("-A (?<chain>\\S+)(?<match>.*?)(?: -[jg] (?<target>\\S+).*)?");
     private static final Pattern COMMENT = Pattern.compile(" -m comment --comment (\"(\\\\.|[^\"])*+\"|\\S+)");
     private static final Pattern BROAD = Pattern.compile("( (-p|-m limit --limit|--limit-burst) \\S+)+");
 

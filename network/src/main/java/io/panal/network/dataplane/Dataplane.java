@@ -76,7 +76,8 @@ public final class Dataplane implements Closeable {
     /// @param resolvConf the host's file; its name servers answer for names outside the cluster
     /// @param pools subnets for networks of this host
     /// @param permission while this file exists, the data plane opens the firewalls of other programs for itself
-    public record Place(Path runDirectory, NetworkNamespace host, Path resolvConf, AddressPools pools, Path permission) {
+    public record Place(
+            Path runDirectory, NetworkNamespace host, Path resolvConf, AddressPools pools, Path permission) {
         public Place(Path runDirectory, NetworkNamespace host, Path resolvConf) {
             this(runDirectory, host, resolvConf, AddressPools.DEFAULT, runDirectory.resolve("open-firewall"));
         }
@@ -166,7 +167,8 @@ public final class Dataplane implements Closeable {
                 bridges,
                 parents,
                 new VethPairs(route, overlays, gateway, bridges, parents),
-                new NodePorts(new PortReservations(place.host()), new HostTable(netfilter), gateway, bridges, firewall));
+                new NodePorts(
+                        new PortReservations(place.host()), new HostTable(netfilter), gateway, bridges, firewall));
     }
 
     /// Opens a data plane and adopts the existing tasks. It changes nothing until [#apply].

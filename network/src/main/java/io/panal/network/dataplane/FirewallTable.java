@@ -133,7 +133,8 @@ final class FirewallTable {
         // Masquerading would give a container's packet the address of this node.
         wanted.tunnels().ifPresent(port -> {
             for (Expression[] toNode : List.of(isNode(false, 16), isNode(true, 24))) {
-                table.rule("after_forward", all(toPort(Protocol.UDP, port), isMarked(), toNode, one(Expression.drop())));
+                table.rule(
+                        "after_forward", all(toPort(Protocol.UDP, port), isMarked(), toNode, one(Expression.drop())));
             }
         });
         table.rule("after_forward", unmark());
@@ -160,8 +161,7 @@ final class FirewallTable {
             table.rule("before_input", all(fromNode, one(Expression.goTo("from_nodes"))));
         }
         wanted.tunnels()
-                .ifPresent(port -> table.rule(
-                        "before_input", all(toPort(Protocol.UDP, port), one(Expression.drop()))));
+                .ifPresent(port -> table.rule("before_input", all(toPort(Protocol.UDP, port), one(Expression.drop()))));
     }
 
     /// Marks what containers send, the answers to it, and connections to published ports.

@@ -93,7 +93,8 @@ final class Firewalld {
         for (FirewalldFile file : changed) {
             write(file, findings);
         }
-        boolean isLoaded = !applied.isEmpty() || words(run(List.of("--get-policies"))).contains(FirewalldFile.POLICY);
+        boolean isLoaded =
+                !applied.isEmpty() || words(run(List.of("--get-policies"))).contains(FirewalldFile.POLICY);
         if (isLoaded) {
             for (FirewalldFile file : changed) {
                 matchRunning(file, findings);
@@ -109,7 +110,8 @@ final class Firewalld {
     private static void write(FirewalldFile file, Deviations findings) throws IOException {
         Path path = DIRECTORY.resolve(file.kind().directory).resolve(file.name() + ".xml");
         boolean exists = Files.exists(path);
-        boolean isRight = exists && Files.readString(path, StandardCharsets.ISO_8859_1).equals(file.text());
+        boolean isRight =
+                exists && Files.readString(path, StandardCharsets.ISO_8859_1).equals(file.text());
         if (findings.mendsUnless(isRight, "node", "file " + path, exists ? "different" : "missing", "Panal's")) {
             new DurableFile(path).write(file.text().getBytes(StandardCharsets.ISO_8859_1));
         }

@@ -98,7 +98,8 @@ final class Firewalls {
 
     private void putLegacy(FilterChain.Name name, List<FilterChain.Rule> own, int place) throws IOException {
         String mark = "0x%1$x/0x%1$x".formatted(FirewallTable.MARK);
-        List<String> rule = List.of("-m", "mark", "--mark", mark, "-m", "comment", "--comment", COMMENT, "-j", "ACCEPT");
+        List<String> rule =
+                List.of("-m", "mark", "--mark", mark, "-m", "comment", "--comment", COMMENT, "-j", "ACCEPT");
         // By its text, because a number means another rule if a program has inserted one meanwhile.
         for (int i = 0; i < own.size(); i++) {
             String _ = legacy(name.family(), joined(List.of("-D", name.chain()), rule));

@@ -124,7 +124,8 @@ final class HostFirewall {
         known.tunnels().ifPresent(port -> {
             forNodes.add(new HostPortKey(Protocol.UDP, port, ""));
             forNodes.add(new HostPortKey(Protocol.UDP, NetworkState.encryptionPort(port), ""));
-            Stream.of(Purpose.MANAGER, Purpose.TRANSFER).forEach(each -> port(each).ifPresent(forNodes::add));
+            Stream.of(Purpose.MANAGER, Purpose.TRANSFER)
+                    .forEach(each -> port(each).ifPresent(forNodes::add));
         });
         Set<HostPortKey> forAll = new HashSet<>(known.relayed());
         port(Purpose.INVITATION).ifPresent(forAll::add);
@@ -247,7 +248,8 @@ final class HostFirewall {
 
     /// A sentence for each kind of traffic that a firewall drops, with what to do. Needs no lock.
     List<String> problems() {
-        return Stream.concat(problems.stream(), firewalld.failure().map("could not change firewalld: "::concat).stream())
+        return Stream.concat(
+                        problems.stream(), firewalld.failure().map("could not change firewalld: "::concat).stream())
                 .toList();
     }
 

@@ -10,7 +10,8 @@ public interface NodeListeners {
 
     /// What a port is for, which decides who may reach it.
     enum Purpose {
-        /// Open to nodes; to everybody during an invitation, and until this daemon has learned who the nodes are.
+        /// Open to nodes; to everybody during an invitation, and until this daemon has learned who the
+        /// nodes are.
         MANAGER,
         /// Images and volumes; open to nodes.
         TRANSFER,

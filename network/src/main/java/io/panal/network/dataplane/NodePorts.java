@@ -35,7 +35,12 @@ final class NodePorts implements Closeable {
     private final Bridges bridges;
     private final HostFirewall firewall;
 
-    NodePorts(PortReservations reservations, HostTable table, GatewayBridge gateway, Bridges bridges, HostFirewall firewall) {
+    NodePorts(
+            PortReservations reservations,
+            HostTable table,
+            GatewayBridge gateway,
+            Bridges bridges,
+            HostFirewall firewall) {
         this.reservations = reservations;
         this.table = table;
         this.gateway = gateway;
@@ -113,7 +118,8 @@ final class NodePorts implements Closeable {
             PortScope scope = PortScope.of(key);
             boolean lacksIpv4 = scope.hasIpv4() && targets.stream().allMatch(HostTable.Target::isIpv6Only);
             boolean lacksIpv6 = scope.hasIpv6()
-                    && (!ipv6 || targets.stream().allMatch(target -> target.ipv6().isEmpty()));
+                    && (!ipv6
+                            || targets.stream().allMatch(target -> target.ipv6().isEmpty()));
             if (key.protocol() == Protocol.TCP && !targets.isEmpty() && (lacksIpv4 || lacksIpv6)) {
                 ports.add(key);
             }

@@ -29,9 +29,7 @@ public record NetworkState(String nodeAddress, int dataPathPort, List<OverlayNet
 
     /// The addresses that may send to this node: those of all nodes, or else the hosts of remote endpoints.
     public List<String> senders() {
-        return nodes.isEmpty()
-                ? hosts().stream().map(Cidr::shown).sorted().toList()
-                : nodes;
+        return nodes.isEmpty() ? hosts().stream().map(Cidr::shown).sorted().toList() : nodes;
     }
 
     /// UDP port of encrypted networks, which follows that of VXLAN.

@@ -55,10 +55,9 @@ public final class Ipv6Aliases {
         if (!areSupported || !isEnabled("all") || !isEnabled("default")) {
             return state;
         }
-        return state.withOverlays(
-                state.overlays().stream()
-                        .map(overlay -> overlay.ingress() && canHaveIpv6.test(overlay) ? withAliases(overlay) : overlay)
-                        .toList());
+        return state.withOverlays(state.overlays().stream()
+                .map(overlay -> overlay.ingress() && canHaveIpv6.test(overlay) ? withAliases(overlay) : overlay)
+                .toList());
     }
 
     private boolean isEnabled(String interfaces) throws IOException {

@@ -133,7 +133,10 @@ class FirewallsTest {
         hosts.serve(Hosts.client(), "outside", 80);
         hosts.serve(Hosts.host(1), "host", 22);
         Hosts.in(1, "nft", "add rule inet own i ct state established accept; add rule inet own i iif lo accept");
-        Hosts.in(1, "nft", "table inet other { chain p { type filter hook prerouting priority 0; meta mark set 0xffff0000; }; }");
+        Hosts.in(
+                1,
+                "nft",
+                "table inet other { chain p { type filter hook prerouting priority 0; meta mark set 0xffff0000; }; }");
 
         assertThat(hosts.fetch(box, Hosts.CLIENT, 80)).isEqualTo("outside " + Hosts.address(1));
         assertThat(hosts.fetch(Hosts.client(), Hosts.address(1), 8081)).startsWith("box ");

@@ -172,7 +172,8 @@ final class ActiveMembership implements AutoCloseable {
 
     /// Starts the manager role; with a log that cannot be opened, it starts halted.
     ManagerRole startManager(ManagerRole.Beginning beginning) throws IOException {
-        int port = NodeAddresses.split(details.listenAddress(), NodeAddresses.MANAGER_PORT).port();
+        int port = NodeAddresses.split(details.listenAddress(), NodeAddresses.MANAGER_PORT)
+                .port();
         ManagerRole role = new ManagerRole(
                 settings(),
                 identity,

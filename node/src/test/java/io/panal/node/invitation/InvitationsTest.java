@@ -55,12 +55,16 @@ class InvitationsTest {
     }
 
     private Invitations at(String manager) {
-        return new Invitations(packer, directory, role -> {
-            if (token.get().isEmpty()) {
-                throw new HttpRefusal(503, "This node is not a manager.");
-            }
-            return new Ticket(manager, token.get() + " of a " + role);
-        }, NodeListeners.NONE);
+        return new Invitations(
+                packer,
+                directory,
+                role -> {
+                    if (token.get().isEmpty()) {
+                        throw new HttpRefusal(503, "This node is not a manager.");
+                    }
+                    return new Ticket(manager, token.get() + " of a " + role);
+                },
+                NodeListeners.NONE);
     }
 
     @AfterEach

@@ -41,7 +41,7 @@ class RestoreTest {
                 (kind, request, stream) -> {},
                 SwarmAttachments.none(networks),
                 SharedImages.none(),
-NodeListeners.NONE,
+                NodeListeners.NONE,
                 new EventFeed(),
                 forgotten::incrementAndGet,
                 why -> {}));

@@ -47,7 +47,8 @@ class NetworkPlansTest {
                 List.of(),
                 List.of(web),
                 List.of());
-        return NetworkPlans.state(new NetworkOrders(nodeAddress, 4789, List.of(ingress), List.of(), List.of(), List.of()))
+        return NetworkPlans.state(
+                        new NetworkOrders(nodeAddress, 4789, List.of(ingress), List.of(), List.of(), List.of()))
                 .overlays()
                 .getFirst()
                 .published()

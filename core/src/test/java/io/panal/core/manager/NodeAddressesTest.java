@@ -1,0 +1,53 @@
+package io.panal.core.manager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.manager.control.Answer;
+import io.panal.core.manager.control.Command;
+import io.panal.core.model.Id;
+import io.panal.core.model.Network;
+import io.panal.core.model.Node;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/// The addresses to which a node opens its firewall.
+class NodeAddressesTest {
+    private static final Id<Node> LATE = new Id<>("late");
+
+    private final FakeCluster cluster = FakeCluster.of(1);
+
+    private List<String> told() {
+        cluster.settle();
+        return cluster.nodes
+                .get(new Id<Node>("node1"))
+                .told
+                .orElseThrow()
+                .network()
+                .nodes();
+    }
+
+    @Test
+    void aNodeKnowsAllAddressesOfAnotherFromItsAdmissionToItsRemovalWithoutASharedNetwork() {
+        for (Network network : cluster.nodes
+                .get(new Id<Node>("node1"))
+                .told
+                .orElseThrow()
+                .network()
+                .known()) {
+            assertThat(cluster.ask(new Command.RemoveNetwork(network.id()))).isInstanceOf(Answer.Done.class);
+        }
+        assertThat(told()).containsExactly("192.168.0.1", "192.168.0.2");
+
+        cluster.ask(new Command.AdmitNode(LATE, Node.Role.WORKER, "192.168.0.9", Optional.empty()));
+        assertThat(told()).contains("192.168.0.9");
+
+        cluster.open(LATE, "192.168.0.9", Map.of());
+        cluster.addresses(LATE, List.of("10.9.0.9", "127.0.0.1", "fd00::9"));
+        assertThat(told()).containsExactly("10.9.0.9", "192.168.0.1", "192.168.0.2", "192.168.0.9", "fd00::9");
+
+        cluster.ask(new Command.RemoveNode(LATE, true));
+        assertThat(told()).containsExactly("192.168.0.1", "192.168.0.2");
+    }
+}
