@@ -48,6 +48,7 @@ class StrangersFilesTest {
                         "ControlGroups",
                         "SecurityPlan", // the host's /dev and /sys
                         "MemberFiles", // the log
+                        "PackageStep", // a copy of the JDK
                         "RegistryStorage", // names that the registry has checked
                         "RootDirectory", // Debian's signed packages
                         "PageFiles",
