@@ -12,12 +12,14 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.DatagramChannel;
+import java.nio.file.Files;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -29,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// tests that `nft` accepts what it lists.
 class SavedRulesetTest {
     private static final String VIP = "10.0.1.2";
+    private static final String FORMER_NODE = "192.168.66.77";
     private static final List<BridgeNetwork> BRIDGES = List.of(new BridgeNetwork(
             "side-id",
             "side",
@@ -53,7 +56,11 @@ class SavedRulesetTest {
     @BeforeEach
     void startHost() throws IOException {
         hosts = new Hosts(1);
-        Hosts.in(1, "nft", "add table inet own; add chain inet own in { type filter hook input priority 0; }");
+        Hosts.in(
+                1,
+                "nft",
+                "add table inet own; add chain inet own on { type filter hook forward priority 0; policy drop; }");
+        Files.createFile(Files.createDirectories(hosts.runDirectory(1)).resolve("open-firewall"));
         dataplane = hosts.dataplane(1, RepairReports.often());
     }
 
@@ -163,13 +170,32 @@ class SavedRulesetTest {
     @ValueSource(strings = {Rulesets.FLUSH, ""})
     void aRunningDaemonRepairsAStaleCopy(String first) throws IOException {
         publish(8080);
-        String saved = Rulesets.list(Hosts.host(1));
+        String saved = savedWithFormerNode();
         dataplane.apply(state(9090));
         reports.clear();
         Rulesets.load(Hosts.host(1), first + saved);
         reports.awaitRepair("nftables table inet panal", ALL, () -> answers(9090));
+        // The periodic check may have been between the two tables.
+        reports.awaitRepair(
+                "nftables table inet panal",
+                Set.of(),
+                () -> Rulesets.list(Hosts.host(1))
+                        .lines()
+                        .filter(line -> line.contains(FORMER_NODE))
+                        .collect(Collectors.toSet()));
         assertThat(dataplane.examine(false)).isEmpty();
-        assertThat(Rulesets.list(Hosts.host(1))).doesNotContain("8080").contains("table inet own");
+        assertNothingIsStale();
+    }
+
+    private static String savedWithFormerNode() {
+        return Rulesets.list(Hosts.host(1)) + "add element inet panal_firewall nodes4 { %s }\n".formatted(FORMER_NODE);
+    }
+
+    private static void assertNothingIsStale() {
+        assertThat(Rulesets.list(Hosts.host(1)))
+                .doesNotContain("8080", FORMER_NODE)
+                .contains("table inet own")
+                .containsOnlyOnce(Firewalls.COMMENT);
     }
 
     /// Sensors and log senders never change their port, so the kernel would keep its first choice for ever.
@@ -200,19 +226,19 @@ class SavedRulesetTest {
     @Test
     void aStartingDaemonReplacesAStaleCopy() throws IOException {
         dataplane.apply(state(8080));
-        String saved = Rulesets.list(Hosts.host(1));
+        String saved = savedWithFormerNode();
         dataplane.clear();
         dataplane.close();
         Rulesets.load(Hosts.host(1), Rulesets.FLUSH + saved);
         dataplane = hosts.dataplane(1, RepairReports.often());
         publish(9090);
         assertThat(answers(9090)).isEqualTo(ALL);
-        assertThat(Rulesets.list(Hosts.host(1))).doesNotContain("8080").contains("table inet own");
+        assertNothingIsStale();
     }
 
     @Test
     void aDaemonWithoutNetworksRemovesAStaleCopy() throws IOException {
-        String own = Rulesets.list(Hosts.host(1));
+        Set<String> own = tables();
         dataplane.apply(state(8080));
         String saved = Rulesets.list(Hosts.host(1));
         dataplane.clear();
@@ -220,10 +246,14 @@ class SavedRulesetTest {
         Rulesets.load(Hosts.host(1), Rulesets.FLUSH + saved);
         dataplane = hosts.dataplane(1, RepairReports.often());
         dataplane.hostNetworks().matchBridges(List.of());
-        assertThat(Rulesets.list(Hosts.host(1))).as("at its start").isEqualTo(own);
+        assertThat(tables()).as("at its start").isEqualTo(own);
 
         reports.clear();
         Rulesets.load(Hosts.host(1), saved);
-        reports.awaitRepair("nftables table inet panal", Set.of(own), () -> Set.of(Rulesets.list(Hosts.host(1))));
+        reports.awaitRepair("nftables table inet panal", own, SavedRulesetTest::tables);
+    }
+
+    private static Set<String> tables() {
+        return Hosts.in(1, "nft", "list", "tables").lines().collect(Collectors.toSet());
     }
 }
