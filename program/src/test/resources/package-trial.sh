@@ -1,5 +1,6 @@
 # What someone does with the package on a server of their own, from the first installation to the last trace; run on a
 # Debian that booted with systemd. Ends with the first step that does not do what it should.
+# It tries ./panal.deb. If there is a ./former.deb, it begins with that release and upgrades it.
 set -eu
 export DEBIAN_FRONTEND=noninteractive
 
@@ -16,11 +17,14 @@ holds() {
 }
 runs() { [ "$(docker ps --quiet | wc -l)" -eq "$1" ]; }
 answers() { wget -q -O - http://127.0.0.1:8080/etc/hostname | grep -q .; }
+sockets() { stat -c '%i %G %z' /run/docker.sock /run/panal/docker.sock; }
 programs() { pgrep -f 'httpd -f' | sort | tr '\n' ' '; }
 
 step "installed"
 apt-get update -q >/dev/null
-apt-get install -y -q wget ./panal.deb >install.log 2>&1 || fail "$(tail -n 20 install.log)"
+first=./panal.deb
+[ ! -e former.deb ] || first=./former.deb
+apt-get install -y -q wget "$first" >install.log 2>&1 || fail "$(tail -n 20 install.log)"
 docker version --format '{{.Server.Version}}' | grep -q panal || fail "$(docker version 2>&1)"
 docker swarm init >/dev/null
 docker service create --quiet --detach --name web --replicas 2 --publish 8080:80 busybox httpd -f -p 80 -h / >/dev/null
@@ -28,11 +32,17 @@ holds 120 runs 2
 holds 20 answers
 before=$(programs)
 
-step "installed again, as an upgrade is"
+step "upgraded"
+socket=$(sockets)
 apt-get install -y -q --reinstall ./panal.deb >install.log 2>&1 || fail "$(tail -n 20 install.log)"
+[ "$(sockets)" = "$socket" ] || fail "the socket or its link was away"
 holds 30 docker service ls
 answers || fail "the published port is lost"
 [ "$(programs)" = "$before" ] || fail "containers were restarted"
+
+step "stopped"
+systemctl stop panal
+! docker -H unix:///run/panal/docker.sock version >/dev/null 2>&1 || fail "a client starts the daemon again"
 
 step "removed"
 apt-get remove -y -q panal >install.log 2>&1
@@ -44,9 +54,14 @@ apt-get install -y -q ./panal.deb >install.log 2>&1
 holds 30 runs 2
 [ "$(programs)" = "$before" ] || fail "containers were restarted"
 
-step "purged"
+step "purged beside a Docker that apt does not know"
+dockers='docker0 docker_gwbridge br-0123456789ab'
+for bridge in $dockers; do ip link add "$bridge" type bridge; done
+mkdir -p /etc/docker && echo '{}' >/etc/docker/daemon.json
 apt-get purge -y -q panal >install.log 2>&1 || fail "$(cat install.log)"
 [ -z "$(programs)" ] || fail "containers are left"
+for bridge in $dockers; do ip link delete "$bridge" || fail "Docker's $bridge is gone"; done
+[ -e /etc/docker/daemon.json ] && getent group docker >/dev/null || fail "Docker's settings or its group are gone"
 left=$(ls -d /run/panal /var/lib/panal* /usr/lib/panal /etc/panal /etc/default/panal /run/docker.sock /usr/local/bin/docker 2>/dev/null
     nft list tables; ip -br link | grep -v -E '^(lo|eth0)'; grep panal /proc/mounts; ip rule | grep fwmark
     find /sys/fs/cgroup -type d -name 'panal' 2>/dev/null) || :

@@ -302,7 +302,7 @@ public final class Daemon {
                 node.close();
             }
             if (isHostStopping) {
-                ContainerShutdown.of(opened.containers());
+                ContainerShutdown.of(opened.containers(), systemd::stopsWithin);
             }
         } finally {
             stopped.countDown();

@@ -101,6 +101,11 @@ record SystemdNotifier(Optional<String> socket, Optional<Duration> watchdog) {
         send("STOPPING=1");
     }
 
+    /// Lets the stop take this long, and a minute more, whatever the unit's `TimeoutStopSec` is.
+    void stopsWithin(Duration containers) {
+        send("EXTEND_TIMEOUT_USEC=" + containers.plusMinutes(1).toMillis() * 1000);
+    }
+
     /// Sends signs of life as long as the daemon works; systemd restarts it when they stop.
     void watch(BooleanSupplier isAlive) {
         watchdog.ifPresent(within -> Thread.ofVirtual().name("watchdog").start(() -> {

@@ -35,6 +35,12 @@ class DaemonLifeTest {
             os.execvp(sys.argv[2], sys.argv[2:])
             """;
 
+    /// It asks for four minutes, and needs none.
+    private static final String SLOW_TO_STOP = """
+            {"Image": "empty", "Cmd": ["/busybox", "sleep", "60"], "StopTimeout": 240, "StopSignal": "KILL",
+             "HostConfig": {"NetworkMode": "none", "Binds": ["/bin/busybox:/busybox:ro"]}}
+            """;
+
     @TempDir
     private Path place;
 
@@ -79,8 +85,14 @@ class DaemonLifeTest {
                     .contains("[zone=b]");
             assertThat(daemon.logged()).contains("changed=[labels] waiting for a restart=[mtu]");
 
+            assertThat(daemon.send("POST", "/images/create?fromSrc=-&repo=empty", "\0".repeat(1024)))
+                    .contains("sha256:");
+            assertThat(daemon.send("POST", "/containers/create?name=slow", SLOW_TO_STOP))
+                    .startsWith("HTTP/1.1 201");
+            assertThat(daemon.send("POST", "/containers/slow/start", "")).startsWith("HTTP/1.1 204");
+            Files.createFile(place.resolve("run/host-stopping"));
             daemon.signal("TERM");
-            awaitTold("STOPPING=1");
+            awaitTold("STOPPING=1\n.*EXTEND_TIMEOUT_USEC=300000000\n");
             assertThat(daemon.exitCode()).contains(0);
         } finally {
             systemd.destroy();

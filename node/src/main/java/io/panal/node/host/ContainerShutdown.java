@@ -4,22 +4,35 @@ import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.plan.Container;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 
 /// Stops all containers when the host shuts down: all at once, each with its own signal and grace period.
 public final class ContainerShutdown {
     private static final System.Logger LOG = System.getLogger(ContainerShutdown.class.getName());
+    /// Stands for a grace period without limit. By default systemd forces a shutdown after 30 minutes.
+    private static final Duration ENDLESS = Duration.ofDays(1);
 
     private ContainerShutdown() {}
 
     /// Returns when all containers have ended. Nothing may start containers afterwards.
-    public static void of(Containers containers) {
+    ///
+    /// @param announce first receives the longest of the grace periods
+    public static void of(Containers containers, Consumer<Duration> announce) {
+        List<Container> running = containers.list().stream()
+                .filter(container ->
+                        container.state().isRunning() || container.restarts().pending())
+                .toList();
+        running.stream()
+                .map(container -> ContainerDetails.of(container).stopGrace())
+                .map(grace -> grace.isNegative() || grace.compareTo(ENDLESS) > 0 ? ENDLESS : grace)
+                .max(Duration::compareTo)
+                .ifPresent(announce);
         try (ExecutorService each = Executors.newVirtualThreadPerTaskExecutor()) {
-            containers.list().stream()
-                    .filter(container -> container.state().isRunning()
-                            || container.restarts().pending())
-                    .forEach(container -> each.execute(() -> end(containers, container)));
+            running.forEach(container -> each.execute(() -> end(containers, container)));
         }
     }
 

@@ -14,6 +14,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /// The Debian package on a server without other software that boots with systemd.
+///
+/// If `PANAL_FORMER_PACKAGE` is the absolute path of a released package, the server begins with that one.
 class PackageIT {
     private static final Duration PATIENCE = Duration.ofMinutes(10);
     /// Without containerd, which the distribution provides.
@@ -46,6 +48,10 @@ class PackageIT {
         run(FRESH, "--boot", server, "true");
         Path home = folder.resolve("server").resolve("root").resolve("root");
         Files.move(made, home.resolve("panal.deb"));
+        String former = System.getenv().getOrDefault("PANAL_FORMER_PACKAGE", "");
+        if (!former.isEmpty()) {
+            Files.copy(Path.of(former), home.resolve("former.deb"));
+        }
         Files.copy(Path.of("src", "test", "resources", "package-trial.sh"), home.resolve("trial.sh"));
         assertThat(run(FRESH, "--boot", server, "sh", "trial.sh")).endsWith("== clean");
     }
