@@ -99,6 +99,7 @@ panal_needs() {
 }
 
 # panal_unpack_newer DIR PACKAGE...: unpacks packages of Debian 13 under DIR, from this host's mirror; installs nothing.
+# NAME:ARCHITECTURE names a package for another processor.
 panal_unpack_newer() (
     dir=$1
     shift
@@ -109,8 +110,11 @@ panal_unpack_newer() (
     echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror trixie main" >sources.list
     apt() {
         apt-get -q -o Dir::Etc::sourcelist="$dir/apt/sources.list" -o Dir::Etc::sourceparts=/dev/null -o Dir::State::lists="$dir/apt/lists" \
-            -o Dir::Cache="$dir/apt/cache" -o APT::Sandbox::User=root "$@" >log 2>&1 || { cat log >&2; exit 1; }
+            -o Dir::Cache="$dir/apt/cache" -o APT::Sandbox::User=root ${foreign:+-o "APT::Architectures::=$foreign"} "$@" >log 2>&1 ||
+            { cat log >&2; exit 1; }
     }
+    foreign=
+    for package in "$@"; do case $package in *:*) foreign=${package#*:} ;; esac; done
     apt update
     apt download "$@"
     for package in ./*.deb; do dpkg -x "$package" "$dir" || exit 1; done

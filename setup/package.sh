@@ -3,27 +3,92 @@
 # files as an archive for other distributions. As root, since the class caches learn from a daemon that runs.
 #
 #   setup/package.sh BUILT JDK DIRECTORY     writes panal_VERSION_ARCHITECTURE.deb and .tar.gz into DIRECTORY
+#   setup/package.sh BUILT JDK DIRECTORY [--arch amd64|arm64] [--jdk DIRECTORY] [--release]
+#
+# --jdk names the JDK of which the runtime is made, for any processor. Without it, that is JDK, or Debian 13's for another processor.
 set -eu
+umask 022
 
-fail() { echo "panal package: $1" >&2; exit 1; }
+say() { echo "panal package: $1" >&2; }
+fail() { say "$1"; exit 1; }
 
 tree=$(cd "$(dirname "$(readlink -f "$0")")/.." && pwd)
 built=$1
 jdk=$2
 mkdir -p "$3" 2>/dev/null && [ -w "$3" ] || fail "cannot write to $3"
 output=$(cd "$3" && pwd)
+shift 3
+architecture=
+source=
+release=
+while [ $# -gt 0 ]; do
+    case $1 in
+        --arch) architecture=$2; shift ;;
+        --jdk) source=$(readlink -m "$2"); shift ;;
+        --release) release=yes ;;
+        *) fail "unknown option $1" ;;
+    esac
+    shift
+done
 [ "$(id -u)" -eq 0 ] || fail "the class caches learn from a daemon, which only root may run: sudo ./panal package"
 . "$tree/setup/host.sh"
 panal_needs dpkg-deb:dpkg unshare:util-linux gzip:gzip tar:tar zip:zip strip:binutils
-[ -x "$jdk/bin/jlink" ] || fail "the JDK in $jdk has no jlink: install all of a JDK 25 (on Debian openjdk-25-jdk-headless)"
 
-# A version grows with each commit; that of a tag is the tag's.
+own=$(dpkg --print-architecture)
+if [ -n "$source" ]; then
+    grep -qs '^JAVA_VERSION="25' "$source/release" || fail "$source is no JDK 25: name the directory that has bin and release"
+    named=$(sed -n 's/x86_64/amd64/; s/aarch64/arm64/; s/^OS_ARCH="\(.*\)"/\1/p' "$source/release")
+    [ "${architecture:=$named}" = "$named" ] || fail "the JDK in $source is for $named, not for $architecture"
+fi
+case ${architecture:=$own} in
+    amd64) processor=x86_64 foreign='*aarch_64*.so' ;;
+    arm64) processor=aarch64 foreign='*x86_64*.so' ;;
+    *) fail "there are packages for amd64 and arm64, not for $architecture" ;;
+esac
+
+# newer NAME PACKAGE...: the directory with these packages of Debian 13. It is kept for a day, so that fixes arrive.
+newer() {
+    place=${PANAL_CACHE:-/var/cache/panal}/$1
+    shift
+    if [ -z "$(find "$place/whole" -mtime -1 2>/dev/null)" ]; then
+        say "unpacking Debian 13's $* in $place"
+        rm -rf --one-file-system "$place"
+        panal_unpack_newer "$place" "$@" && : >"$place/whole" || fail "could not get these packages"
+    fi
+    echo "$place"
+}
+
+if [ "$architecture" = "$own" ]; then
+    # shellcheck disable=SC2086 # one word a need
+    panal_needs $PANAL_NEEDS
+    : "${source:=$jdk}"
+else
+    panal_needs "$processor-linux-gnu-strip:binutils-$(echo "$processor" | tr _ -)-linux-gnu"
+    system=$(newer "emulator-$architecture" qemu-user "libc6:$architecture" "libstdc++6:$architecture" "libgcc-s1:$architecture" "zlib1g:$architecture")
+    ln -sfn usr/lib "$system/lib"
+    [ ! -d "$system/usr/lib64" ] || ln -sfn usr/lib64 "$system/lib64"
+    [ -n "$source" ] || source=$(newer "jdk-$architecture" "openjdk-25-jdk-headless:$architecture" \
+        "openjdk-25-jre-headless:$architecture")/usr/lib/jvm/java-25-openjdk-$architecture
+fi
+[ -x "$source/bin/jlink" ] || fail "the JDK in $source has no jlink: install all of a JDK 25 (on Debian openjdk-25-jdk-headless)"
+
+# Runs a program of the package's processor.
+there() {
+    if [ "$architecture" = "$own" ]; then "$@"; else "$system/usr/bin/qemu-$processor" -L "$system" "$@"; fi
+}
+
+# Some JDKs have their modules as files, which this host's jlink reads. The others must link themselves.
+jlink() {
+    if [ "$architecture" != "$own" ] && [ -d "$source/jmods" ]; then "$jdk/bin/jlink" --module-path "$source/jmods" "$@"
+    else there "$source/bin/jlink" "$@"; fi
+}
+
+# A version grows with each commit; that of a release is the plain one.
 version=$(sed -n 's|.*<version>\(.*\)</version>.*|\1|p' "$tree/pom.xml" | head -n 1)
 moment=$(git -C "$tree" log -1 --format=%ct 2>/dev/null) || moment=$(stat -c %Y "$tree/pom.xml")
-if commit=$(git -C "$tree" rev-parse --short HEAD 2>/dev/null) && ! git -C "$tree" describe --exact-match --tags >/dev/null 2>&1; then
+if commit=$(git -C "$tree" rev-parse --short HEAD 2>/dev/null) && [ -z "$release" ]; then
     version=$version+$(date -u -d "@$moment" +%Y%m%d.%H%M%S).$commit
 fi
-architecture=$(dpkg --print-architecture)
 name=panal_${version}_$architecture
 
 work=$(mktemp -d /var/tmp/panal-package.XXXXXX)
@@ -39,18 +104,14 @@ home=$root/usr/lib/panal
 mkdir -p "$home" "$root/usr/bin" "$root/usr/lib/systemd/system" "$root/etc/default" "$root/usr/share/doc/panal" \
     "$root/usr/share/bash-completion/completions" "$root/usr/share/man/man1" "$root/DEBIAN"
 
-echo "panal package: $name" >&2
+say "$name"
 cp -R "$built/lib" "$built/examples" "$built/panal" "$built/host.sh" "$home/"
 rm -rf "$home"/examples/*/*/target
 cp -RL "$built/page" "$home/page"
 ln -s panal "$home/docker-machine"
-[ ! -e "$built/commit" ] || cp "$built/commit" "$home/"
+[ -z "$commit" ] || echo "$commit" >"$home/commit"
 cp "$tree/setup/package/docker-socket" "$tree/setup/package/docker" "$tree/setup/package/pack" "$home/"
 # Natives of other systems and processors, which nobody here can load, and Netty's OpenSSL, for Java's own TLS is used.
-case $architecture in
-    amd64) foreign='*aarch_64*.so' ;;
-    *) foreign='*x86_64*.so' ;;
-esac
 for jar in "$home"/lib/*.jar; do
     zip -q -d "$jar" '*.dll' '*.jnilib' '*.dylib' '*netty_tcnative*' '*.proto' 'META-INF/maven/*' "$foreign" >/dev/null || [ $? -eq 12 ] || fail "cannot rewrite $jar"
 done
@@ -59,13 +120,20 @@ done
 zip -q -d "$home/lib/proto-google-common-protos.jar" 'com/google/a*' 'com/google/c*' 'com/google/g*' 'com/google/l*' 'com/google/s*' \
     'com/google/t*' >/dev/null || fail "cannot rewrite Google's common messages"
 
-"$jdk/bin/jlink" -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC --output "$home/runtime" --strip-java-debug-attributes --no-header-files --no-man-pages --compress zip-9 \
+jlink -J-XX:TieredStopAtLevel=1 -J-XX:+UseSerialGC --output "$home/runtime" --strip-java-debug-attributes --no-header-files --no-man-pages --compress zip-9 \
     --add-modules java.base,java.logging,java.management,java.naming,java.net.http,java.xml,jdk.management,jdk.unsupported \
     || fail "jlink could not make the Java runtime"
 # Names of its inner functions, for those who debug the virtual machine itself.
-strip --strip-unneeded "$home/runtime/lib/server/libjvm.so"
+"$processor-linux-gnu-strip" --strip-unneeded "$home/runtime/lib/server/libjvm.so"
+find "$home/runtime" -name '*.debuginfo' -delete
 # Panal trusts the authorities of the server that it runs on; the builder's may include private ones.
 rm -f "$home/runtime/lib/security/cacerts" "$home/runtime/lib/security/jssecacerts"
+
+mkdir "$work/natives"
+(cd "$work/natives" && for jar in "$home"/lib/*.jar; do ! grep -q -a 'native/.*\.so' "$jar" || "$jdk/bin/jar" -xf "$jar" META-INF/native; done)
+libraries=$("$tree/setup/package/libraries" "$home/runtime" "$work/natives")
+glibc=${libraries#libc6 (>= }
+glibc=${glibc%%)*}
 
 ln -s ../lib/panal/panal "$root/usr/bin/panal"
 cp "$tree/setup/package/panal.service" "$tree/setup/package/panal.socket" "$root/usr/lib/systemd/system/"
@@ -80,23 +148,43 @@ gzip -9 -n -c "$tree/setup/package/panal.1" >"$root/usr/share/man/man1/panal.1.g
 # Java takes a cache only for files of the very times that it was made for, and archives keep whole seconds.
 find "$root" -exec touch -h -d "@$moment" {} +
 
-# Where it will lie, as nobody else sees it.
-[ -d /usr/lib/panal ] || { mkdir /usr/lib/panal && made=/usr/lib/panal; }
-echo "panal package: making the class caches" >&2
-unshare --mount --propagation private -- sh -c 'mount --bind "$1" /usr/lib/panal && /usr/lib/panal/panal caches' sh "$home" \
-    && [ -e "$home/cli.aot" ] && [ -e "$home/machine.jsa" ] && [ -e "$home/daemon.aot" ] && [ -e "$home/manager.jsa" ] \
-    || { tail -n 20 "$home/cache.log" >&2; fail "the class caches could not be made"; }
+if [ "$architecture" = "$own" ]; then
+    # Where it will lie, as nobody else sees it.
+    [ -d /usr/lib/panal ] || { mkdir /usr/lib/panal && made=/usr/lib/panal; }
+    say "making the class caches"
+    unshare --mount --propagation private -- sh -c 'mount --bind "$1" /usr/lib/panal && /usr/lib/panal/panal caches' sh "$home" \
+        && [ -e "$home/cli.aot" ] && [ -e "$home/machine.jsa" ] && [ -e "$home/daemon.aot" ] && [ -e "$home/manager.jsa" ] \
+        || { tail -n 20 "$home/cache.log" >&2; fail "the class caches could not be made"; }
+else
+    # An emulator cannot run the daemon from which the caches learn; `panal caches` makes them on the server.
+    started=$(there "$home/runtime/bin/java" -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -XX:-UsePerfData -cp "$home/lib/*" io.panal.program.Main --version) \
+        || fail "the program for $architecture does not start under emulation"
+    say "started under emulation: $started"
+fi
 # The cache for machines, TLS and stacks has 22 MB, and saves these commands 0.15 s of processor time.
 rm -f "$home/cache.log" "$home/machine.jsa"
-"$home/panal" completion bash >"$root/usr/share/bash-completion/completions/panal"
+JAVA_HOME=$jdk "$built/panal" completion bash >"$root/usr/share/bash-completion/completions/panal"
 find "$root" -newermt "@$moment" -exec touch -h -d "@$moment" {} +
 
-sed -e "s/@VERSION@/$version/" -e "s/@ARCHITECTURE@/$architecture/" \
+sed -e "s/@VERSION@/$version/" -e "s/@ARCHITECTURE@/$architecture/" -e "s/@LIBRARIES@/$libraries/" \
     -e "s/@SIZE@/$(du -sk --exclude=DEBIAN "$root" | cut -f 1)/" "$tree/setup/package/control" >"$root/DEBIAN/control"
 echo /etc/default/panal >"$root/DEBIAN/conffiles"
 for script in postinst prerm postrm; do install -m 755 "$tree/setup/package/$script" "$root/DEBIAN/$script"; done
 
-tar -C "$root" --exclude=./DEBIAN --owner=0 --group=0 --numeric-owner --sort=name -cf - . | gzip -6 -n >"$work/$name.tar.gz"
 dpkg-deb --root-owner-group -Zzstd -z12 --build "$root" "$work/$name.deb" >&2
+
+# Nobody checks what an archive needs, so its launcher does.
+echo "$glibc" >"$home/glibc"
+touch -d "@$moment" "$home/glibc" "$home"
+# Without the system's directories and the settings: unpacking it must change neither.
+(cd "$root" && tar --owner=0 --group=0 --numeric-owner --sort=name -cf - usr/bin/* usr/lib/panal usr/lib/systemd/system/* \
+    usr/share/doc/panal usr/share/man/man1/* usr/share/bash-completion/completions/*) >"$work/$name.tar"
+gzip -6 -n "$work/$name.tar"
 mv "$work/$name.tar.gz" "$work/$name.deb" "$output/"
+
+say "it needs $libraries"
+if dpkg --compare-versions "$glibc" gt 2.36; then
+    say "WARNING: it will not run on Debian 12, whose glibc is 2.36, because the JDK in $source needs $glibc."
+    say "  For a package that does, unpack Eclipse Temurin 25 for Linux on $processor, and name it: --jdk DIRECTORY"
+fi
 echo "$output/$name.deb"

@@ -1,0 +1,53 @@
+#!/bin/sh
+# What `panal release` does: the packages of this commit for amd64 and arm64, and their checksums.
+#
+#   setup/release.sh --check                              only whether this commit can be released
+#   setup/release.sh BUILT JDK DIRECTORY [--jdk JDK]      --jdk is for the processor that this host does not have
+set -eu
+
+fail() { echo "panal release: $1" >&2; exit 1; }
+
+tree=$(cd "$(dirname "$(readlink -f "$0")")/.." && pwd)
+git() { command git -C "$tree" "$@"; }
+
+git rev-parse HEAD >/dev/null || fail "a release is made of a commit: run this in a clone of Panal"
+changed=$(git status --porcelain)
+[ -z "$changed" ] || fail "these files differ from the commit; commit or remove them:
+$changed"
+
+version=$(sed -n 's|.*<version>\(.*\)</version>.*|\1|p' "$tree/pom.xml" | head -n 1)
+for source in core/src/main/java/io/panal/core/codec/Release.java cli/src/main/java/io/panal/cli/Cli.java; do
+    grep -q -F " = \"$version\";" "$tree/$source" || fail "pom.xml has the version $version, and $source has another"
+done
+heading=$(grep -m 1 '^## ' "$tree/CHANGELOG.md")
+case $heading in
+    "## $version ("2[0-9][0-9][0-9]-[01][0-9]-[0-3][0-9]")") ;;
+    *) fail "CHANGELOG.md must begin with \"## $version (YEAR-MONTH-DAY)\", not with \"$heading\"" ;;
+esac
+# The tag may be made afterwards.
+for tag in $(git tag --points-at HEAD --list 'v[0-9]*'); do
+    [ "$tag" = "v$version" ] || fail "this commit has the tag $tag, but the version $version"
+done
+if tagged=$(git rev-parse --quiet --verify "refs/tags/v$version^{commit}") && [ "$tagged" != "$(git rev-parse HEAD)" ]; then
+    fail "v$version is another commit: check that out, or give this one a new version"
+fi
+[ -e "$tree/program/src/test/resources/data-of-$version.tar.xz" ] ||
+    fail "the data of $version is not recorded: run setup/record-release.sh, and commit its file"
+[ "${1:-}" != --check ] || exit 0
+
+built=$1
+jdk=$2
+output=$3
+shift 3
+case $(dpkg --print-architecture) in
+    amd64) other=arm64 ;;
+    *) other=amd64 ;;
+esac
+# Its presence says that the release is whole.
+rm -f "$output/SHA256SUMS"
+"$tree/setup/package.sh" "$built" "$jdk" "$output" --release --arch "$other" "$@" >/dev/null
+"$tree/setup/package.sh" "$built" "$jdk" "$output" --release >/dev/null
+cd "$output"
+sums=$(sha256sum "panal_${version}_amd64.deb" "panal_${version}_amd64.tar.gz" "panal_${version}_arm64.deb" "panal_${version}_arm64.tar.gz")
+echo "$sums" | tee SHA256SUMS
+echo "panal release: $version is in $PWD" >&2
