@@ -34,6 +34,9 @@ public final class DaemonProcess implements AutoCloseable {
     private final Path place;
     private final Process process;
 
+    /// The exec-root as the daemon names it; a test may have mounted `place/run` elsewhere.
+    private final String execRoot;
+
     /// @param before words before the daemon's command
     /// @param options of the daemon
     public DaemonProcess(Path place, Map<String, String> environment, List<String> before, List<String> options)
@@ -58,6 +61,7 @@ public final class DaemonProcess implements AutoCloseable {
             line.addAll(List.of("--config-file", "/dev/null"));
         }
         line.addAll(options);
+        execRoot = line.get(line.lastIndexOf("--exec-root") + 1);
         ProcessBuilder builder = new ProcessBuilder(line)
                 .redirectErrorStream(true)
                 .redirectOutput(place.resolve("log").toFile());
@@ -159,7 +163,7 @@ public final class DaemonProcess implements AutoCloseable {
         kill(process.toHandle());
         Path pid = place.resolve("run/containerd/containerd.pid");
         if (Files.exists(pid)) {
-            String own = place.resolve("run/containerd").toString();
+            String own = execRoot + "/containerd";
             ProcessHandle.of(Long.parseLong(Files.readString(pid).strip()))
                     .filter(found -> found.info().commandLine().orElse("").contains(own))
                     .ifPresent(DaemonProcess::kill);
