@@ -11,6 +11,7 @@ import io.panal.containerd.tasks.StartRequest;
 import io.panal.containers.lifecycle.StreamPump.Source;
 import io.panal.containers.logs.LogStream;
 import io.panal.containers.plan.ContainersException;
+import io.panal.containers.specification.AppArmor;
 import io.panal.containers.store.Containerd;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -64,6 +65,7 @@ public final class Execution {
         if (!streams.input().isEmpty()) {
             input = Optional.of(new InputPipe(pump, Path.of(streams.input()), this::closeInput));
         }
+        AppArmor.restore();
         var exec = ExecProcessRequest.newBuilder()
                 .setContainerId(container)
                 .setExecId(id)

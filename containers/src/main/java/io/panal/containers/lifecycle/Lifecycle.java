@@ -5,6 +5,7 @@ import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.ContainersException.Reason;
 import io.panal.containers.plan.ContainersSettings;
+import io.panal.containers.specification.AppArmor;
 import io.panal.containers.specification.Propagation;
 import io.panal.containers.specification.SharedNamespaces;
 import io.panal.containers.specification.VolumeMounts;
@@ -150,6 +151,7 @@ final class Lifecycle {
         SharedNamespaces.enter(container.plan(), settings, this::pid);
         devices.give(container.plan());
         links.give(container.id(), supervisor.links(container.view()));
+        AppArmor.restore();
         return tasks.create(container);
     }
 

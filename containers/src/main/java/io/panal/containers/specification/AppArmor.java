@@ -19,6 +19,10 @@ public final class AppArmor {
     private static final System.Logger LOG = System.getLogger(AppArmor.class.getName());
     private static final Path SWITCH = Path.of("/sys/module/apparmor/parameters/enabled");
     private static final Path RULES_VERSION = Path.of("/etc/apparmor.d/abi/3.0");
+    private static final Path LOADED = Path.of("/sys/kernel/security/apparmor/profiles");
+
+    /// Static, because a kernel has one set of profiles.
+    private static volatile boolean wasLoaded;
 
     private AppArmor() {}
 
@@ -32,6 +36,15 @@ public final class AppArmor {
             return versioned ? "abi <abi/3.0>,\n" + rules : rules;
         } catch (IOException failed) {
             throw new UncheckedIOException("cannot read the resource apparmor.txt", failed);
+        }
+    }
+
+    /// Loads the profile again if somebody has unloaded it, as `aa-remove-unknown` does. runc starts no process with
+    /// a profile that the kernel lacks.
+    public static void restore() throws IOException {
+        if (wasLoaded && Files.readAllLines(LOADED).stream().noneMatch(line -> line.startsWith(PROFILE + " ("))) {
+            LOG.log(Level.WARNING, "the AppArmor profile was unloaded; restart running containers to confine them");
+            var _ = load();
         }
     }
 
@@ -50,6 +63,7 @@ public final class AppArmor {
             var process = parser.redirectErrorStream(true).start();
             var said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
             if (process.waitFor() == 0) {
+                wasLoaded = Files.isReadable(LOADED);
                 return true;
             }
             LOG.log(Level.WARNING, "containers run without an AppArmor profile: apparmor_parser refused it: " + said);
