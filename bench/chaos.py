@@ -184,7 +184,8 @@ class Swarm:
     def open(self):
         options = self.options
         if not options.reuse:
-            run(options.panal, "machine", "create", "--cidr", options.cidr, "--disk-size", options.disk_size, *self.names)
+            mirror = ["--engine-registry-mirror", options.mirror] if options.mirror else []
+            run(options.panal, "machine", "create", "--cidr", options.cidr, "--disk-size", options.disk_size, *mirror, *self.names)
         self.machines = [Machine(options.panal, name) for name in self.names]
         first = self.machines[0]
         if first.must("GET", "/info")["Swarm"]["LocalNodeState"] == "inactive":
@@ -744,6 +745,7 @@ def parse():
     parser.add_argument("--patience", type=float, default=150, help="seconds that the swarm has to become whole")
     parser.add_argument("--quick", action="store_true", help="for a busy host: no service updates, and between rounds wait only for writes")
     parser.add_argument("--disk-size", default="3g")
+    parser.add_argument("--mirror", help="a mirror of the public registry that has busybox, such as http://10.0.0.1:5000")
     parser.add_argument("--out", help="default: chaos-SEED")
     parser.add_argument("--keep", action="store_true", help="leave the machines")
     parser.add_argument("--reuse", action="store_true", help="use the machines that --keep has left")

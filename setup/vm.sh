@@ -4,9 +4,6 @@
 # machines it is emulated: ten times slower and more.
 #
 #   setup/vm.sh DIRECTORY COMMAND...     in this tree; ends with the command's status
-#   setup/vm.sh --boot SERVER DIRECTORY COMMAND...
-#                                        boots what `setup/fresh.sh --boot SERVER` made, with systemd, control groups v2 and
-#                                        a network; the command runs in its /root
 #
 # DIRECTORY keeps the kernel for the next time. It is not below /tmp or /run, which the machine has its own of.
 set -eu
@@ -15,12 +12,7 @@ fail() { echo "vm: $1" >&2; exit 1; }
 
 tree=$(cd "$(dirname "$(readlink -f "$0")")/.." && pwd)
 . "$tree/setup/host.sh"
-server=
-if [ "${1:-}" = --boot ]; then
-    server=$(cd "${2:?which server?}/root" && pwd) || fail "make the server first: setup/fresh.sh --boot $2 true"
-    shift 2
-fi
-[ $# -ge 2 ] || { sed -n '2,11s/^# \{0,1\}//p' "$0" >&2; exit 2; }
+[ $# -ge 2 ] || { sed -n '2,8s/^# \{0,1\}//p' "$0" >&2; exit 2; }
 [ "$(id -u)" -eq 0 ] || fail "it shows all of this host's files to the machine: run it as root"
 panal_needs qemu-system-x86_64:qemu-system-x86 busybox:busybox-static depmod:kmod
 panal_jdk
@@ -47,7 +39,7 @@ trap 'rm -rf "$run"' EXIT
 # No more than it takes to see this host's files.
 mkdir -p "$run/first/bin"
 cp "$(command -v busybox)" "$run/first/bin/busybox"
-for module in virtio_pci virtio_net 9pnet_virtio 9p overlay; do
+for module in virtio_pci 9pnet_virtio 9p overlay; do
     for file in $(sed -n "s|^\(kernel/.*/$module.ko\):|\1|p" "$modules/modules.dep"); do
         mkdir -p "$run/first/lib/modules/$release/${file%/*}"
         cp "$modules/$file" "$run/first/lib/modules/$release/$file"
@@ -59,17 +51,15 @@ cat >"$run/first/init" <<'INIT'
 #!/bin/busybox sh
 export PATH=/bin
 /bin/busybox --install -s /bin
-modprobe -a virtio_pci virtio_net 9pnet_virtio 9p overlay
+modprobe -a virtio_pci 9pnet_virtio 9p overlay
 mkdir -p /host /top /root /proc
 mount -t proc proc /proc
 mount -t 9p -o trans=virtio,version=9p2000.L,msize=512000,cache=loose,ro host /host
 mount -t tmpfs -o size=80% tmpfs /top
 mkdir /top/upper /top/work
-server=$(sed -n 's/.*panal.server=\([^ ]*\).*/\1/p' /proc/cmdline)
-mount -t overlay -o lowerdir="/host$server",upperdir=/top/upper,workdir=/top/work overlay /root
+mount -t overlay -o lowerdir="/host",upperdir=/top/upper,workdir=/top/work overlay /root
 mount -t devtmpfs devtmpfs /root/dev
 run=$(sed 's/.*panal.run=\([^ ]*\).*/\1/' /proc/cmdline)
-if [ -n "$server" ]; then . "/host$run/boot"; exec switch_root /root /sbin/init; fi
 exec switch_root /root /bin/sh "$run/inside"
 INIT
 chmod 755 "$run/first/init"
@@ -98,44 +88,16 @@ INSIDE
     printf '</dev/null >/dev/ttyS0 2>&1\n%s\n%s\n' 'echo $? >/dev/ttyS1' 'busybox poweroff -f'
 } >"$run/inside"
 
-# Before systemd takes over: its kernel's modules, a network, a disk that is no overlay, and the command as a unit.
-cat >"$run/boot" <<BOOT
-mkdir -p /root/lib/modules/$release /root/var/lib/panal
-mount --bind '/host$modules' /root/lib/modules/$release
-mount -t tmpfs -o size=80%,mode=700 tmpfs /root/var/lib/panal
-ip link set lo up
-ip link set eth0 up
-ip addr add 10.0.2.15/24 dev eth0
-ip route add default via 10.0.2.2
-cp '/host$run/command' /root/root/.command
-cp '/host/etc/resolv.conf' /root/etc/resolv.conf
-cat >/root/etc/systemd/system/command.service <<'UNIT'
-[Unit]
-After=multi-user.target
-[Service]
-Type=oneshot
-WorkingDirectory=/root
-Environment=HOME=/root TERM=dumb
-ExecStart=/bin/sh /root/.command
-StandardOutput=file:/dev/ttyS0
-StandardError=inherit
-ExecStopPost=/bin/sh -c 'echo \$\$EXIT_STATUS >/dev/ttyS1; systemctl poweroff --force --force'
-UNIT
-mkdir -p /root/etc/systemd/system/default.target.wants
-ln -sf ../command.service /root/etc/systemd/system/default.target.wants/command.service
-BOOT
-for word in "$@"; do printf "'%s' " "$(printf %s "$word" | sed "s/'/'\\\\''/g")"; done >"$run/command"
-
 # A /dev/kvm without the processor's help, as inside some clouds' machines, takes only kernels that are made for it.
 if [ -w /dev/kvm ] && grep -q -w -E 'vmx|svm' /proc/cpuinfo; then processor='-accel kvm -cpu host'
 else processor='-accel tcg,thread=multi -cpu Westmere'; fi
 # shellcheck disable=SC2086 # lists of words
 qemu-system-x86_64 -machine q35 $processor -smp "${VM_CPUS:-2}" -m "${VM_MEMORY:-3G}" -nodefaults -display none -no-reboot \
     -kernel "$place/kernel/boot/vmlinuz-$release" -initrd "$run/first.cpio" \
-    -append "console=ttyS0 quiet panic=-1 panal.run=$run${server:+ panal.server=$server systemd.show_status=false net.ifnames=0}" \
+    -append "console=ttyS0 quiet panic=-1 panal.run=$run" \
     -serial stdio -serial "file:$run/status" \
     -fsdev "local,id=host,path=/,security_model=none,readonly=on,multidevs=remap" -device virtio-9p-pci,fsdev=host,mount_tag=host \
-    -device virtio-rng-pci ${server:+-netdev user,id=net -device virtio-net-pci,netdev=net} | sed -u 's/\r$//'
+    -device virtio-rng-pci | sed -u 's/\r$//'
 status=$(tr -d '\r\n' <"$run/status")
 [ -n "$status" ] || fail "the machine ended before the command did"
 exit "$status"

@@ -39,7 +39,8 @@ public final class AppArmor {
         }
     }
 
-    /// Loads the profile again if somebody has unloaded it, as `aa-remove-unknown` does. runc starts no process with
+    /// Loads the profile again if somebody has unloaded it, as `aa-remove-unknown` does. runc starts no process
+    /// with
     /// a profile that the kernel lacks.
     public static void restore() throws IOException {
         if (wasLoaded && Files.readAllLines(LOADED).stream().noneMatch(line -> line.startsWith(PROFILE + " ("))) {

@@ -1,0 +1,228 @@
+#!/usr/bin/env python3
+"""Tests what `./test` has no time for. Two parts run at the same time, in a little more than an hour:
+
+  server   installs the package on three servers with Debian 13, two of them virtual machines, and checks them
+  faults   applies real faults to a swarm of five machines (bench/chaos.py)
+
+A check that you name runs after those that it builds on. The logs are in target/release-test.
+"""
+import argparse
+import contextlib
+import fcntl
+import hashlib
+import json
+import os
+import pathlib
+import shutil
+import signal
+import socket
+import subprocess
+import sys
+import threading
+import time
+import traceback
+
+import checks
+from servers import (CACHE, DEBIAN, LOGS, MIRROR, STRANGER, TREE, WORK, Failed, Skipped, eventually, expect, has_kvm, is_open, note, run,
+                     start, start_registry)
+
+HERE = pathlib.Path(__file__).resolve().parent
+IMAGES = ["busybox:latest", "nginx:latest", "postgres:latest", "registry:2"]
+PANAL = WORK / "program/usr/lib/panal/panal"
+WEEK = 7 * 24 * 3600
+INSIDE = [sys.executable, HERE / "run.py", "--inside", *sys.argv[1:]]
+# An empty /run, and a /sys that shows the new network, with the host's control groups.
+OWN_MOUNTS = """
+mount -t tmpfs tmpfs /run; mkdir /run/groups; mount --rbind /sys/fs/cgroup /run/groups
+mount -t sysfs sysfs /sys; mount --no-mtab --move /run/groups /sys/fs/cgroup
+exec "$@"
+"""
+
+
+def say(text):
+    print(time.strftime("%H:%M:%S"), text, flush=True)
+
+
+def parse():
+    listed = "\n".join(f"  {name:<15}{check.__doc__.splitlines()[0]}" for name, check in checks.ALL.items())
+    parser = argparse.ArgumentParser("./test release", description=__doc__, epilog="checks of the part `server`:\n" + listed,
+                                     formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("names", nargs="*", metavar="NAME", help="parts or checks; default: all")
+    parser.add_argument("--package", type=pathlib.Path, help="tests this .deb; default: a new one of this tree")
+    parser.add_argument("--minutes", type=float, default=60, help="how long the faults go on (default: 60)")
+    parser.add_argument("--native", action="store_true", help="uses no virtual machines, and skips the checks that need them")
+    parser.add_argument("--keep", action="store_true", help="leaves the servers running until Ctrl-C")
+    parser.add_argument("--again", action="store_true", help="runs only the named checks, on the servers that --keep has left")
+    parser.add_argument("--inside", action="store_true", help=argparse.SUPPRESS)
+    options = parser.parse_args()
+    if unknown := set(options.names) - {"server", "faults", *checks.ALL}:
+        parser.error(f"no such part or check: {', '.join(unknown)}; --help lists them")
+    options.names = options.names or ["server", "faults"]
+    return options
+
+
+# ---- On the host: what needs the internet. setup/clean-run removes all that a run starts, and WORK
+
+
+def prepare_package(package):
+    if not package:
+        say("making the package")
+        run(TREE / "panal", "package", WORK / "made", timeout=3600)
+        package = next((WORK / "made").glob("*_amd64.deb"))
+    shutil.copy(package, WORK / "panal_test_amd64.deb")
+    run("dpkg-deb", "-x", package, WORK / "program")
+    say(f"testing Panal {run('dpkg-deb', '--field', package, 'Version')}")
+
+
+def prepare_disk():
+    made, recipe = DEBIAN / "made", hashlib.sha256((HERE / "disk.sh").read_bytes()).hexdigest()
+    if not made.exists() or made.read_text() != recipe or time.time() - made.stat().st_mtime > WEEK:
+        say(f"installing Debian 13 and its kernel into {DEBIAN}: 2 GB, kept for a week")
+        run(HERE / "disk.sh", WORK, timeout=3600)
+        shutil.rmtree(DEBIAN, ignore_errors=True)
+        DEBIAN.mkdir()
+        run("mv", *(WORK / name for name in ("disk.img", "vmlinuz", "initrd", "key", "server")), DEBIAN)
+        made.write_text(recipe)
+
+
+def prepare_images():
+    """The lab's registry fetches them, or makes them of Debian's packages."""
+    missing = [image for image in IMAGES if not (folder_of(image) / "manifest.json").exists()]
+    if not missing:
+        return
+    say(f"fetching images into {CACHE / 'images'}: {' '.join(missing)}")
+    (CACHE / "images").mkdir(exist_ok=True)
+    with socket.create_server(("127.0.0.1", 0)) as free:
+        port = free.getsockname()[1]
+    registry = start("images", PANAL, "lab", "registry", f"127.0.0.1:{port}", WORK / "fetched")
+    try:
+        eventually(lambda: expect(is_open("127.0.0.1", port, "127.0.0.1"), "the lab's registry does not start"), 60)
+        for image in missing:
+            run("skopeo", "copy", "--src-tls-verify=false", f"docker://127.0.0.1:{port}/library/{image}", f"dir:{folder_of(image)}")
+    finally:
+        registry.kill()
+
+
+def folder_of(image):
+    return CACHE / "images" / image.replace(":", "-")
+
+
+def outside(options):
+    CACHE.mkdir(parents=True, exist_ok=True)
+    lock = open(CACHE / "lock", "a")
+    try:
+        fcntl.flock(lock, fcntl.LOCK_EX | fcntl.LOCK_NB)
+    except BlockingIOError:
+        sys.exit("./test release is running on this host already: wait for it, or end it")
+    shutil.rmtree(LOGS, ignore_errors=True)
+    LOGS.mkdir(parents=True)
+    WORK.mkdir()
+    try:
+        prepare_package(options.package)
+        prepare_images()
+        if selected(options):
+            prepare_disk()
+    except Failed as failure:
+        sys.exit(f"./test release could not set itself up: {failure}")
+    (CACHE / "lock").write_text(f"{os.getpid()} {os.environ['PANAL_TEST_RUN']}")
+    os.set_inheritable(lock.fileno(), True)
+    os.execvp("unshare", ["unshare", "--net", "--mount", "sh", "-ec", OWN_MOUNTS, "sh", *INSIDE])
+
+
+def again():
+    """Enters the namespaces of the run that has the lock."""
+    with contextlib.suppress(OSError, ValueError):
+        pid, name = (CACHE / "lock").read_text().split()
+        if os.path.exists(f"/proc/{pid}/root/run/server-1.ssh"):
+            os.execvpe("nsenter", ["nsenter", "-t", pid, "-n", "-m", *INSIDE], os.environ | {"PANAL_TEST_RUN": name})
+    sys.exit("there are no servers: start them with ./test release --keep boot")
+
+
+# ---- In namespaces of its own, without the internet
+
+
+def faults(minutes):
+    began = time.monotonic()
+    status = start("faults", sys.executable, TREE / "bench/chaos.py", "--panal", PANAL, "--mirror", f"http://{MIRROR}", "--minutes", minutes,
+                   "--count", 10 ** 6, "--pace", 2, "--out", LOGS / "faults", MACHINE_STORAGE_PATH=str(WORK / "machines")).wait()
+    expect((LOGS / "faults/summary.json").exists(), f"bench/chaos.py ended with status {status}: see {LOGS / 'faults.log'}")
+    summary = json.loads((LOGS / "faults/summary.json").read_text())
+    expect(status == 0, f"{summary['not_whole']} {summary['violations']}")
+    expect(time.monotonic() - began > 60 * minutes and summary["faults_survived"], "the faults ended early")
+    operations = sum(summary["operations"].values())
+    return f"{summary['faults_survived']} faults, {operations} requests; whole again after {summary['recovery_seconds']['median']:.0f} s (median)"
+
+
+def attempt(name, action, results):
+    began, outcome = time.monotonic(), "passed"
+    note(f"==== {name}")
+    try:
+        remark = action() or ""
+    except Skipped as reason:
+        outcome, remark = "skipped", str(reason)
+    except Exception as failure:
+        note(traceback.format_exc())
+        outcome, remark = "FAILED", str(failure) if isinstance(failure, Failed) else repr(failure)
+    results[name] = outcome, f"{outcome:<8}{name:<15}{time.monotonic() - began:5.0f} s  {remark}".rstrip()
+    say(results[name][1])
+
+
+def selected(options):
+    wanted = set(checks.ALL) if "server" in options.names else set(options.names) - {"faults"}
+    for name, check in reversed(checks.ALL.items()):
+        if name in wanted and not options.again:
+            wanted.update(check.after)
+    return [name for name in checks.ALL if name in wanted]
+
+
+def check_servers(options, results):
+    def when_ready(check):
+        for name in check.after:
+            if name in results and results[name][0] != "passed":
+                raise Skipped(f"it builds on {name}")
+        return check()
+
+    for server in checks.SERVERS:
+        server.is_virtual &= not options.native
+    for name in selected(options):
+        attempt(name, lambda: when_ready(checks.ALL[name]), results)
+    if any(outcome == "FAILED" for outcome, _ in results.values()):
+        for server in checks.SERVERS:
+            with contextlib.suppress(subprocess.TimeoutExpired), open(LOGS / f"{server.name}.journal", "w") as journal:
+                subprocess.run([*server.ssh, "journalctl --merge -u panal -u docker"], stdin=subprocess.DEVNULL, stdout=journal, stderr=journal, timeout=60)
+
+
+def inside(options):
+    began, results = time.monotonic(), {}
+    for name in [name for name in os.environ if name.startswith("DOCKER_") or name.lower().endswith("_proxy")]:
+        del os.environ[name]
+    if not options.again:
+        run("sh", "-ec", f"ip link set lo up; ip address add {STRANGER}/32 dev lo; echo 1 >/proc/sys/net/ipv4/ip_forward")
+        start_registry("mirror", MIRROR)
+        for image in IMAGES:
+            run("skopeo", "copy", "--dest-tls-verify=false", f"dir:{folder_of(image)}", f"docker://{MIRROR}/library/{image}")
+    beside = threading.Thread(target=lambda: "faults" in options.names and attempt("faults", lambda: faults(options.minutes), results))
+    beside.start()
+    check_servers(options, results)
+    beside.join()
+
+    machines = "no virtual machines" if options.native or not selected(options) else "KVM" if has_kvm() else "emulated processors"
+    print(f"\n{time.strftime('%Y-%m-%d')}, {os.cpu_count()} cores, {machines}, {(time.monotonic() - began) / 60:.0f} minutes")
+    for name in sorted(results, key=lambda name: name == "faults"):
+        print(results[name][1].splitlines()[0][:160])
+    passed, failed, skipped = ([outcome for outcome, _ in results.values()].count(kind) for kind in ("passed", "FAILED", "skipped"))
+    print(f"{passed} passed, {failed} failed, {skipped} skipped" + (f"; the logs are in {LOGS}" if failed else ""), flush=True)
+    if options.keep:
+        print(f"The servers run until Ctrl-C. A shell: nsenter -t {os.getpid()} -n -m ssh -S /run/server-1.ssh server-1", flush=True)
+        signal.pause()
+    return 1 if failed else 0
+
+
+def main():
+    signal.signal(signal.SIGINT, signal.SIG_DFL)
+    options = parse()
+    return inside(options) if options.inside else again() if options.again else outside(options)
+
+
+if __name__ == "__main__":
+    sys.exit(main())

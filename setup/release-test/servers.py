@@ -1,0 +1,181 @@
+"""The servers of `./test release`, and the network around them.
+
+This process is the outside: it routes between the servers, and has the registries and the clients. Its addresses
+10.107.N.1 are the servers' neighbours, but no nodes; STRANGER is somebody on the internet.
+"""
+import concurrent.futures
+import contextlib
+import http.client
+import os
+import pathlib
+import shlex
+import socket
+import subprocess
+import time
+
+TREE = pathlib.Path(__file__).resolve().parents[2]
+CACHE = pathlib.Path(os.environ.get("PANAL_CACHE", "/var/cache/panal")) / "release-test"
+DEBIAN, LOGS = CACHE / "debian-13", TREE / "target/release-test"
+WORK = pathlib.Path(f"/var/tmp/panal-it-{os.environ.get('PANAL_TEST_RUN')}release")
+STRANGER, MIRROR = "198.51.100.1", "198.51.100.1:5000"
+# Seconds. An emulated processor that shares its core needs minutes where a real one needs seconds.
+PATIENCE = 600
+
+
+class Failed(Exception):
+    pass
+
+
+class Skipped(Exception):
+    pass
+
+
+def expect(holds, complaint):
+    if not holds:
+        raise Failed(complaint)
+
+
+def same(found, wanted, what):
+    expect(found == wanted, f"{what}: {found!r} instead of {wanted!r}")
+
+
+def run(*words, fails=False, input="", shown=None, timeout=2 * PATIENCE):
+    """Returns the command's output; with `fails`, it must fail, and its errors are returned too."""
+    words, began = [str(word) for word in words], time.monotonic()
+    shown = shown or shlex.join(words)
+    try:
+        done = subprocess.run(words, input=input, capture_output=True, text=True, errors="replace", timeout=timeout)
+    except subprocess.TimeoutExpired as late:
+        raise Failed(f"{shown}: no end after {timeout} s") from late
+    said = (done.stdout + done.stderr).strip()
+    note(f"{shown}  [{done.returncode}, {time.monotonic() - began:.0f} s]\n{said[-6000:]}".strip())
+    expect(bool(done.returncode) == fails, f"{shown}: status {done.returncode}: {said[-1500:]}")
+    return said if fails else done.stdout.strip()
+
+
+def note(text):
+    with open(LOGS / "commands.log", "a") as log:
+        print(time.strftime("%H:%M:%S"), text, file=log)
+
+
+def start(name, *words, **settings):
+    """Starts a program that runs until the test ends. In a session of its own, it gets its own share of the processors."""
+    with open(LOGS / f"{name}.log", "a") as log:
+        return subprocess.Popen([str(word) for word in words], stdin=subprocess.DEVNULL, stdout=log, stderr=log, env=os.environ | settings,
+                                start_new_session=True)
+
+
+def eventually(action, patience=PATIENCE, only=""):
+    """Repeats an action until it no longer fails, or fails without the words `only`."""
+    end = time.monotonic() + patience
+    while True:
+        try:
+            return action()
+        except Failed as failure:
+            if time.monotonic() > end or only not in str(failure):
+                raise
+            time.sleep(3)
+
+
+def with_leader(action):
+    """A busy emulated manager can be silent for so long that the others elect again."""
+    return eventually(action, 120, only="does not have a leader")
+
+
+def each(items, action):
+    with concurrent.futures.ThreadPoolExecutor() as pool:
+        return list(pool.map(action, items))
+
+
+def get(address, port, path="/"):
+    """A page, as the stranger gets it."""
+    connection = http.client.HTTPConnection(address, port, timeout=20, source_address=(STRANGER, 0))
+    try:
+        connection.request("GET", path)
+        return connection.getresponse().read().decode().strip()
+    except (OSError, http.client.HTTPException) as error:
+        raise Failed(f"http://{address}:{port}{path} does not answer {STRANGER}: {error!r}") from error
+    finally:
+        connection.close()
+
+
+def is_open(address, port, source=STRANGER):
+    with contextlib.suppress(OSError), socket.create_connection((address, port), 8, (source, 0)):
+        return True
+    return False
+
+
+class Server:
+    """A Debian 13 with systemd: a virtual machine with Debian's kernel, or namespaces on this host's."""
+
+    def __init__(self, number, is_virtual):
+        self.name, self.is_virtual, self.network = f"server-{number}", is_virtual, f"10.107.{number}."
+        self.address, self.gateway, self.place = self.network + "2", self.network + "1", WORK / self.name
+        self.ssh = ["ssh", "-F", "none", "-i", DEBIAN / "key", "-S", f"/run/{self.name}.ssh", "-o", "StrictHostKeyChecking=no",
+                    "-o", "UserKnownHostsFile=/dev/null", "-o", "LogLevel=error", "-o", "BatchMode=yes", f"root@{self.address}"]
+
+    def boot(self):
+        if self.is_virtual:
+            self.boot_machine()
+        else:
+            run("cp", "-a", DEBIAN / "server", self.place)
+            (self.place / "root/etc/hostname").write_text(self.name + "\n")
+            start(self.name, TREE / "setup/fresh.sh", "--boot", self.place, "sleep", "infinity", FRESH_NETWORK=self.network)
+        self.connect()
+
+    def boot_machine(self):
+        run("qemu-img", "create", "-q", "-f", "qcow2", "-F", "raw", "-b", DEBIAN / "disk.img", f"{self.place}.disk")
+        run("sh", "-ec", f"ip tuntap add {self.name} mode tap; ip address add {self.gateway}/24 dev {self.name}; ip link set {self.name} up")
+        processor = ["-accel", "kvm", "-cpu", "host", "-smp", 2] if has_kvm() else ["-accel", "tcg", "-cpu", "Westmere"]
+        # These defences only slow an emulated processor down; it translates a program anew at each random address.
+        line = (f"root=/dev/vda rw console=ttyS0 quiet mitigations=off norandmaps init_on_alloc=0 net.ifnames=0 systemd.hostname={self.name} "
+                f"ip={self.address}::{self.gateway}:255.255.255.0:{self.name}:eth0:off")
+        start(self.name, "qemu-system-x86_64", "-machine", "q35", *processor, "-m", "2G", "-nodefaults", "-display", "none", "-serial", "stdio",
+              "-kernel", DEBIAN / "vmlinuz", "-initrd", DEBIAN / "initrd", "-append", line, "-device", "virtio-rng-pci",
+              "-drive", f"file={self.place}.disk,if=virtio,cache=unsafe",
+              "-netdev", f"tap,id=net,ifname={self.name},script=no,downscript=no", "-device", "virtio-net-pci,netdev=net,romfile=")
+
+    def connect(self):
+        """One connection carries all commands, and Panal's socket for this host's client."""
+        eventually(lambda: run(*self.ssh, "-M", "-f", "-N", "-o", "ConnectTimeout=60", "-o", "StreamLocalBindUnlink=yes",
+                               "-E", LOGS / "ssh.log", "-o", "ControlPersist=yes", "-L", f"/run/{self.name}.sock:/run/panal/docker.sock",
+                               shown=f"connect to {self.name}"))
+        self.sh("systemctl is-system-running --wait || systemctl --failed")
+
+    def reboot(self):
+        before = self.sh("cat /proc/sys/kernel/random/boot_id")
+        self.sh("systemd-run --on-active=1 --timer-property=AccuracySec=1 systemctl reboot")
+        run(*self.ssh, "-O", "exit")
+        eventually(lambda: expect(self.sh("cat /proc/sys/kernel/random/boot_id", timeout=60) != before, f"{self.name} has not rebooted"))
+        self.connect()
+
+    def sh(self, script, **options):
+        return run(*self.ssh, f"set -e; export DEBIAN_FRONTEND=noninteractive LC_ALL=C.UTF-8; {script}", shown=f"{self.name}# {script}", **options)
+
+    def write(self, path, text):
+        self.sh(f"mkdir -p {os.path.dirname(path)}; cat >{path}", input=text)
+
+    def docker(self, line, **options):
+        """Asks this server's Panal. The client runs outside, where it starts fifty times faster."""
+        return with_leader(lambda: run("docker", "-H", f"unix:///run/{self.name}.sock", *shlex.split(line), shown=f"{self.name}> docker {line}", **options))
+
+    def panal(self, line):
+        return with_leader(lambda: self.sh(f"DOCKER_HOST=unix:///run/panal/docker.sock panal {line}"))
+
+    def needs_kernel(self):
+        if not self.is_virtual:
+            raise Skipped("it needs a virtual machine")
+
+
+def has_kvm():
+    # Some clouds' machines have a /dev/kvm without the processor's help, which takes only kernels that are made for it.
+    return os.access("/dev/kvm", os.W_OK) and not {"vmx", "svm"}.isdisjoint(pathlib.Path("/proc/cpuinfo").read_text().split())
+
+
+def start_registry(name, address, tls=""):
+    """Debian's registry; all of them serve the same images."""
+    settings = WORK / f"{name}.yml"
+    settings.write_text(f"version: 0.1\nstorage: {{filesystem: {{rootdirectory: {WORK}/registry}}}}\nhttp: {{addr: '{address}', {tls}}}\n")
+    process = start(name, "docker-registry", "serve", settings, OTEL_TRACES_EXPORTER="none")
+    eventually(lambda: expect(is_open(*address.split(":")), f"the registry at {address} does not listen"), 60)
+    return process
