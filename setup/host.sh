@@ -44,22 +44,17 @@ panal_jdk() {
 # Says how to get a JDK 25 on this host, and fails. Panal never adds a source of packages itself.
 panal_no_jdk() {
     panal_say "a JDK 25 is needed, and there is none in JAVA_HOME, /usr/lib/jvm, /opt or on the path."
-    vendor=https://packages.adoptium.net/artifactory
-    # shellcheck disable=SC1091
-    suite=$(. /etc/os-release 2>/dev/null && echo "${UBUNTU_CODENAME:-${VERSION_CODENAME:-}}") || suite=
     if panal_offers_jdk; then
         echo "Install it as root, then run this again:"
         echo "    apt-get install -y $PANAL_JDK"
-    elif [ -n "$suite" ] && command -v apt-get >/dev/null 2>&1; then
-        cat <<LINES
-apt knows no $PANAL_JDK here. Paste these lines as root to install Eclipse Temurin 25, then run this again:
-    apt-get update && apt-get install -y ca-certificates curl && mkdir -p /etc/apt/keyrings
-    curl -fsSL -o /etc/apt/keyrings/adoptium.asc $vendor/api/gpg/key/public
-    echo 'deb [signed-by=/etc/apt/keyrings/adoptium.asc] $vendor/deb $suite main' >/etc/apt/sources.list.d/adoptium.list
-    apt-get update && apt-get install -y temurin-25-jdk
-LINES
     else
-        echo "Install your distribution's (on Fedora: dnf install java-25-openjdk-devel), or unpack Eclipse Temurin 25 under /usr/lib/jvm."
+        echo "Paste these lines as root to get Eclipse Temurin 25 from its makers, then run this again:"
+        ! command -v apt-get >/dev/null 2>&1 || echo "    apt-get update && apt-get install -y ca-certificates curl"
+        cat <<LINES
+    mkdir -p /usr/lib/jvm/temurin-25
+    curl -fL https://api.adoptium.net/v3/binary/latest/25/ga/linux/$(uname -m | sed s/x86_64/x64/)/jdk/hotspot/normal/eclipse |
+        tar -xz --strip-components=1 -C /usr/lib/jvm/temurin-25
+LINES
     fi >&2
     exit 1
 }
