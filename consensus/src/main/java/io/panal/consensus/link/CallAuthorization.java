@@ -31,6 +31,7 @@ final class CallAuthorization implements ServerInterceptor {
             LinkProtocol.RENEW, Audience.NODES,
             LinkProtocol.SESSION, Audience.NODES,
             LinkProtocol.STREAM, Audience.NODES,
+            LinkProtocol.RELAY, Audience.MANAGERS,
             LinkProtocol.FORWARD, Audience.MANAGERS,
             LinkProtocol.INTRODUCE, Audience.MANAGERS,
             LinkProtocol.JOIN, Audience.MANAGERS,

@@ -34,15 +34,17 @@ final class LinkCalls {
     private final Enrollment enrollment;
     private final ManagerServices services;
     private final Generations generations;
+    private final ManagerLinks managers;
     /// Only one thread checks keys and signs certificates, so that many requests cannot use all processors.
     private final ReentrantLock signing = new ReentrantLock();
 
     private volatile @Nullable Consensus consensus;
 
-    LinkCalls(Enrollment enrollment, ManagerServices services, Generations generations) {
+    LinkCalls(Enrollment enrollment, ManagerServices services, Generations generations, ManagerLinks managers) {
         this.enrollment = enrollment;
         this.services = services;
         this.generations = generations;
+        this.managers = managers;
     }
 
     void serve(Consensus member) {
@@ -68,19 +70,41 @@ final class LinkCalls {
     }
 
     /// Enrolls a node whose request [#refusal] has accepted.
+    ///
+    /// A follower asks the leader itself, because the leader's firewall admits only nodes.
     byte[] enroll(Caller caller, byte[] request) throws IOException {
+        IssuedCertificate own = enrolled(caller.remoteAddress(), request);
+        if (own instanceof IssuedCertificate.Elsewhere(String leader)) {
+            try {
+                return managers.relay(leader, caller.remoteAddress(), request).encoded();
+            } catch (IOException _) {
+                // The node may reach a leader that this manager does not.
+                return own.encoded();
+            }
+        }
+        return own.encoded();
+    }
+
+    /// Enrolls a node that has asked another manager.
+    byte[] relayed(byte[] relayed) throws IOException {
+        DataInputStream in = LinkProtocol.reader(relayed);
+        String address = LinkProtocol.readText(in);
+        byte[] request = LinkProtocol.readBytes(in);
+        Optional<byte[]> refusal = refusal(request);
+        return refusal.isPresent() ? refusal.get() : enrolled(address, request).encoded();
+    }
+
+    private IssuedCertificate enrolled(String address, byte[] request) throws IOException {
         DataInputStream in = LinkProtocol.reader(request);
         String token = LinkProtocol.readText(in);
         String text = LinkProtocol.readText(in);
         String arrival = LinkProtocol.readText(in);
         return read(text)
                 .map(key -> issue(
-                        enrollment.enroll(
-                                new Enrollment.Applicant(key.publicKey(), token, arrival, caller.remoteAddress())),
+                        enrollment.enroll(new Enrollment.Applicant(key.publicKey(), token, arrival, address)),
                         key,
                         text))
-                .orElseGet(() -> new IssuedCertificate.Refused("the certificate request cannot be read"))
-                .encoded();
+                .orElseGet(() -> new IssuedCertificate.Refused("the certificate request cannot be read"));
     }
 
     byte[] renew(NodeName peer, byte[] request) throws IOException {

@@ -22,6 +22,8 @@ final class LinkProtocol {
     static final String ROOTS = "Roots";
     /// For callers without a certificate: token and certificate request, answered by an [IssuedCertificate].
     static final String ENROLL = "Enroll";
+    /// For managers: a joining node's address, and its request to [#ENROLL].
+    static final String RELAY = "Relay";
     /// For any node: its next certificate.
     static final String RENEW = "Renew";
     /// For any node: its session, in both directions.

@@ -44,9 +44,9 @@ public final class LinkServer implements PortServices, AutoCloseable {
     /// A single thread, so that unauthenticated callers cannot use all processors.
     private final Executor strangers = strangers();
 
-    public LinkServer(Enrollment enrollment, ManagerServices services, Generations generations) {
+    public LinkServer(Enrollment enrollment, ManagerServices services, Generations generations, ManagerLinks managers) {
         sessions = new Sessions(services, threads);
-        calls = new LinkCalls(enrollment, services, generations);
+        calls = new LinkCalls(enrollment, services, generations, managers);
         authorization = new CallAuthorization(services);
     }
 
@@ -110,6 +110,7 @@ public final class LinkServer implements PortServices, AutoCloseable {
         return ServerServiceDefinition.builder(LinkProtocol.SERVICE)
                 .addMethod(unary(LinkProtocol.ROOTS), answer((_, _) -> calls.roots()))
                 .addMethod(unary(LinkProtocol.ENROLL), ServerCalls.asyncUnaryCall(this::enroll))
+                .addMethod(unary(LinkProtocol.RELAY), answer((_, request) -> calls.relayed(request)))
                 .addMethod(unary(LinkProtocol.RENEW), answer(named(calls::renew)))
                 .addMethod(unary(LinkProtocol.FORWARD), answer(named(calls::forward)))
                 .addMethod(unary(LinkProtocol.INTRODUCE), answer(named(calls::introduce)))

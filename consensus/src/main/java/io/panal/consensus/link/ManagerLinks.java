@@ -29,6 +29,9 @@ import java.util.function.BooleanSupplier;
 public final class ManagerLinks implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ManagerLinks.class.getName());
     private static final Duration CALL_LIMIT = Duration.ofSeconds(10);
+    /// Less than the joining node waits, so that it still learns who leads.
+    private static final Duration RELAY_LIMIT = Duration.ofSeconds(7);
+
     private static final Duration JOIN_CALL_LIMIT = Duration.ofSeconds(70);
     private static final Duration CONNECT_LOOK = Duration.ofMillis(300);
     private static final Duration UNREACHED = Duration.ofMillis(50);
@@ -83,6 +86,17 @@ public final class ManagerLinks implements AutoCloseable {
             forwards.remove(forward);
             forward.context().close();
         }
+    }
+
+    /// Passes a request to join on to the leader.
+    ///
+    /// @param applicant the IP address from which the request came
+    IssuedCertificate relay(String leader, String applicant, byte[] request) throws IOException {
+        byte[] relayed = LinkProtocol.bytes(out -> {
+            LinkProtocol.writeText(out, applicant);
+            LinkProtocol.writeBytes(out, request);
+        });
+        return IssuedCertificate.decode(call(leader, LinkProtocol.RELAY, relayed, RELAY_LIMIT));
     }
 
     /// Cancels requests to a former leader, because another manager leads now.

@@ -135,7 +135,9 @@ class LinkTest {
                     () -> Optional.of(authority),
                     Optional::empty,
                     generation -> heard.add("outcast by " + generation));
-            links = new LinkServer(this, this, generations);
+            var calls = new ManagerLinks(identity);
+            open.add(calls);
+            links = new LinkServer(this, this, generations, calls);
             portNumber = freePort();
             managers.add(this);
         }
@@ -655,6 +657,22 @@ class LinkTest {
         await("the session at the leader", () -> !agent.heard.isEmpty());
         assertThat(agent.heard).containsExactly("connected " + first.address());
         assertThat(second.sessions).isEmpty();
+    }
+
+    @Test
+    void aNodeIsAdmittedByAFollowerWithoutReachingTheLeader() throws Exception {
+        Manager second = joinManager("m2");
+        await("the leader", () -> second.consensus.leaderAddress().isPresent());
+        ManagedChannel channel = LinkClient.channel(second.address(), PinnedTrust.anyone());
+        open.add(channel::shutdownNow);
+        byte[] request = LinkProtocol.bytes(out -> {
+            LinkProtocol.writeText(out, workerToken.toString());
+            LinkProtocol.writeText(out, SigningRequest.text(SigningRequest.newKey()));
+            LinkProtocol.writeText(out, "");
+        });
+
+        assertThat(IssuedCertificate.decode(LinkClient.call(channel, LinkProtocol.ENROLL, request, LIMIT)))
+                .isInstanceOf(IssuedCertificate.Granted.class);
     }
 
     @Test

@@ -97,7 +97,8 @@ public final class ManagerRole implements AutoCloseable {
         server = new LinkServer(
                 new Admissions(state, Optional.of(identity), runtime, this::leaderAddress),
                 new ManagerCalls(state, runtime, this::leaderAddress, new OwnLead()),
-                generations);
+                generations,
+                links);
         liveness = new HostLiveness(self, server.connections(), runtime::kernelsAnswered);
         state.watch((before, _, after) -> applyRetention(before, after));
         StateAndListener hosted = new StateAndListener(state, new Listener(endings));

@@ -127,13 +127,13 @@ class ManagersPortTest {
         Identity demoted = managers.enrolled(first, NodeRole.MANAGER);
         demote(demoted);
 
-        for (String call : List.of("Renew", "Session", "Stream", "Forward", "Introduce", "Join", "Announce")) {
+        for (String call : List.of("Renew", "Session", "Stream", "Relay", "Forward", "Introduce", "Join", "Announce")) {
             assertRefused(Optional.empty(), call, "a certificate of this swarm is needed");
         }
-        for (String call : List.of("Forward", "Introduce", "Join", "Announce")) {
+        for (String call : List.of("Relay", "Forward", "Introduce", "Join", "Announce")) {
             assertRefused(Optional.of(worker), call, "for the swarm's managers only");
         }
-        for (String call : List.of("Forward", "Introduce", "Join")) {
+        for (String call : List.of("Relay", "Forward", "Introduce", "Join")) {
             assertRefused(Optional.of(demoted), call, "node %s is not a manager of this swarm");
             assertRefused(Optional.of(formerManager()), call, "node %s is not part of this swarm");
         }
