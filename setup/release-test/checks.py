@@ -1,7 +1,7 @@
 """What `./test release` checks on its servers, in this order. Each check looks at an effect, from outside where it can.
 
 server-1 gets Panal first and Docker later, server-2 the other way round. Both are virtual machines with ufw on. server-3 runs on
-this host's kernel, which is faster, and has neither ufw nor Docker.
+this host's kernel, behind rules for nftables. It ends up as the only manager: emulated ones on a busy host lose their elections.
 """
 import contextlib
 import http.server
@@ -13,10 +13,16 @@ import struct
 import threading
 
 from servers import (MIRROR, STRANGER, TREE, WORK, Server, each, eventually, expect, get, is_open, run, same,
-                     start_registry, with_leader)
+                     start_registry)
 
 SERVERS = ONE, TWO, THREE = Server(1, is_virtual=True), Server(2, is_virtual=True), Server(3, is_virtual=False)
 GUIDE = (TREE / "docs/install.md").read_text()
+RULES = """
+table inet own {
+    chain input { type filter hook input priority filter; policy drop; iif lo accept; ct state established,related accept; tcp dport 22 accept; }
+    chain forward { type filter hook forward priority filter; policy drop; }
+}
+"""
 ALL = {}
 
 
@@ -59,18 +65,35 @@ def install():
 def swarm():
     """The line of `panal swarm invite` installs Panal and joins, through ufw and beside Docker."""
     start_dockers(TWO, "before", 8081)
-    ONE.sh(f"docker swarm init --advertise-addr {ONE.address}")
-    line = ONE.sh("panal swarm invite --manager")
-    THREE.sh("apt-get purge -y nftables tini rsync")
-    for server in (THREE, TWO):
-        # An emulated processor can miss the 20 seconds that a join waits; the line then asks to be run again.
-        eventually(lambda: server.sh(line))
+    # With the usual 5 s, a busy emulated node is marked down.
+    ONE.sh(f"docker swarm init --advertise-addr {ONE.address} --dispatcher-heartbeat 60s")
+    THREE.sh("apt-get purge -y tini rsync; nft -f -", input=RULES)
+    join(THREE, ONE, "--manager")
+    eventually(lambda: same(THREE.docker("node inspect -f {{.ManagerStatus.Reachability}} server-1 server-3").split(), ["reachable"] * 2, "the managers"))
+    if ONE.is_virtual:
+        is_for_nodes(ONE, 2377)
+    eventually(lambda: THREE.docker("node demote server-1"))
+    eventually(lambda: same(THREE.docker("node inspect -f {{.ManagerStatus.Leader}} self"), "true", "whether server-3 leads"))
+    join(TWO, THREE)
     eventually(is_whole)
 
 
+def join(server, inviter, options=""):
+    line = eventually(lambda: inviter.panal(f"swarm invite {options}"))
+    # An emulated processor can miss the 20 seconds that a join waits; the line then asks to be run again.
+    eventually(lambda: server.sh(line))
+    eventually(lambda: inviter.panal("swarm invite --revoke"))
+
+
 def is_whole():
-    nodes = THREE.docker("node ls --format '{{.Hostname}} {{.Status}} {{.ManagerStatus}}'").replace("Leader", "Reachable")
-    same(sorted(nodes.splitlines()), [f"{server.name} Ready Reachable" for server in SERVERS], "the nodes")
+    nodes = THREE.docker("node ls --format '{{.Hostname}} {{.Status}} {{.ManagerStatus}}'")
+    same(sorted(node.strip() for node in nodes.splitlines()), ["server-1 Ready", "server-2 Ready", "server-3 Ready Leader"], "the nodes")
+
+
+def is_for_nodes(server, port):
+    node = ONE if server is THREE else THREE
+    eventually(lambda: node.sh(f"timeout 20 bash -c ': </dev/tcp/{server.address}/{port}'"), 120)
+    eventually(lambda: expect(not is_open(server.address, port), f"port {port} of {server.name} is open to a stranger"), 60)
 
 
 def serving(text):
@@ -110,8 +133,8 @@ def shop_answers(servers=SERVERS):
 @check("swarm")
 def stack():
     """The stack of docs/install.md answers a stranger on every server, and sees his address."""
-    ONE.write("/root/shop.yml", re.search(r"```yaml\n(.*?)```", GUIDE, re.S)[1])
-    with_leader(lambda: ONE.sh("docker stack deploy -c shop.yml shop"))
+    THREE.write("/root/shop.yml", re.search(r"```yaml\n(.*?)```", GUIDE, re.S)[1])
+    THREE.sh("docker stack deploy -c shop.yml shop")
     same(sorted(tasks_of("shop_web", 3)), [server.name for server in SERVERS], "the nodes of the tasks")
     shop_answers()
     eventually(lambda: same(set(re.findall(r'([\d.]+) - - .*"GET / ', THREE.docker("service logs --raw shop_web"))), {STRANGER}, "the clients"), 60)
@@ -201,10 +224,6 @@ def has_way_out(server, inside):
         eventually(lambda: same(server.docker(f"{inside} timeout 20 wget -q -O - {address}"), server.address, "the container's address"), 60)
 
 
-def is_closed(server, port):
-    eventually(lambda: expect(not is_open(server.address, port), f"port {port} of {server.name} is open to a stranger"), 60)
-
-
 def new_network_works(server):
     """A network that is younger than the firewall's rules lets requests in and out."""
     name = "fresh-" + secrets.token_hex(2)
@@ -234,14 +253,29 @@ def ports():
 def ufw():
     """ufw keeps the nodes' ports closed to strangers, and its reload closes no published port."""
     ONE.needs_kernel()
-    ONE.panal("swarm invite --revoke")
     for server in (ONE, TWO):
-        for port in (2377, 7946):
-            THREE.sh(f"timeout 20 bash -c ': </dev/tcp/{server.address}/{port}'")
-            is_closed(server, port)
+        is_for_nodes(server, 7946)
     ONE.sh("ufw reload")
     answers(ONE, 8080, "panal")
     shop_answers([ONE])
+
+
+@check("swarm")
+def invitation():
+    """A manager that does not lead admits a new server, although the leader's firewall is closed to it."""
+    follower, new = Server(4, is_virtual=False), Server(5, is_virtual=False)
+    each((follower, new), Server.boot)
+    try:
+        join(follower, THREE, "--manager")
+        is_for_nodes(THREE, 2377)
+        join(new, follower)
+        eventually(lambda: same(THREE.docker("node inspect -f '{{.Status.State}} {{.Status.Addr}}' server-5"), f"ready {new.address}", "the node"), 120)
+        same(THREE.docker("node inspect -f {{.ManagerStatus.Leader}} self"), "true", "whether server-3 leads")
+    finally:
+        THREE.docker("node demote server-4")
+        eventually(lambda: THREE.docker("node rm --force server-4"), 120)
+        THREE.sh("docker node rm --force server-5 || :")
+        each((follower, new), lambda server: server.sh("systemctl stop panal || :"))
 
 
 def send_vxlan(sender, server, vni, task):
@@ -262,6 +296,7 @@ def vxlan():
     """Panal drops VXLAN from addresses that are no node, also where the firewall lets it in."""
     THREE.docker("network create -d overlay --attachable -o com.docker.network.driver.overlay.vxlanid_list=5000 tunnel")
     ONE.sh("ufw allow 4789/udp")
+    THREE.sh("nft insert rule inet own input udp dport 4789 accept")
     for server in (ONE, THREE):
         server.docker(f"run -d --name target --network tunnel {serving('target')}")
         task = server.docker("inspect -f {{.NetworkSettings.Networks.tunnel.IPAddress}} target")
@@ -363,7 +398,7 @@ def database():
     THREE.docker("node update --label-add disk=ssd server-3")
     THREE.write("/root/data/password", secrets.token_hex(8))
     THREE.write("/root/data/compose.yaml", DATABASE)
-    with_leader(lambda: THREE.sh("docker stack deploy -c data/compose.yaml data"))
+    THREE.sh("docker stack deploy -c data/compose.yaml data")
     ask_database(THREE, "create table orders as select 'honey' as item")
     THREE.docker("node update --label-add disk=ssd server-1")
     THREE.panal("volume move data_db server-1")
@@ -454,7 +489,7 @@ def reboot():
     both_answer(ONE)
     has_way_out(ONE, "exec plain")
     same(ONE.docker("exec plain cat /proc/1/attr/current"), "panal-default (enforce)", "the label of a container that started at boot")
-    is_closed(ONE, 2377)
+    is_for_nodes(ONE, 7946)
     if "data_db" in THREE.docker("service ls"):
         same(ask_database(ONE, "select item from orders"), "honey", "the orders")
 
@@ -467,14 +502,6 @@ def forward_drop():
     TWO.sh("iptables -S FORWARD | grep -x -e '-P FORWARD DROP'")
     both_answer(TWO)
     new_network_works(TWO)
-
-
-RULES = """
-table inet own {
-    chain input { type filter hook input priority filter; policy drop; iif lo accept; ct state established,related accept; tcp dport 22 accept; }
-    chain forward { type filter hook forward priority filter; policy drop; }
-}
-"""
 
 
 @check("stack")
@@ -495,7 +522,7 @@ def nftables():
     shop_answers([TWO])
     eventually(lambda: get(TWO.address, 81), 120)
     new_network_works(TWO)
-    is_closed(TWO, 2377)
+    is_for_nodes(TWO, 7946)
 
 
 @check("stack")
@@ -508,15 +535,14 @@ def firewalld():
         shop_answers([TWO])
         eventually(is_whole)
         new_network_works(TWO)
-        is_closed(TWO, 2377)
+        is_for_nodes(TWO, 7946)
         TWO.sh("firewall-cmd --reload")
 
 
 @check("docker")
 def purge():
     """`apt purge` leaves nothing of Panal, and all of Docker."""
-    THREE.docker("node demote server-1")
-    eventually(lambda: ONE.docker("swarm leave"), 180)
+    ONE.docker("swarm leave")
     ONE.sh("docker network create kept")
     bridges = "ip -br link | grep -o -E '^(docker0|br-[0-9a-f]+)'"
     dockers = ONE.sh(bridges)

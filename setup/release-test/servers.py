@@ -65,21 +65,16 @@ def start(name, *words, **settings):
                                 start_new_session=True)
 
 
-def eventually(action, patience=PATIENCE, only=""):
-    """Repeats an action until it no longer fails, or fails without the words `only`."""
+def eventually(action, patience=PATIENCE):
+    """Repeats an action until it no longer fails."""
     end = time.monotonic() + patience
     while True:
         try:
             return action()
-        except Failed as failure:
-            if time.monotonic() > end or only not in str(failure):
+        except Failed:
+            if time.monotonic() > end:
                 raise
             time.sleep(3)
-
-
-def with_leader(action):
-    """A busy emulated manager can be silent for so long that the others elect again."""
-    return eventually(action, 120, only="does not have a leader")
 
 
 def each(items, action):
@@ -118,7 +113,10 @@ class Server:
         if self.is_virtual:
             self.boot_machine()
         else:
-            run("cp", "-a", DEBIAN / "server", self.place)
+            # dpkg replaces files and changes none, so the programs can be hard links.
+            run("sh", "-ec", """mkdir -p "$1/root"; cp "$0/made" "$1"; cd "$0/root"
+                for name in *; do case $name in usr | srv) ! cp -al "$name" "$1/root" || continue ;; esac; cp -a "$name" "$1/root"; done""",
+                DEBIAN / "server", self.place, shown=f"copy the files of {self.name}")
             (self.place / "root/etc/hostname").write_text(self.name + "\n")
             start(self.name, TREE / "setup/fresh.sh", "--boot", self.place, "sleep", "infinity", FRESH_NETWORK=self.network)
         self.connect()
@@ -157,10 +155,10 @@ class Server:
 
     def docker(self, line, **options):
         """Asks this server's Panal. The client runs outside, where it starts fifty times faster."""
-        return with_leader(lambda: run("docker", "-H", f"unix:///run/{self.name}.sock", *shlex.split(line), shown=f"{self.name}> docker {line}", **options))
+        return run("docker", "-H", f"unix:///run/{self.name}.sock", *shlex.split(line), shown=f"{self.name}> docker {line}", **options)
 
     def panal(self, line):
-        return with_leader(lambda: self.sh(f"DOCKER_HOST=unix:///run/panal/docker.sock panal {line}"))
+        return self.sh(f"DOCKER_HOST=unix:///run/panal/docker.sock panal {line}")
 
     def needs_kernel(self):
         if not self.is_virtual:
