@@ -58,11 +58,13 @@ step "purged beside a Docker that apt does not know"
 dockers='docker0 docker_gwbridge br-0123456789ab'
 for bridge in $dockers; do ip link add "$bridge" type bridge; done
 mkdir -p /etc/docker && echo '{}' >/etc/docker/daemon.json
+nft list ruleset >/etc/nftables.conf
 apt-get purge -y -q panal >install.log 2>&1 || fail "$(cat install.log)"
+grep -q '/etc/nftables.conf has a saved copy' install.log || fail "the saved firewall is not named"
 [ -z "$(programs)" ] || fail "containers are left"
 for bridge in $dockers; do ip link delete "$bridge" || fail "Docker's $bridge is gone"; done
 [ -e /etc/docker/daemon.json ] && getent group docker >/dev/null || fail "Docker's settings or its group are gone"
-left=$(ls -d /run/panal /var/lib/panal* /usr/lib/panal /etc/panal /etc/default/panal /run/docker.sock /usr/local/bin/docker 2>/dev/null
+left=$(ls -d /run/panal /var/lib/panal* /usr/lib/panal /etc/panal /etc/default/panal /run/docker.sock /usr/local/bin/docker /etc/systemd/system/*/panal.* 2>/dev/null
     nft list tables; ip -br link | grep -v -E '^(lo|eth0)'; grep panal /proc/mounts; ip rule | grep fwmark
     find /sys/fs/cgroup -type d -name 'panal' 2>/dev/null) || :
 [ -z "$left" ] || fail "left: $left"

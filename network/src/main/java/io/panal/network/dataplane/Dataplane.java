@@ -272,8 +272,10 @@ public final class Dataplane implements Closeable {
         if (orders.isPresent()) {
             match(orders.get(), findings);
         } else {
-            driftCheck.run(tasks, new ArrayList<>(), findings);
-            attachments.matchPorts(new ArrayList<>());
+            List<String> found = new ArrayList<>();
+            driftCheck.run(tasks, found, findings);
+            attachments.matchPorts(found);
+            List<String> _ = report(found);
         }
         findings.differences()
                 .forEach(each -> LOG.log(

@@ -9,6 +9,8 @@ import io.panal.network.plan.Deviation;
 import io.panal.network.plan.TaskNetwork;
 import io.panal.network.task.ReplyRouting;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.time.Duration;
 import java.util.List;
@@ -104,6 +106,21 @@ class BridgeRepairTest {
         reports.clear();
         Hosts.in(1, command.split(" "));
         reports.awaitRepair(reported, ALL, this::answers);
+    }
+
+    @Test
+    void aPortThatWasTakenWhileNoDaemonRanIsLeftAloneUntilItIsFree() throws IOException {
+        dataplane.close();
+        try (var _ = Hosts.host(1).enter(() -> ServerSocketChannel.open().bind(new InetSocketAddress(8001)))) {
+            dataplane = hosts.dataplane(1, RepairReports.often());
+            assertThat(dataplane.hostNetworks().matchBridges(List.of(APP)))
+                    .anyMatch(problem -> problem.startsWith("port 8001/tcp is already in use"));
+        }
+
+        dataplane.examine(true);
+
+        assertThat(answers()).isEqualTo(ALL);
+        assertThat(dataplane.problems()).isEmpty();
     }
 
     @Test
