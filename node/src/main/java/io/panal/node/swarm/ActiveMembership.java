@@ -564,6 +564,17 @@ final class ActiveMembership implements AutoCloseable {
         return manager;
     }
 
+    /// Whether the manager role still runs although the swarm has made this node a worker.
+    boolean isBeingDemoted() {
+        Optional<ManagerRole> running = manager.filter(role -> role.halted().isEmpty() && !hasFormerLog);
+        if (identity.name().role() == NodeRole.WORKER) {
+            return running.isPresent() || roles.isLocked();
+        }
+        return running.flatMap(role -> role.view().nodes().find(nodeId()))
+                .filter(node -> node.spec().role() == Node.Role.WORKER)
+                .isPresent();
+    }
+
     WorkerRole agent() {
         return agent;
     }

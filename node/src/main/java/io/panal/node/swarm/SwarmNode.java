@@ -18,6 +18,7 @@ import io.panal.core.model.Node;
 import io.panal.core.model.Secret;
 import io.panal.core.store.View;
 import io.panal.http.HttpRefusal;
+import io.panal.kernel.time.Deadline;
 import io.panal.network.dataplane.NodeListeners;
 import io.panal.network.local.SwarmAttachments;
 import io.panal.node.backup.Backup;
@@ -47,6 +48,8 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     private static final Duration SHUTDOWN_PATIENCE = Duration.ofSeconds(2);
     private static final Duration RESTART_PATIENCE = Duration.ofSeconds(1);
     private static final Duration LEAVE_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration DEMOTION_NEWS = Duration.ofSeconds(2);
+    private static final Duration DEMOTION_LOOK = Duration.ofMillis(50);
     private static final Duration READ_PATIENCE = Duration.ofSeconds(10);
     private static final Duration WRITE_PATIENCE = Duration.ofSeconds(20);
     private static final Duration RESTORE_PATIENCE = Duration.ofSeconds(20);
@@ -345,11 +348,32 @@ public final class SwarmNode implements Swarm, AutoCloseable {
             joinAttempt.stop();
             return;
         }
-        if (now.get().manager().isPresent() && !force) {
-            ManagerRole manager = now.get().manager().get();
-            throw new HttpRefusal(503, manager.halted().orElseGet(() -> leaveWarning(manager)));
+        if (!force) {
+            refuseIfManager(now.get());
         }
         exclusively(() -> leaveSwarm(now.get()));
+    }
+
+    /// Waits for a demotion that is under way, so that `node demote` and `swarm leave` can follow each other.
+    private static void refuseIfManager(ActiveMembership now) throws IOException {
+        try {
+            if (now.manager().isPresent()) {
+                boolean _ = now.manager().get().catchUp(DEMOTION_NEWS);
+            }
+            Deadline deadline = Deadline.after(WRITE_PATIENCE);
+            while (now.isBeingDemoted()) {
+                if (deadline.isOver()) {
+                    throw new HttpRefusal(503, "this node is still being demoted: try again, or use `--force`");
+                }
+                Thread.sleep(DEMOTION_LOOK);
+            }
+        } catch (InterruptedException _) {
+            throw interrupted();
+        }
+        Optional<ManagerRole> manager = now.manager();
+        if (manager.isPresent()) {
+            throw new HttpRefusal(503, manager.get().halted().orElseGet(() -> leaveWarning(manager.get())));
+        }
     }
 
     private void leaveUnread(boolean force, String why) throws IOException {

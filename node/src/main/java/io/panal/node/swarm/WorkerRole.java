@@ -27,6 +27,7 @@ import io.panal.node.work.TaskWork;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -59,6 +60,9 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
             Thread.ofPlatform().name("heartbeats").daemon().factory());
     /// Orders last received on the open session; messages come one after the other.
     private LastOrders last = new LastOrders();
+    /// Why this node goes. Each new session repeats it, because it may have been said between two.
+    private volatile Optional<Upward> lastWord = Optional.empty();
+
     private volatile Duration period = FIRST_PERIOD;
     private volatile ScheduledFuture<?> nextHeartbeat = heartbeats.schedule(() -> {}, 0, TimeUnit.NANOSECONDS);
 
@@ -142,6 +146,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
     public void connected(String manager) {
         LOG.log(INFO, () -> "manager found address=" + manager);
         outgoing.begin(hello.get());
+        lastWord.ifPresent(outgoing::add);
     }
 
     @Override
@@ -264,6 +269,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
     }
 
     private boolean announce(Upward word, Duration patience) throws InterruptedException {
+        lastWord = Optional.of(word);
         outgoing.add(word);
         return released.await(patience.toNanos(), TimeUnit.NANOSECONDS);
     }

@@ -165,7 +165,9 @@ class AdministrationIT {
         assertThat(place.docker("one", "swarm", "join-token", "-q", "worker").must())
                 .isNotEqualTo(token);
         assertThat(place.docker("one", "service", "ps", "-q", "sleeps").must()).isEqualTo(containers);
-        place.docker("three", "swarm", "leave", "--force").must();
+        // As install.md removes a server: without a pause, and without force.
+        place.docker("one", "node", "demote", "three").must();
+        place.docker("three", "swarm", "leave").must();
         Eventually.is("the one that left", "Down", () -> swarm.status("one", "three"));
         swarm.join("three");
         place.docker("three", "service", "scale", "-d", "sleeps=3").must();
