@@ -127,7 +127,8 @@ public final class DoctorCommand implements Subcommand.Action {
         for (JsonObject node : engine.get("/panal/network").trees("Nodes")) {
             String name = node.text("Hostname").isEmpty() ? "this node" : "node " + node.text("Hostname");
             for (String problem : node.texts("Problems")) {
-                networks.add(new Finding(name + ": " + problem, "do what it says; panal network doctor checks again"));
+                networks.add(
+                        new Finding(name + ": " + problem, "remove that cause; `panal network doctor` checks again"));
             }
             if (!node.trees("Differences").isEmpty()) {
                 networks.add(new Finding(

@@ -55,9 +55,9 @@ final class SwarmInvite implements Subcommand.Action {
 
                 """.formatted(isManager ? "manager" : "worker"));
         session.err().flush();
-        // A pipeline has the status of its last command, and a shell without input succeeds.
+        // A pipeline has the status of its last command, and a shell without input succeeds. Debian may have no sudo.
         session.out()
-                .println("(curl -sSk --noproxy '*' --pinnedpubkey '%s' '%s' || echo exit 1) | sudo sh"
+                .println("(curl -sSk --noproxy '*' --pinnedpubkey '%s' '%s' || echo exit 1) | $(command -v sudo) sh"
                         .formatted(key, url));
         session.out().flush();
         session.err().print("""
@@ -65,7 +65,7 @@ final class SwarmInvite implements Subcommand.Action {
                 It is valid for %s, on any number of hosts, for everybody who has it. The hosts need access to
                 ports %s and 2377 (tcp) of this one. On a host without curl, use wget:
 
-                (wget -qO- --no-proxy --no-check-certificate --content-on-error --pinnedpubkey='%s' '%s' || echo exit 1) | sudo sh
+                (wget -qO- --no-proxy --no-check-certificate --content-on-error --pinnedpubkey='%s' '%s' || echo exit 1) | $(command -v sudo) sh
 
                 To end it earlier, run `panal swarm invite --revoke`.
                 """.formatted(shown(validity), port(url), key, url));

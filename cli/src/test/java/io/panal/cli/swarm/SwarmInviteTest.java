@@ -67,7 +67,7 @@ class SwarmInviteTest {
         assertThat(asked).containsExactly("POST /panal/invitations {\"Manager\":true,\"Seconds\":5400,\"Port\":3000}");
         assertThat(out.toString(StandardCharsets.UTF_8))
                 .isEqualTo(
-                        "(curl -sSk --noproxy '*' --pinnedpubkey 'sha256//KEY=' 'https://[fd00::1]:3000/join?SECRET' || echo exit 1) | sudo sh\n");
+                        "(curl -sSk --noproxy '*' --pinnedpubkey 'sha256//KEY=' 'https://[fd00::1]:3000/join?SECRET' || echo exit 1) | $(command -v sudo) sh\n");
         assertThat(err.toString(StandardCharsets.UTF_8))
                 .startsWith("To add a manager to this swarm")
                 .contains("for 1h30m,", "ports 3000 and 2377");

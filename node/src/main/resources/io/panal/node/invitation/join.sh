@@ -47,7 +47,7 @@ install_package() {
     trap 'exit 130' INT TERM
     # apt-get reads it as a user of its own.
     chmod 755 "$directory"
-    say "fetching version $version from $manager"
+    say "fetching version $version from ${manager%:*}"
     fetch "$package" "$directory/panal.deb" || :
     [ "$(head -c 7 "$directory/panal.deb" 2>/dev/null | tr -d '\000')" = '!<arch>' ] ||
         fail "no package came from the manager: $(head -c 1000 "$directory/panal.deb" 2>/dev/null || :)"
@@ -82,15 +82,15 @@ join() {
         active)
             case " $(ask info --format '{{range .Swarm.RemoteManagers}}{{.Addr}} {{end}}')" in
                 *" $manager "*) say "this host is in the swarm already" ;;
-                *) fail "this host is in another swarm: docker swarm leave takes it out, then run the same line again" ;;
+                *) fail "this host is in another swarm: panal swarm leave takes it out, then run the same line again" ;;
             esac
             ;;
-        *) fail "this host's part in a swarm is $state: docker info tells more, docker swarm leave --force ends it" ;;
+        *) fail "this host's part in a swarm is $state: panal info tells more, panal swarm leave --force ends it" ;;
     esac
 }
 
 main() {
-    [ "$(id -u)" -eq 0 ] || fail "only root installs packages: end the line with: | sudo sh"
+    [ "$(id -u)" -eq 0 ] || fail "only root installs packages: run the line as root"
     command -v apt-get >/dev/null 2>&1 && command -v dpkg >/dev/null 2>&1 ||
         fail "the package is for Debian, Ubuntu and what is made of them; this host has no apt-get"
     install_package
@@ -99,7 +99,7 @@ main() {
     is=worker
     [ "$(ask info --format '{{.Swarm.ControlAvailable}}')" != true ] || is=manager
     ! command -v dockerd >/dev/null 2>&1 ||
-        say "Docker is on this host too and stays as it is; docker -H unix:///run/panal/docker.sock speaks to Panal"
+        say "Docker is on this host too and stays as it is; after export DOCKER_HOST=unix:///run/panal/docker.sock, docker speaks to Panal"
     say "this host is node $(uname -n) ($(ask info --format '{{.Swarm.NodeID}}')), a $is"
     [ "$role" != manager ] || [ "$is" = manager ] || say "to make it a manager, say on one: docker node promote $(uname -n)"
 }

@@ -60,7 +60,7 @@ class InviteIT {
         String line = invited.must();
         assertThat(line.lines()).hasSize(1);
         // Not every host that tests run on has sudo, and who is root needs none.
-        String asRoot = line.replace("| sudo sh", "| sh");
+        String asRoot = line.replace("| $(command -v sudo) sh", "| sh");
 
         Ran joined = place.inside("fresh", asRoot);
 
@@ -91,13 +91,13 @@ class InviteIT {
                 .contains("host used an invitation")
                 .doesNotContain(secret, "SWMTKN");
 
-        String script = line.replace("| sudo sh", "");
+        String script = line.replace("| $(command -v sudo) sh", "");
         assertThat(place.inside("fresh", script).out()).contains("SWMTKN");
         place.docker("first", "swarm", "join-token", "--rotate", "worker").must();
         assertThat(place.inside("fresh", script).out()).doesNotContain("SWMTKN");
         assertThat(place.inside("fresh", asRoot).status()).isOne();
 
-        String next = place.panal("first", "swarm", "invite").must().replace("| sudo sh", "");
+        String next = place.panal("first", "swarm", "invite").must().replace("| $(command -v sudo) sh", "");
         assertThat(place.inside("fresh", next).out()).contains("SWMTKN");
         place.docker("first", "swarm", "leave", "--force").must();
         place.docker("first", "swarm", "init").must();
