@@ -497,9 +497,9 @@ def reboot():
 @check("docker")
 def forward_drop():
     """Without ufw, published ports answer through the policy DROP that Docker sets."""
-    # Docker sets it only if it is the one that switches forwarding on.
+    # Docker and Panal set it only if they are the one that switches forwarding on; either may be first here.
     TWO.sh("ufw disable; systemctl stop docker; sysctl -w net.ipv4.ip_forward=0; systemctl start docker")
-    TWO.sh("iptables -S FORWARD | grep -x -e '-P FORWARD DROP'")
+    eventually(lambda: TWO.sh("iptables -S FORWARD | grep -x -e '-P FORWARD DROP'"), 60)
     both_answer(TWO)
     new_network_works(TWO)
 

@@ -385,7 +385,8 @@ public final class Daemon {
             Future<Dataplane> dataplane = scope.submit(() -> Dataplane.open(Dataplane.Place.own(
                     options.directories().run(),
                     options.containers().resolvers(),
-                    options.networks().pools())));
+                    options.networks().pools(),
+                    options.mayRoute())));
             Future<String> runc = scope.submit(RuncVersion::read);
             start.awaits("containerd");
             ContainerdProcess process = ContainerdProcess.start(

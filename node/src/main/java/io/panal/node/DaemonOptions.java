@@ -19,6 +19,7 @@ import java.util.Optional;
 /// @param names DNS servers, search domains and options for containers, instead of the host's
 /// @param containers defaults for containers
 /// @param networks defaults for this host's networks
+/// @param mayRoute whether the host may forward strangers' packets
 /// @param swarm this node's options in a swarm
 record DaemonOptions(
         Directories directories,
@@ -27,6 +28,7 @@ record DaemonOptions(
         NamesPlan names,
         ContainerDefaults containers,
         NetworkDefaults networks,
+        boolean mayRoute,
         NodeOptions swarm) {
     /// @throws IOException naming the invalid setting, with a message for the user
     static DaemonOptions of(Configuration configuration) throws IOException {
@@ -47,6 +49,7 @@ record DaemonOptions(
                                 ? ContainerDefaults.USUAL.resolvers()
                                 : run.resolve("resolv.conf")),
                 NetworkSettings.defaults(configuration),
+                configuration.isOn("ip-forward-no-drop", false),
                 NodeSettings.options(configuration));
     }
 

@@ -71,7 +71,7 @@ final class DaemonCommand implements Subcommand.Action {
             --insecure-registry list   Registries that need no valid certificate: HOST[:PORT], or a range of addresses
             --ip string   Address that ports are published on when a container on the default network names none
             --ip-forward   Not supported: networks of containers need it
-            --ip-forward-no-drop   Ignored: the policy of the host's firewall stays as it is
+            --ip-forward-no-drop   The host may forward strangers' packets after the daemon has switched forwarding on
             --ip-masq   Containers on the default network reach other hosts by this host's address (default true)
             --ip6tables   Not supported: networks and published ports are made of nf_tables, in a table of their own
             --iptables   Not supported: networks and published ports are made of nf_tables, in a table of their own

@@ -124,7 +124,13 @@ public final class DoctorCommand implements Subcommand.Action {
 
     private static void daemon(EngineClient engine, Map<String, List<Finding>> checks) throws IOException {
         List<Finding> networks = new ArrayList<>();
-        for (JsonObject node : engine.get("/panal/network").trees("Nodes")) {
+        JsonObject health = engine.get("/panal/network");
+        if (health.isTrue("OpenRouter")) {
+            networks.add(new Finding(
+                    "the daemon has switched forwarding on, and no firewall keeps this node from routing for strangers",
+                    "panal doctor --fix; if it is meant to be a router, set ip-forward-no-drop in daemon.json"));
+        }
+        for (JsonObject node : health.trees("Nodes")) {
             String name = node.text("Hostname").isEmpty() ? "this node" : "node " + node.text("Hostname");
             for (String problem : node.texts("Problems")) {
                 networks.add(

@@ -149,6 +149,16 @@ public record Expression(String name, NetlinkMessage.Part data) {
                         .nested(5, value -> value.bytes(1, others)));
     }
 
+    /// The packet came in by an interface whose name begins with this.
+    public static Expression[] incomingByAny(String prefix) {
+        return named(6, true, prefix.getBytes(StandardCharsets.UTF_8));
+    }
+
+    /// The packet leaves by an interface whose name begins with this.
+    public static Expression[] outgoingByAny(String prefix) {
+        return named(7, true, prefix.getBytes(StandardCharsets.UTF_8));
+    }
+
     /// The packet came in by this interface, or by another one.
     public static Expression[] incoming(boolean is, String device) {
         return named(6, is, device);
@@ -160,7 +170,10 @@ public record Expression(String name, NetlinkMessage.Part data) {
     }
 
     private static Expression[] named(int key, boolean is, String device) {
-        byte[] name = Arrays.copyOf(device.getBytes(StandardCharsets.UTF_8), NAME_BYTES);
+        return named(key, is, Arrays.copyOf(device.getBytes(StandardCharsets.UTF_8), NAME_BYTES));
+    }
+
+    private static Expression[] named(int key, boolean is, byte[] name) {
         return new Expression[] {
             new Expression("meta", data -> data.big32(1, NAME).big32(2, key)),
             is ? equal(NAME, name) : notEqual(NAME, name)

@@ -1,20 +1,31 @@
 package io.panal.kernel.netfilter;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /// A firewall's base chain at the input or forward hook, of nf_tables or of `iptables-legacy`.
 ///
 /// @param chains the rules of all chains of its table, by name
 public record FilterChain(Name name, Nftables.Hook hook, boolean dropsByPolicy, Map<String, List<Rule>> chains) {
+    /// Docker's chain for the administrator's rules. A drop in it is never a default.
+    public static final String DOCKER_USER = "DOCKER-USER";
+
     public FilterChain {
         chains = Map.copyOf(chains);
     }
 
     /// Identifies a chain.
     public record Name(Nftables.Family family, String table, String chain, boolean isLegacy) {
+        /// Another chain of the same table.
+        public Name beside(String other) {
+            return new Name(family, table, other, isLegacy);
+        }
+
         /// The chain's name for users.
         public String shown() {
             return isLegacy
@@ -26,17 +37,23 @@ public record FilterChain(Name name, Nftables.Hook hook, boolean dropsByPolicy, 
     /// Which packets a rule applies to; each includes fewer than the one before.
     public enum Reach {
         ALL,
+        /// It asks only whether a packet is IPv4.
+        IPV4,
         /// It asks only for the protocol or a rate, like the rules that choose how to reject the rest.
         BROAD,
-        SOME
+        SOME;
+
+        Reach and(Reach other) {
+            return compareTo(other) > 0 ? this : other;
+        }
     }
 
     /// What a rule does with its packets.
     public enum Verdict {
         /// It only counts, logs or changes them.
         NONE,
-        /// Also rejecting.
         DROP,
+        REJECT,
         JUMP,
         RETURN,
         OTHER
@@ -45,23 +62,30 @@ public record FilterChain(Name name, Nftables.Hook hook, boolean dropsByPolicy, 
     /// @param handle of nf_tables; with `iptables-legacy`, the rule's number in its chain
     /// @param target the chain that it jumps to; otherwise empty
     /// @param text contains the rule's comment, and the names of its interfaces and chains
-    public record Rule(long handle, Reach reach, Verdict verdict, String target, String text) {}
-
-    /// What a rule does, together with the chains that it jumps to.
-    private enum Effect {
-        NOTHING,
-        DROPS_BROADLY,
-        DROPS_ALL,
-        DECIDES
+    public record Rule(long handle, Reach reach, Verdict verdict, String target, String text) {
+        public boolean dropsIpv4() {
+            return reach == Reach.IPV4 && verdict == Verdict.DROP;
+        }
     }
 
-    public List<Rule> rules() {
-        return chains.getOrDefault(name.chain(), List.of());
+    /// The rules of a chain of its table.
+    public List<Rule> rules(String chain) {
+        return chains.getOrDefault(chain, List.of());
+    }
+
+    /// This chain and those that rules of its table jump to.
+    public List<Name> withTargets() {
+        Stream<String> targets = jumps().map(Rule::target).distinct().sorted();
+        return Stream.concat(Stream.of(name), targets.map(name::beside)).toList();
+    }
+
+    private Stream<Rule> jumps() {
+        return chains.values().stream().flatMap(List::stream).filter(rule -> rule.verdict() == Verdict.JUMP);
     }
 
     /// Whether it drops or rejects the packets that no rule accepts.
     public boolean drops() {
-        return dropsByPolicy || firstDrop(rules()).isPresent();
+        return dropsByPolicy || firstDrop(rules(name.chain())).isPresent();
     }
 
     /// Whether a rule of its table contains a name, such as an interface or chain.
@@ -71,17 +95,47 @@ public record FilterChain(Name name, Nftables.Hook hook, boolean dropsByPolicy, 
                 .anyMatch(rule -> rule.text().contains(word));
     }
 
-    /// The number of rules that packets can reach.
-    public int reachable() {
-        return firstDrop(rules()).orElse(rules().size());
+    /// The chains that a packet passes if no rule decides it, from this one to the one in which the default begins.
+    public List<String> way() {
+        List<String> way = new ArrayList<>(List.of(name.chain()));
+        while (true) {
+            List<Rule> rules = rules(way.getLast());
+            OptionalInt drop = firstDrop(rules);
+            if (drop.isEmpty() || isOfDefault(rules.get(drop.getAsInt()), Reach.ALL)) {
+                return way;
+            }
+            way.add(rules.get(drop.getAsInt()).target());
+        }
+    }
+
+    /// Whether the end of the [#way] also drops packets that an administrator has chosen to send there.
+    public boolean endsInExplicitDrop() {
+        List<String> way = way();
+        return way.contains(DOCKER_USER)
+                || jumps().anyMatch(jump -> jump.reach() != Reach.ALL && way.contains(jump.target()));
+    }
+
+    /// The rules that a packet passes before the default drops it.
+    public List<Rule> passed() {
+        return way().stream()
+                .map(this::rules)
+                .flatMap(rules -> rules.stream().limit(firstDrop(rules).orElse(rules.size())))
+                .toList();
+    }
+
+    /// The chain on the [#way] with a rule that drops all of IPv4.
+    public Optional<String> droppingIpv4() {
+        return way().stream()
+                .filter(chain -> rules(chain).stream().anyMatch(Rule::dropsIpv4))
+                .findFirst();
     }
 
     /// Where the default begins: from this index on, rules only log and drop what no other rule has decided.
     ///
-    /// @param rules of this chain, or some of them
+    /// @param rules of the last chain of the [#way], or some of them
     public int beginOfDefault(List<Rule> rules) {
         int begin = firstDrop(rules).orElse(rules.size());
-        while (begin > 0 && effect(rules.get(begin - 1)) != Effect.DECIDES) {
+        while (begin > 0 && isOfDefault(rules.get(begin - 1), Reach.ALL)) {
             begin--;
         }
         return begin;
@@ -89,40 +143,36 @@ public record FilterChain(Name name, Nftables.Hook hook, boolean dropsByPolicy, 
 
     private OptionalInt firstDrop(List<Rule> rules) {
         return IntStream.range(0, rules.size())
-                .filter(at -> rules.get(at).reach() == Reach.ALL && effect(rules.get(at)) == Effect.DROPS_ALL)
+                .filter(at -> dropsAll(rules.get(at)))
                 .findFirst();
     }
 
-    private Effect effect(Rule rule) {
-        Effect effect = switch (rule.verdict()) {
-            case NONE -> Effect.NOTHING;
-            case DROP -> Effect.DROPS_ALL;
-            case JUMP -> effect(chains.getOrDefault(rule.target(), List.of()));
-            case RETURN, OTHER -> Effect.DECIDES;
-        };
-        if (effect == Effect.NOTHING || effect == Effect.DECIDES) {
-            return effect;
-        }
-        return switch (rule.reach()) {
-            case ALL -> effect;
-            case BROAD -> Effect.DROPS_BROADLY;
-            case SOME -> Effect.DECIDES;
-        };
+    /// The kernel refuses loops of jumps, so this ends.
+    private boolean dropsAll(Rule rule) {
+        return rule.reach() == Reach.ALL
+                && switch (rule.verdict()) {
+                    case DROP, REJECT -> true;
+                    case JUMP ->
+                        rules(rule.target()).stream()
+                                .takeWhile(each -> each.verdict() != Verdict.RETURN)
+                                .anyMatch(this::dropsAll);
+                    case NONE, RETURN, OTHER -> false;
+                };
     }
 
-    /// The kernel refuses loops of jumps, so this ends.
-    private Effect effect(List<Rule> chain) {
-        Effect all = Effect.NOTHING;
-        for (Rule rule : chain) {
-            Effect effect = effect(rule);
-            if (rule.verdict() == Verdict.RETURN) {
-                return Effect.DECIDES;
-            }
-            if (effect == Effect.DROPS_ALL) {
-                return effect;
-            }
-            all = effect.compareTo(all) > 0 ? effect : all;
-        }
-        return all;
+    /// A broad reject only chooses how the default answers. A drop with any condition is somebody's decision.
+    ///
+    /// @param arriving the packets that reach the rule
+    private boolean isOfDefault(Rule rule, Reach arriving) {
+        Reach reach = arriving.and(rule.reach());
+        return switch (rule.verdict()) {
+            case NONE -> true;
+            case DROP -> reach == Reach.ALL;
+            case REJECT -> reach != Reach.SOME;
+            case JUMP ->
+                !rule.target().equals(DOCKER_USER)
+                        && rules(rule.target()).stream().allMatch(each -> isOfDefault(each, reach));
+            case RETURN, OTHER -> false;
+        };
     }
 }

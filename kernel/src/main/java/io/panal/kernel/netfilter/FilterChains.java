@@ -16,7 +16,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /// Reads the nf_tables chains that filter incoming and forwarded packets, also those that `iptables` writes.
@@ -29,8 +28,8 @@ public final class FilterChains {
     private static final int JUMP = -3;
     private static final int GO_TO = -4;
     private static final int RETURN = -5;
-    /// `nfproto`, `l4proto` and `pkttype`.
-    private static final Set<Integer> BROAD_KEYS = Set.of(15, 16, 19);
+    /// By the keys `nfproto`, `l4proto` and `pkttype`.
+    private static final Map<Integer, Reach> REACH_OF_KEYS = Map.of(15, Reach.IPV4, 16, Reach.BROAD, 19, Reach.BROAD);
 
     private FilterChains() {}
 
@@ -78,7 +77,7 @@ public final class FilterChains {
             Attributes expression = Attributes.of(element);
             String name = expression.text(1).orElse("");
             Attributes data = expression.nested(2).orElse(Attributes.of(ByteBuffer.allocate(0)));
-            reach = reach(name, data).compareTo(reach) > 0 ? reach(name, data) : reach;
+            reach = reach.and(reach(name, data));
             if (verdict == Verdict.NONE) {
                 verdict = verdict(name, data);
                 target = verdict == Verdict.JUMP
@@ -98,16 +97,22 @@ public final class FilterChains {
     private static Reach reach(String expression, Attributes data) {
         return switch (expression) {
             case "counter", "log", "reject", "immediate", "target" -> Reach.ALL;
-            case "cmp", "limit" -> Reach.BROAD;
-            case "meta" -> BROAD_KEYS.contains(data.big32(2).orElse(0)) ? Reach.BROAD : Reach.SOME;
+            case "limit" -> Reach.BROAD;
+            case "cmp" -> equalsIpv4(data) ? Reach.IPV4 : Reach.BROAD;
+            case "meta" -> REACH_OF_KEYS.getOrDefault(data.big32(2).orElse(0), Reach.SOME);
             case "match" -> data.text(1).equals(Optional.of("comment")) ? Reach.ALL : Reach.SOME;
             default -> Reach.SOME;
         };
     }
 
+    private static boolean equalsIpv4(Attributes comparison) {
+        byte[] value = comparison.nested(3).flatMap(right -> right.bytes(1)).orElse(new byte[0]);
+        return comparison.big32(2).equals(Optional.of(0)) && Arrays.equals(value, new byte[] {Expression.FAMILY_IPV4});
+    }
+
     private static Verdict verdict(String expression, Attributes data) {
         return switch (expression) {
-            case "reject" -> Verdict.DROP;
+            case "reject" -> Verdict.REJECT;
             case "queue" -> Verdict.OTHER;
             case "target" -> LegacyIptables.verdictOf(data.text(1).orElse(""));
             // A map of verdicts writes to register 0.

@@ -148,7 +148,8 @@ public final class LegacyIptables {
     static FilterChain.Verdict verdictOf(String target) {
         return switch (target) {
             case "", "LOG", "NFLOG" -> FilterChain.Verdict.NONE;
-            case "DROP", "REJECT" -> FilterChain.Verdict.DROP;
+            case "DROP" -> FilterChain.Verdict.DROP;
+            case "REJECT" -> FilterChain.Verdict.REJECT;
             case "RETURN" -> FilterChain.Verdict.RETURN;
             default -> FilterChain.Verdict.OTHER;
         };

@@ -33,7 +33,7 @@ public record MachineSite(Path storage, List<String> daemon, List<Path> visible,
         var java = Path.of(System.getProperty("java.home"));
         return new MachineSite(
                 storage,
-                List.of(home.resolve("panal").toString(), "daemon"),
+                List.of(home.resolve("panal").toString(), "daemon", "--ip-forward-no-drop"),
                 List.of(home, java),
                 Map.of("JAVA_HOME", java.toString()));
     }

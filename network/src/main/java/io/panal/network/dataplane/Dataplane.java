@@ -76,15 +76,28 @@ public final class Dataplane implements Closeable {
     /// @param resolvConf the host's file; its name servers answer for names outside the cluster
     /// @param pools subnets for networks of this host
     /// @param permission while this file exists, the data plane opens the firewalls of other programs for itself
+    /// @param mayRoute whether the host may forward strangers' packets after the data plane has switched
+    ///   forwarding on
     public record Place(
-            Path runDirectory, NetworkNamespace host, Path resolvConf, AddressPools pools, Path permission) {
+            Path runDirectory,
+            NetworkNamespace host,
+            Path resolvConf,
+            AddressPools pools,
+            Path permission,
+            boolean mayRoute) {
         public Place(Path runDirectory, NetworkNamespace host, Path resolvConf) {
-            this(runDirectory, host, resolvConf, AddressPools.DEFAULT, runDirectory.resolve("open-firewall"));
+            this(runDirectory, host, resolvConf, AddressPools.DEFAULT, runDirectory.resolve("open-firewall"), true);
         }
 
         /// For the namespace of this process.
-        public static Place own(Path runDirectory, Path resolvConf, AddressPools pools) {
-            return new Place(runDirectory, NetworkNamespace.own(), resolvConf, pools, Path.of(FirewallPermission.FILE));
+        public static Place own(Path runDirectory, Path resolvConf, AddressPools pools, boolean mayRoute) {
+            return new Place(
+                    runDirectory,
+                    NetworkNamespace.own(),
+                    resolvConf,
+                    pools,
+                    Path.of(FirewallPermission.FILE),
+                    mayRoute);
         }
 
         UpstreamServers upstream() {
@@ -143,7 +156,7 @@ public final class Dataplane implements Closeable {
                 settings,
                 new EncryptedNetworks(place.host(), tuning.mayKernelEncrypt(), this::directPeersChanged));
         aliases = Ipv6Aliases.ofThisKernel(settings, tuning.replyRouting());
-        firewall = new HostFirewall(place, netfilter);
+        firewall = new HostFirewall(place, route, netfilter, settings);
         devices = devices();
         tasks = new LocalTasks(Resolver.start(place.upstream()), tuning.replyRouting());
         attachments = new TaskAttachments(place, devices, tasks, tuning.replyRouting(), netfilter, lock);
@@ -397,6 +410,11 @@ public final class Dataplane implements Closeable {
     /// The result of the last [#apply], and what firewalls block.
     public List<String> problems() {
         return Stream.concat(problems.stream(), firewall.problems().stream()).toList();
+    }
+
+    /// Whether the host forwards strangers' packets because the data plane has switched forwarding on.
+    public boolean isOpenRouter() {
+        return firewall.isOpenRouter();
     }
 
     /// Prepares a task's network. If the task already has a network, it is kept and changed: the task leaves the

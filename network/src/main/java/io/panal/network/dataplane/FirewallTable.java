@@ -38,6 +38,9 @@ final class FirewallTable {
     /// ICMP, ESP and ICMPv6.
     private static final List<Integer> PROTOCOLS_OF_NODES = List.of(1, 50, 58);
 
+    /// Also begins the names of the bridges of `panal machine`, which need their way out like containers.
+    private static final String BRIDGES = "panal-";
+
     private final Netlink netlink;
     private Optional<Openings> written = Optional.empty();
 
@@ -53,6 +56,7 @@ final class FirewallTable {
         Nftables change = new Nftables(TABLE.family(), TABLE.name());
         Optional<Openings> before = written.filter(old -> !old.equals(Openings.NONE)
                 && old.devices().equals(wanted.devices())
+                && old.ofDocker().equals(wanted.ofDocker())
                 && old.forNodes().equals(wanted.forNodes())
                 && old.tunnels().equals(wanted.tunnels()));
         if (wanted.equals(Openings.NONE)) {
@@ -126,18 +130,41 @@ final class FirewallTable {
     private static void addRules(Nftables table, Openings wanted) {
         table.set(nodes(false), Nftables.Type.ADDRESS4).set(nodes(true), Nftables.Type.ADDRESS6);
         addInput(table, wanted);
-        addForwarding(table, wanted.devices());
+        addForwarding(table, wanted);
+        wanted.tunnels().ifPresent(port -> addTunnelGuards(table, wanted, port));
         table.chain("after_input", "filter", Nftables.Hook.INPUT, AFTER_OTHERS);
         table.rule("after_input", unmark());
         table.chain("after_forward", "filter", Nftables.Hook.FORWARD, AFTER_OTHERS);
-        // Masquerading would give a container's packet the address of this node.
-        wanted.tunnels().ifPresent(port -> {
-            for (Expression[] toNode : List.of(isNode(false, 16), isNode(true, 24))) {
-                table.rule(
-                        "after_forward", all(toPort(Protocol.UDP, port), isMarked(), toNode, one(Expression.drop())));
-            }
-        });
         table.rule("after_forward", unmark());
+    }
+
+    /// Keeps this host from forwarding VXLAN that other nodes would take for a node's. Swarms inside containers and
+    /// machines talk over their bridge with their own addresses, which no rule here concerns.
+    private static void addTunnelGuards(Nftables table, Openings wanted, int port) {
+        table.chain("tunnel_of_container");
+        for (Expression[] node : List.of(isNode(false, 12), isNode(false, 16), isNode(true, 8), isNode(true, 24))) {
+            table.rule("tunnel_of_container", all(node, one(Expression.drop())));
+        }
+        table.chain("forwarded_tunnels", "filter", Nftables.Hook.FORWARD, AFTER_OTHERS);
+        table.chain("masqueraded_tunnel");
+        for (String device : wanted.ofContainers()) {
+            table.rule(
+                    "forwarded_tunnels",
+                    all(
+                            toPort(Protocol.UDP, port),
+                            incoming(true, device),
+                            one(Expression.goTo("tunnel_of_container"))));
+            table.rule("masqueraded_tunnel", all(outgoing(true, device), one(Expression.accept())));
+        }
+        // To any address, because a node may have some that it has not reported.
+        table.rule("masqueraded_tunnel", Expression.drop());
+        table.chain("after_nat", "filter", Nftables.Hook.POSTROUTING, AFTER_OTHERS);
+        table.rule(
+                "after_nat",
+                all(
+                        toPort(Protocol.UDP, port),
+                        hasBits(Expression.Connection.STATUS, Expression.STATUS_SOURCE_CHANGED, true),
+                        one(Expression.goTo("masqueraded_tunnel"))));
     }
 
     private static void addInput(Nftables table, Openings wanted) {
@@ -157,19 +184,36 @@ final class FirewallTable {
                     scope.key(Nftables.Type.PROTOCOL, Nftables.Type.PORT).toArray(Nftables.Type[]::new));
             table.rule("before_input", all(scope.portKey(), one(Expression.contained(scope.open(), FIRST)), mark()));
         }
+        table.chain("from_strangers");
+        wanted.tunnels()
+                .ifPresent(port ->
+                        table.rule("from_strangers", all(toPort(Protocol.UDP, port), one(Expression.drop()))));
+        for (String device : wanted.ofContainers()) {
+            table.rule("before_input", all(incoming(true, device), one(Expression.goTo("from_strangers"))));
+        }
         for (Expression[] fromNode : List.of(isNode(false, 12), isNode(true, 8))) {
             table.rule("before_input", all(fromNode, one(Expression.goTo("from_nodes"))));
         }
-        wanted.tunnels()
-                .ifPresent(port -> table.rule("before_input", all(toPort(Protocol.UDP, port), one(Expression.drop()))));
+        table.rule("before_input", Expression.goTo("from_strangers"));
     }
 
     /// Marks what containers send, the answers to it, and connections to published ports.
-    private static void addForwarding(Nftables table, List<String> devices) {
+    private static void addForwarding(Nftables table, Openings wanted) {
         table.chain("to_containers");
         table.chain("before_forward", "filter", Nftables.Hook.FORWARD, BEFORE_OTHERS);
         table.rule("before_forward", unmark());
-        for (String device : devices) {
+        // Docker's rules decide who reaches the unpublished ports of its containers.
+        for (String device : wanted.ofDocker()) {
+            table.rule(
+                    "before_forward",
+                    all(
+                            outgoing(true, device),
+                            hasBits(Expression.Connection.STATE, Expression.STATE_KNOWN, false),
+                            one(Expression.accept())));
+        }
+        table.rule("before_forward", all(Expression.incomingByAny(BRIDGES), mark()));
+        table.rule("to_containers", all(Expression.outgoingByAny(BRIDGES), mark()));
+        for (String device : wanted.devices()) {
             table.rule("before_forward", all(incoming(true, device), mark()));
             table.rule("to_containers", all(outgoing(true, device), mark()));
         }

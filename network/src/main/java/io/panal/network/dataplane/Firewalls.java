@@ -11,14 +11,18 @@ import io.panal.network.task.Deviations;
 import io.panal.network.task.TableWatch;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /// The chains of other programs that drop by default, and Panal's one rule in each of them.
 ///
 /// An accept in Panal's table cannot override a drop in another one. The rule accepts what [FirewallTable] has marked.
-/// It stands where the chain's default begins, so every rule that an administrator wrote comes first.
+/// It stands where the chain's default begins, if need be in a chain that it jumps to, so every rule that an
+/// administrator wrote comes first.
 final class Firewalls {
     /// Identifies the rule, also after another program has saved and loaded it.
     static final String COMMENT = "panal: marked packets";
@@ -31,8 +35,13 @@ final class Firewalls {
 
     /// A chain that drops Panal's packets.
     ///
-    /// @param failure why the rule could not be added; empty if that is not permitted
-    record Closed(FilterChain.Name name, Nftables.Hook hook, Optional<String> failure) {}
+    /// @param cure what to do, or what has failed
+    /// @param hasFailed whether to try again
+    record Closed(FilterChain.Name name, Nftables.Hook hook, String cure, boolean hasFailed) {
+        static Closed untilPermitted(FilterChain chain) {
+            return new Closed(chain.name(), chain.hook(), "run `panal doctor --fix` on this node", false);
+        }
+    }
 
     /// @param netfilter a socket for the host's nf_tables
     Firewalls(NetworkNamespace host, Netlink netfilter) throws IOException {
@@ -53,50 +62,124 @@ final class Firewalls {
         legacy = host.enter(LegacyIptables::shapesHere);
     }
 
-    /// The chains that drop what no rule accepts.
-    List<FilterChain> dropping() throws IOException {
+    /// All base chains at the input and forward hooks.
+    List<FilterChain> read() throws IOException {
         List<FilterChain> chains = new ArrayList<>(FilterChains.read(netfilter));
         for (LegacyIptables.Shape table : host.enter(LegacyIptables::shapesHere)) {
             chains.addAll(LegacyIptables.chains(table.family(), legacy(table.family(), List.of("-S"))));
         }
-        return chains.stream().filter(FilterChain::drops).toList();
+        return chains;
     }
 
-    /// Whether marked packets reach the rule, whoever has added it.
-    static boolean isOpen(FilterChain chain) {
-        return chain.rules().stream().limit(chain.reachable()).anyMatch(Firewalls::isOwn);
+    /// Whether a chain drops Panal's packets as it is.
+    static Optional<Closed> closed(FilterChain chain) {
+        boolean lacksRule =
+                chain.drops() && mayHaveRule(chain) && chain.passed().stream().noneMatch(Firewalls::isOwn);
+        return closedOnPurpose(chain)
+                .or(() -> lacksRule ? Optional.of(Closed.untilPermitted(chain)) : Optional.empty());
+    }
+
+    /// A drop of everything that Panal does not override. An administrator whose rule names Panal before it
+    /// knows that.
+    private static Optional<Closed> closedOnPurpose(FilterChain chain) {
+        boolean isKnown = chain.passed().stream()
+                .takeWhile(rule -> !rule.dropsIpv4())
+                .anyMatch(rule -> rule.text().contains("panal"));
+        String cure = "Panal does not override its drop; before that, accept what shall pass in a rule with `panal`"
+                + " in its comment (docs/firewalls.md, \"Your own drops\")";
+        return chain.droppingIpv4()
+                .or(() -> mayHaveRule(chain)
+                        ? Optional.empty()
+                        : Optional.of(chain.way().getLast()))
+                .filter(_ -> !isKnown)
+                .map(name -> new Closed(chain.name().beside(name), chain.hook(), cure, false));
+    }
+
+    /// Of iptables-legacy, a purge of the package cleans only the base chains.
+    private static boolean mayHaveRule(FilterChain chain) {
+        return !chain.endsInExplicitDrop()
+                && !(chain.name().isLegacy() && chain.way().size() > 1);
     }
 
     private static boolean isOwn(FilterChain.Rule rule) {
         return rule.text().contains(COMMENT);
     }
 
-    /// Makes a chain have the rule once, at its place.
-    void open(FilterChain chain, Deviations findings) throws IOException {
-        List<FilterChain.Rule> own =
-                chain.rules().stream().filter(Firewalls::isOwn).toList();
+    /// Puts the rule where the default of each chain begins, and removes it elsewhere.
+    ///
+    /// @return the chains that still drop Panal's packets
+    List<Closed> open(List<FilterChain> chains, Deviations findings) {
+        Map<FilterChain.Name, FilterChain> places = new HashMap<>();
+        Map<FilterChain.Name, FilterChain> all = new LinkedHashMap<>();
+        List<Closed> closed = new ArrayList<>();
+        for (FilterChain chain : chains) {
+            // A chain that has stopped dropping keeps the rule, because a reload of ufw accepts all for a moment.
+            if (mayHaveRule(chain) && (chain.drops() || chain.passed().stream().anyMatch(Firewalls::isOwn))) {
+                places.put(chain.name().beside(chain.way().getLast()), chain);
+            }
+            chain.withTargets().forEach(name -> all.put(name, chain));
+            closedOnPurpose(chain).ifPresent(closed::add);
+        }
+        all.keySet().removeIf(name -> name.chain().equals(FilterChain.DOCKER_USER));
+        all.putAll(places);
+        all.forEach((name, chain) -> {
+            try {
+                match(chain, name, places.containsKey(name), findings);
+            } catch (IOException failed) {
+                closed.add(new Closed(
+                        name, chain.hook(), "could not change Panal's rule in it: " + failed.getMessage(), true));
+            }
+        });
+        return closed;
+    }
+
+    /// Makes a chain have the rule once, at its place, or not at all.
+    private void match(FilterChain base, FilterChain.Name name, boolean isWanted, Deviations findings)
+            throws IOException {
+        List<FilterChain.Rule> rules = base.rules(name.chain());
+        List<FilterChain.Rule> own = rules.stream().filter(Firewalls::isOwn).toList();
         List<FilterChain.Rule> others =
-                chain.rules().stream().filter(rule -> !isOwn(rule)).toList();
-        int place = chain.beginOfDefault(others);
-        boolean isRight = own.size() == 1 && chain.rules().indexOf(own.getFirst()) == place;
-        String what = "Panal's rule in " + chain.name().shown();
+                rules.stream().filter(rule -> !isOwn(rule)).toList();
+        Optional<Integer> place = isWanted ? Optional.of(base.beginOfDefault(others)) : Optional.empty();
+        boolean isRight =
+                own.size() <= 1 && own.stream().findFirst().map(rules::indexOf).equals(place);
         String found = own.isEmpty() ? "missing" : "at another place";
-        if (!findings.mendsUnless(isRight, "node", what, found, "before the default")) {
+        if (!findings.mendsUnless(isRight, "node", "Panal's rule in " + name.shown(), found, "before the default")) {
             return;
         }
-        FilterChain.Name name = chain.name();
         if (name.isLegacy()) {
             putLegacy(name, own, place);
             return;
         }
         Nftables change = new Nftables(name.family(), name.table());
         own.forEach(rule -> change.removeRule(name.chain(), rule.handle()));
-        Optional<Long> next = others.stream().skip(place).findFirst().map(FilterChain.Rule::handle);
-        Expression[] accept = Expression.all(FirewallTable.isMarked(), Expression.one(Expression.accept()));
-        change.insertRule(name.chain(), next, COMMENT, accept).commit(netfilter);
+        place.ifPresent(at -> {
+            Optional<Long> next = others.stream().skip(at).findFirst().map(FilterChain.Rule::handle);
+            Expression[] accept = Expression.all(FirewallTable.isMarked(), Expression.one(Expression.accept()));
+            change.insertRule(name.chain(), next, COMMENT, accept);
+        });
+        change.commit(netfilter);
     }
 
-    private void putLegacy(FilterChain.Name name, List<FilterChain.Rule> own, int place) throws IOException {
+    /// Whether no chain drops the packets of a family that strangers ask this host to forward.
+    static boolean forwardsAll(List<FilterChain> chains, Nftables.Family family) {
+        return chains.stream()
+                .filter(chain -> chain.hook() == Nftables.Hook.FORWARD)
+                .filter(chain -> chain.name().family() == family || chain.name().family() == Nftables.Family.INET)
+                .noneMatch(FilterChain::drops);
+    }
+
+    /// Sets the policy that Docker sets. Other programs add their accepts to that chain; they could not override a
+    /// drop in Panal's table.
+    void dropForwarded(Nftables.Family family, Deviations findings) throws IOException {
+        String program = family == Nftables.Family.IPV6 ? "ip6tables" : "iptables";
+        if (findings.mends("node", "policy of chain FORWARD of " + program, "ACCEPT", "DROP")) {
+            String _ = FirewallCommand.run(host, List.of(program, "-w", "5", "-P", "FORWARD", "DROP"));
+        }
+    }
+
+    private void putLegacy(FilterChain.Name name, List<FilterChain.Rule> own, Optional<Integer> place)
+            throws IOException {
         String mark = "0x%1$x/0x%1$x".formatted(FirewallTable.MARK);
         List<String> rule =
                 List.of("-m", "mark", "--mark", mark, "-m", "comment", "--comment", COMMENT, "-j", "ACCEPT");
@@ -104,7 +187,10 @@ final class Firewalls {
         for (int i = 0; i < own.size(); i++) {
             String _ = legacy(name.family(), joined(List.of("-D", name.chain()), rule));
         }
-        String _ = legacy(name.family(), joined(List.of("-I", name.chain(), Integer.toString(place + 1)), rule));
+        if (place.isPresent()) {
+            String _ =
+                    legacy(name.family(), joined(List.of("-I", name.chain(), Integer.toString(place.get() + 1)), rule));
+        }
     }
 
     private String legacy(Nftables.Family family, List<String> arguments) throws IOException {

@@ -46,11 +46,18 @@ public final class HostAddresses {
         }
     }
 
-    /// The addresses of this host's interfaces, without link-local ones.
+    /// The addresses of this host's interfaces, without those that mean something else on other hosts: link-local
+    /// ones, and those of Panal's interfaces and Docker's bridges.
     public static List<String> own() throws IOException {
         try (Netlink here = Netlink.routeHere()) {
+            Set<Integer> inner = Links.list(here).stream()
+                    .filter(link -> link.name().startsWith("panal")
+                            || link.alias().startsWith(BridgeDevice.OURS)
+                            || HostNetworks.isDockersName(link.name()))
+                    .map(Links.Link::index)
+                    .collect(Collectors.toSet());
             return Routes.addresses(here).stream()
-                    .filter(held -> !held.address().isLinkLocalAddress())
+                    .filter(held -> !held.address().isLinkLocalAddress() && !inner.contains(held.link()))
                     .map(held -> Cidr.shown(held.address()))
                     .distinct()
                     .sorted()

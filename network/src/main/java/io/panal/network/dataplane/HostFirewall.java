@@ -4,11 +4,13 @@ import io.panal.core.codec.Codec;
 import io.panal.kernel.netfilter.FilterChain;
 import io.panal.kernel.netfilter.Nftables;
 import io.panal.kernel.netfilter.Protocol;
+import io.panal.kernel.netlink.Links;
 import io.panal.kernel.netlink.Netlink;
 import io.panal.network.dataplane.NodeListeners.Purpose;
 import io.panal.network.plan.HostPortKey;
 import io.panal.network.plan.NetworkState;
 import io.panal.network.task.Deviations;
+import io.panal.network.task.KernelSettings;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
@@ -26,11 +28,13 @@ import java.util.stream.Stream;
 
 /// Decides what must pass this host's firewalls, and keeps them open for it if the administrator permits that.
 ///
-/// Callers other than of [#problems] hold the data plane's lock. See `docs/decisions/firewalls.md`.
+/// Callers other than of [#problems] and [#isOpenRouter] hold the data plane's lock. See `docs/decisions/firewalls.md`.
 final class HostFirewall {
     private static final System.Logger LOG = System.getLogger(Dataplane.class.getName());
 
     private final Dataplane.Place place;
+    private final Netlink route;
+    private final KernelSettings settings;
     private final FirewallTable table;
     private final Firewalls others;
     private final Firewalld firewalld;
@@ -41,6 +45,11 @@ final class HostFirewall {
     /// Whether a leader has told this daemon who the nodes are.
     private boolean hasOrders;
 
+    private List<String> ofDocker = List.of();
+    /// What [#toGuard] was at the last repair.
+    private List<Nftables.Family> guarded = List.of();
+
+    private volatile boolean isOpenRouter;
     private boolean isPermitted;
     private boolean hasFirewalld;
     private boolean isExamined;
@@ -58,8 +67,10 @@ final class HostFirewall {
     }
 
     /// Changes nothing yet.
-    HostFirewall(Dataplane.Place place, Netlink netfilter) throws IOException {
+    HostFirewall(Dataplane.Place place, Netlink route, Netlink netfilter, KernelSettings settings) throws IOException {
         this.place = place;
+        this.route = route;
+        this.settings = settings;
         table = new FirewallTable(netfilter);
         others = new Firewalls(place.host(), netfilter);
         firewalld = new Firewalld(place.host());
@@ -133,7 +144,8 @@ final class HostFirewall {
         if (!hasOrders || listeners.containsKey(Purpose.INVITATION)) {
             port(Purpose.MANAGER).ifPresent(forAll::add);
         }
-        return new Openings(known.devices(), nodes, forNodes, forAll, known.tunnels());
+        List<String> dockers = known.devices().isEmpty() && known.tunnels().isEmpty() ? List.of() : ofDocker;
+        return new Openings(known.devices(), dockers, nodes, forNodes, forAll, known.tunnels());
     }
 
     private Optional<HostPortKey> port(Purpose purpose) {
@@ -143,7 +155,7 @@ final class HostFirewall {
     /// Follows a change of what is wanted.
     private void update() {
         attempt(() -> {
-            if (!isExamined) {
+            if (!isExamined || !guarded.equals(toGuard())) {
                 repair();
             }
             table.match(wanted());
@@ -153,9 +165,11 @@ final class HostFirewall {
     /// Repairs what other programs have changed, and repeats what has failed.
     void check() {
         attempt(() -> {
-            boolean hasFailed = failure.isPresent()
-                    || closed.stream().anyMatch(each -> each.failure().isPresent());
-            if (hasFailed || others.hasChanged() || isPermitted != Files.exists(place.permission())) {
+            boolean hasFailed = failure.isPresent() || closed.stream().anyMatch(Firewalls.Closed::hasFailed);
+            if (hasFailed
+                    || others.hasChanged()
+                    || isPermitted != Files.exists(place.permission())
+                    || !guarded.equals(toGuard())) {
                 repair();
             }
         });
@@ -202,38 +216,74 @@ final class HostFirewall {
         if (findings.isMending()) {
             others.reset();
             isPermitted = mayChange;
+            guarded = toGuard();
+            // Docker changes its rules after it has created a bridge.
+            ofDocker = Links.list(route).stream()
+                    .map(Links.Link::name)
+                    .filter(HostNetworks::isDockersName)
+                    .sorted()
+                    .toList();
         }
         table.check(findings);
         if (findings.isMending()) {
             table.match(wanted());
         }
-        List<FilterChain> chains = others.dropping();
-        List<Firewalls.Closed> found = new ArrayList<>();
-        for (FilterChain chain : chains) {
-            examine(chain, mayChange, findings).ifPresent(found::add);
-        }
-        closed = List.copyOf(found);
-        hasFirewalld = chains.stream().anyMatch(HostFirewall::isOfFirewalld);
+        List<FilterChain> chains = others.read();
         failure = Optional.empty();
+        if (guard(chains, mayChange, findings)) {
+            chains = others.read();
+        }
+        List<FilterChain> ofFirewalld = chains.stream()
+                .filter(chain -> isOfFirewalld(chain) && chain.drops())
+                .toList();
+        List<FilterChain> rest =
+                chains.stream().filter(chain -> !isOfFirewalld(chain)).toList();
+        hasFirewalld = !ofFirewalld.isEmpty();
+        closed = mayChange
+                ? others.open(rest, findings)
+                : Stream.concat(
+                                rest.stream().flatMap(chain -> Firewalls.closed(chain).stream()),
+                                ofFirewalld.stream()
+                                        .filter(chain -> !chain.mentions(FirewalldFile.POLICY))
+                                        .map(Firewalls.Closed::untilPermitted))
+                        .toList();
         report();
     }
 
-    private Optional<Firewalls.Closed> examine(FilterChain chain, boolean mayChange, Deviations findings) {
-        if (!mayChange) {
-            boolean isOpen = isOfFirewalld(chain) ? chain.mentions(FirewalldFile.POLICY) : Firewalls.isOpen(chain);
-            return isOpen
-                    ? Optional.empty()
-                    : Optional.of(new Firewalls.Closed(chain.name(), chain.hook(), Optional.empty()));
+    /// The families that this host forwards only because a daemon has switched that on.
+    private List<Nftables.Family> toGuard() throws IOException {
+        Set<String> changed = place.mayRoute() ? Set.of() : settings.changed();
+        return Stream.of(Nftables.Family.IPV4, Nftables.Family.IPV6)
+                .filter(family -> changed.contains(
+                        (family == Nftables.Family.IPV4 ? TaskAttachments.FORWARDING : Ipv6Forwarding.FORWARDING)
+                                .name()))
+                .toList();
+    }
+
+    /// Keeps this host from becoming a router for strangers.
+    ///
+    /// @return whether a chain may have changed
+    private boolean guard(List<FilterChain> chains, boolean mayChange, Deviations findings) throws IOException {
+        List<Nftables.Family> open = toGuard().stream()
+                .filter(family -> Firewalls.forwardsAll(chains, family))
+                .toList();
+        isOpenRouter = !open.isEmpty() && !mayChange;
+        if (open.isEmpty() || !mayChange) {
+            return false;
         }
         try {
-            if (!isOfFirewalld(chain)) {
-                others.open(chain, findings);
+            for (Nftables.Family family : open) {
+                others.dropForwarded(family, findings);
             }
-            return Optional.empty();
         } catch (IOException failed) {
-            return Optional.of(
-                    new Firewalls.Closed(chain.name(), chain.hook(), Optional.of(String.valueOf(failed.getMessage()))));
+            failure = Optional.of("the host forwards the packets of strangers: " + failed.getMessage());
         }
+        return true;
+    }
+
+    /// Whether the host forwards strangers' packets because of Panal, which lacks the permission to end that.
+    boolean isOpenRouter() {
+        return isOpenRouter;
     }
 
     private static boolean isOfFirewalld(FilterChain chain) {
@@ -272,13 +322,8 @@ final class HostFirewall {
     private List<String> problems(Nftables.Hook hook, String what) {
         return closed.stream()
                 .filter(chain -> chain.hook() == hook)
-                .map(chain -> "the firewall's %s blocks %s: %s"
-                        .formatted(
-                                chain.name().shown(),
-                                what,
-                                chain.failure()
-                                        .map("could not add Panal's rule to it: "::concat)
-                                        .orElse("run `panal doctor --fix` on this node")))
+                .map(chain ->
+                        "the firewall's %s blocks %s: %s".formatted(chain.name().shown(), what, chain.cure()))
                 .toList();
     }
 

@@ -14,8 +14,7 @@ import java.util.Optional;
 /// A forwarding host ignores router advertisements by default, and would lose its own default route. So each
 /// interface that accepted them is first set to accept them always, and so are interfaces that appear later.
 final class Ipv6Forwarding {
-    private static final KernelSettings.Setting FORWARDING =
-            new KernelSettings.Setting("ipv6/conf/all/forwarding", "1");
+    static final KernelSettings.Setting FORWARDING = new KernelSettings.Setting("ipv6/conf/all/forwarding", "1");
     private static final String ACCEPTS = "1";
     private static final String ACCEPTS_ALWAYS = "2";
 

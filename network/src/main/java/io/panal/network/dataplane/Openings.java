@@ -5,27 +5,36 @@ import java.net.InetAddress;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /// What a host's firewall must let pass for Panal.
 ///
 /// @param devices the interfaces whose packets are forwarded
+/// @param ofDocker the bridges of Docker's containers
 /// @param nodes the addresses of the swarm's nodes
 /// @param forNodes the ports that are open to these addresses; in a swarm they may also send ESP and ICMP
 /// @param forAll the ports that are open to everybody
 /// @param tunnels UDP port of VXLAN, which is closed to all others even without a firewall; empty outside a swarm
 record Openings(
         List<String> devices,
+        List<String> ofDocker,
         Set<InetAddress> nodes,
         List<HostPortKey> forNodes,
         Set<HostPortKey> forAll,
         Optional<Integer> tunnels) {
-    static final Openings NONE = new Openings(List.of(), Set.of(), List.of(), Set.of(), Optional.empty());
+    static final Openings NONE = new Openings(List.of(), List.of(), Set.of(), List.of(), Set.of(), Optional.empty());
 
     Openings {
         devices = List.copyOf(devices);
+        ofDocker = List.copyOf(ofDocker);
         nodes = Set.copyOf(nodes);
         forNodes = List.copyOf(forNodes);
         forAll = Set.copyOf(forAll);
+    }
+
+    /// The interfaces behind which there are only containers, and no nodes.
+    List<String> ofContainers() {
+        return Stream.concat(devices.stream(), ofDocker.stream()).toList();
     }
 
     /// Whether anything must reach the host itself.

@@ -29,8 +29,7 @@ import java.util.stream.Collectors;
 /// Attaches tasks to their networks and detaches them. Holds the data plane's lock, except while the kernel creates
 /// or removes a namespace.
 final class TaskAttachments {
-    private static final List<KernelSettings.Setting> FORWARDING =
-            List.of(new KernelSettings.Setting("ipv4/ip_forward", "1"));
+    static final KernelSettings.Setting FORWARDING = new KernelSettings.Setting("ipv4/ip_forward", "1");
 
     private final Dataplane.Place place;
     private final Devices devices;
@@ -62,7 +61,7 @@ final class TaskAttachments {
 
         /// Enables IPv4 forwarding on this host.
         void enableForwarding(Deviations findings) throws IOException {
-            settings.match(FORWARDING, true, findings);
+            settings.match(List.of(FORWARDING), true, findings);
         }
     }
 

@@ -12,6 +12,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /// Reads and writes kernel settings below `/proc/sys/net` of the host's namespace.
@@ -95,6 +96,15 @@ public final class KernelSettings {
                 }
             }
         }
+    }
+
+    /// The names of the settings that this or an earlier daemon has changed and not restored.
+    public Set<String> changed() throws IOException {
+        return Files.exists(saved)
+                ? Files.readAllLines(saved).stream()
+                        .map(line -> line.replaceFirst(" .*", ""))
+                        .collect(Collectors.toSet())
+                : Set.of();
     }
 
     /// Stops checking settings. Their values remain.

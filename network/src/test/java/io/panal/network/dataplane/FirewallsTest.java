@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.kernel.system.NetworkNamespace;
 import io.panal.network.dataplane.NodeListeners.Purpose;
+import io.panal.network.plan.AddressPools;
 import io.panal.network.plan.BridgeNetwork;
 import io.panal.network.plan.Cidr;
 import io.panal.network.plan.Deviation;
@@ -85,6 +86,7 @@ class FirewallsTest {
             iptables -A INPUT -j REJECT; iptables -N end; iptables -A end -j DROP; iptables -A FORWARD -j end
             iptables-legacy -P INPUT DROP; iptables-legacy -A FORWARD -j REJECT; ip6tables-legacy -P FORWARD DROP
             nft 'table inet own { chain f { type filter hook forward priority 9; meta l4proto tcp reject; drop; }; }'
+            iptables -N r; iptables -A r -s 192.0.2.1 -j DROP; iptables -A r -j REJECT; iptables -A INPUT -j r; iptables -A FORWARD -j r
             """)
     void aBlockedHostIsReportedAndOneStepOpensIt(String firewall) throws IOException {
         startService();
@@ -112,6 +114,92 @@ class FirewallsTest {
         fix();
         assertThat(Hosts.in(1, program, "-S", "FORWARD").lines().map(line -> line.replaceFirst(".* ", "")))
                 .containsExactly("DROP", "DROP", "ACCEPT", "LOG");
+    }
+
+    @Test
+    void aDropInAChainThatIsJumpedToComesFirst() throws IOException {
+        startService();
+        hosts.serve(Hosts.host(1), "daemon", 2378);
+        first.listeners().listens(Purpose.INVITATION, Optional.of(2378));
+        Hosts.in(1, "nft", """
+                table inet own {
+                    chain rules { icmpv6 type >= 133 accept; ip saddr %s drop; reject; }
+                    chain i { type filter hook input priority 0; jump rules; }
+                    chain f { type filter hook forward priority 0; jump rules; }
+                }""".formatted(Hosts.CLIENT));
+        fix();
+        for (int port : List.of(2378, 8080)) {
+            assertThat(hosts.fetch(Hosts.client(), Hosts.address6(1), port)).isNotEmpty();
+            assertThat(answersAtOnce(Hosts.client(), Hosts.address(1), port)).isFalse();
+        }
+        assertThat(first.problems()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            DOCKER-USER | iptables -N DOCKER-USER; iptables -A DOCKER-USER -s 192.0.2.1 -j ACCEPT; iptables -A DOCKER-USER -j DROP; iptables -A FORWARD -j DOCKER-USER | iptables -I DOCKER-USER -m comment --comment panal -j ACCEPT
+            f | nft 'table inet own { chain f { type filter hook forward priority 0; policy drop; meta nfproto ipv4 drop; }; }' | nft insert rule inet own f accept comment panal
+            """)
+    void anExplicitDropOfEverythingWinsAndIsReported(String chain, String firewall, String cure) throws IOException {
+        startService();
+        Hosts.in(1, "sh", "-c", firewall);
+        fix();
+        assertThat(answersAtOnce(Hosts.client(), Hosts.address(1), 8080)).isFalse();
+        assertThat(first.problems()).singleElement().asString().contains("chain " + chain + " of", "does not override");
+
+        Hosts.in(1, "sh", "-c", cure);
+        fix();
+        assertThat(hosts.fetch(Hosts.client(), Hosts.address(1), 8080)).startsWith("web ");
+        assertThat(first.problems()).isEmpty();
+    }
+
+    @Test
+    void aHostOnWhichPanalHasSwitchedForwardingOnIsNoRouterForStrangers() throws IOException {
+        first.close();
+        Path run = hosts.runDirectory(1);
+        var place = new Dataplane.Place(
+                run, Hosts.host(1), hosts.resolvConf(), AddressPools.DEFAULT, run.resolve("open-firewall"), false);
+        first = hosts.dataplane(place, new Dataplane.Tuning(ReplyRouting.ofThisKernel(), Duration.ofHours(1)));
+        startService();
+        NetworkNamespace lan = hosts.behind(1, "lan", "10.7.0");
+        NetworkNamespace machine = hosts.behind(1, "panal-0a080000", "10.8.0");
+        hosts.serve(lan, "lan", 80);
+        Hosts.run("ip", "-n", Hosts.CLIENT_NAMESPACE, "route", "add", "default", "via", Hosts.address(1));
+        assertThat(hosts.fetch(Hosts.client(), "10.7.0.2", 80)).startsWith("lan");
+        assertThat(first.isOpenRouter()).isTrue();
+
+        for (String before : List.of("list tables", "flush ruleset")) {
+            Hosts.in(1, "nft", before);
+            fix();
+            assertThat(answersAtOnce(Hosts.client(), "10.7.0.2", 80)).isFalse();
+            assertThat(hosts.fetch(machine, "10.7.0.2", 80)).startsWith("lan");
+            assertThat(hosts.fetch(Hosts.client(), Hosts.address(1), 8080)).startsWith("web ");
+            assertThat(hosts.fetch(Hosts.client(), Hosts.address6(1), 8080)).startsWith("web ");
+        }
+        assertThat(Hosts.in(1, "ip6tables", "-S", "FORWARD")).startsWith("-P FORWARD DROP");
+        assertThat(first.isOpenRouter()).isFalse();
+        assertThat(fix()).isEmpty();
+    }
+
+    @Test
+    void dockersRulesDecideWhoReachesItsContainersAndItsAddressesAreNoNodes() throws IOException {
+        startService();
+        first.attach(Hosts.task("box", 1));
+        NetworkNamespace box = new NetworkNamespace(first.namespace("box"));
+        NetworkNamespace dockers = hosts.behind(1, "docker0", "172.17.0");
+        hosts.serve(dockers, "docker", 80);
+        hosts.serve(dockers, "docker", 81);
+        Hosts.in(
+                1,
+                "sh",
+                "-c",
+                "iptables -P FORWARD DROP; iptables -A FORWARD -i docker0 -j ACCEPT;"
+                        + " iptables -A FORWARD -o docker0 -p tcp --dport 80 -j ACCEPT");
+        fix();
+        assertThat(hosts.fetch(box, "172.17.0.2", 80)).startsWith("docker");
+        assertThat(answersAtOnce(box, "172.17.0.2", 81)).isFalse();
+        assertThat(Hosts.host(1).enter(HostAddresses::own))
+                .containsExactlyInAnyOrder("127.0.0.1", "::1", Hosts.address(1), "2001:db8::100");
     }
 
     @Test
@@ -194,9 +282,31 @@ class FirewallsTest {
         startService();
         hosts.serve(Hosts.host(2), "host", 22);
         first.attach(Hosts.task("box", 1));
-        assertThat(arrivesAsVxlan(new NetworkNamespace(first.namespace("box")), 2, Hosts.address(2)))
-                .isFalse();
-        assertThat(arrivesAsVxlan(Hosts.host(1), 2, Hosts.address(2))).isTrue();
+        String unreported = "192.168.66.150";
+        Hosts.in(2, "ip", "address", "add", unreported + "/24", "dev", "eth0");
+        NetworkNamespace dockers = hosts.behind(1, "docker0", "172.17.0");
+        Hosts.in(1, "iptables", "-t", "nat", "-A", "POSTROUTING", "-s", "172.17.0.0/24", "-j", "MASQUERADE");
+        first.examine(true);
+        NetworkNamespace box = new NetworkNamespace(first.namespace("box"));
+        assertThat(arrivesAsVxlan(box, 2, Hosts.address(2))).isFalse();
+        assertThat(arrivesAsVxlan(box, 2, unreported)).isFalse();
+        assertThat(arrivesAsVxlan(dockers, 2, Hosts.address(2))).isFalse();
+        assertThat(arrivesAsVxlan(Hosts.host(1), 2, unreported)).isTrue();
+    }
+
+    @Test
+    void aNodesAddressCountsBehindABridgeOfMachinesButNotBehindOneOfContainers() throws IOException {
+        NetworkNamespace dockers = hosts.behind(1, "docker0", "172.17.0");
+        NetworkNamespace machine = hosts.behind(1, "panal-0a080000", "10.8.0");
+        first.apply(state(1));
+        first.attach(Hosts.task("box", 1));
+        hosts.serve(Hosts.host(1), "host", 22);
+        NetworkNamespace box = new NetworkNamespace(first.namespace("box"));
+        String ofBox = hosts.fetch(box, Hosts.address(1), 22).replace("host ", "");
+        first.apply(state(1, "172.17.0.2", "10.8.0.2", ofBox));
+        assertThat(arrivesAsVxlan(box, 1, Hosts.address(1))).isFalse();
+        assertThat(arrivesAsVxlan(dockers, 1, Hosts.address(1))).isFalse();
+        assertThat(arrivesAsVxlan(machine, 1, Hosts.address(1))).isTrue();
     }
 
     /// Whether a datagram of one byte passes a host's input hook. A connection takes the same way after it.

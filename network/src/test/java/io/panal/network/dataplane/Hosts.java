@@ -89,7 +89,11 @@ final class Hosts implements AutoCloseable {
     }
 
     Dataplane dataplane(int host, Dataplane.Tuning tuning) throws IOException {
-        Dataplane dataplane = Dataplane.open(new Dataplane.Place(runDirectory(host), host(host), resolvConf()), tuning);
+        return dataplane(new Dataplane.Place(runDirectory(host), host(host), resolvConf()), tuning);
+    }
+
+    Dataplane dataplane(Dataplane.Place place, Dataplane.Tuning tuning) throws IOException {
+        Dataplane dataplane = Dataplane.open(place, tuning);
         open.add(dataplane);
         return dataplane;
     }
@@ -306,6 +310,17 @@ final class Hosts implements AutoCloseable {
         run("ip", "-n", name, "route", "add", CLIENT, "dev", "eth0");
         run("ip", "-n", name, "route", "add", "default", "via", CLIENT);
         run("ip", "netns", "exec", CLIENT_NAMESPACE, "sysctl", "-qw", "net.ipv4.ip_forward=1");
+        return new NetworkNamespace(Path.of("/run/netns/" + name));
+    }
+
+    /// Creates a namespace with the address `<subnet>.2` behind a new interface of a host, which is its router.
+    NetworkNamespace behind(int host, String device, String subnet) {
+        String name = PREFIX + device;
+        namespace(name);
+        in(host, "sh", "-ec", """
+                ip link add $1 up type veth peer eth0 netns $2; ip address add $3.1/24 dev $1
+                ip -n $2 link set eth0 up; ip -n $2 address add $3.2/24 dev eth0; ip -n $2 route add default via $3.1
+                """, "sh", device, name, subnet);
         return new NetworkNamespace(Path.of("/run/netns/" + name));
     }
 

@@ -42,6 +42,7 @@ public final class Keys {
             init | SWITCH | Containers run below a small first process that ends orphans
             insecure-registries*/insecure-registry | LIST | Registries that need no valid certificate: HOST[:PORT], or a range of addresses
             ip | TEXT | Address that ports are published on when a container on the default network names none
+            ip-forward-no-drop | SWITCH | The host may forward strangers' packets after the daemon has switched forwarding on
             ip-masq | SWITCH | Containers on the default network reach other hosts by this host's address (default true)
             ipv6 | SWITCH | The default network has IPv6 too
             labels*/label | LIST | Labels of this engine, name=value, for docker info and for constraints
@@ -79,7 +80,6 @@ public final class Keys {
             experimental | SWITCH | it switches nothing on
             features/feature | SWITCHES | it switches nothing on
             init-path | TEXT | the first process of docker run --init is tini
-            ip-forward-no-drop | SWITCH | the policy of the host's firewall stays as it is
             live-restore | SWITCH | containers always go on when the daemon stops
             max-concurrent-downloads | NUMBER | three layers at once
             max-concurrent-uploads | NUMBER | five layers at once

@@ -304,6 +304,11 @@ public final class ContainerNetworks {
         return dataplane.map(Dataplane::problems).orElse(List.of());
     }
 
+    /// Whether the host forwards strangers' packets because this daemon has switched forwarding on.
+    public boolean isOpenRouter() {
+        return dataplane.filter(Dataplane::isOpenRouter).isPresent();
+    }
+
     public NodeListeners listeners() {
         return dataplane.map(Dataplane::listeners).orElse(NodeListeners.NONE);
     }

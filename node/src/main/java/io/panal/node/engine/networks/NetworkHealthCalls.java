@@ -67,6 +67,9 @@ public final class NetworkHealthCalls {
         for (int at = 0; at < asked.size(); at++) {
             put(nodes.addObject(), asked.get(at), answers.get(at));
         }
+        if (own.isOpenRouter()) {
+            answer.put("OpenRouter", true);
+        }
         JsonBodies.json(call, 200, answer);
     }
 
