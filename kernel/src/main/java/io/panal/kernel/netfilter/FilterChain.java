@@ -138,6 +138,12 @@ public record FilterChain(Name name, Nftables.Hook hook, boolean dropsByPolicy, 
         while (begin > 0 && isOfDefault(rules.get(begin - 1), Reach.ALL)) {
             begin--;
         }
+        // An empty chain may get an administrator's drops at any moment, as when ufw is enabled.
+        while (begin < rules.size()
+                && rules.get(begin).verdict() == Verdict.JUMP
+                && rules(rules.get(begin).target()).isEmpty()) {
+            begin++;
+        }
         return begin;
     }
 

@@ -110,10 +110,11 @@ class FirewallsTest {
         Hosts.in(1, program, "-P", "FORWARD", "DROP");
         fix();
         Hosts.in(1, program, "-A", "FORWARD", "-s", "192.0.2.1", "-j", "DROP");
+        Hosts.in(1, "sh", "-c", "$0 -N empty; $0 -A FORWARD -j empty", program);
         Hosts.in(1, program, "-A", "FORWARD", "-m", "limit", "--limit", "3/min", "-j", "LOG");
         fix();
         assertThat(Hosts.in(1, program, "-S", "FORWARD").lines().map(line -> line.replaceFirst(".* ", "")))
-                .containsExactly("DROP", "DROP", "ACCEPT", "LOG");
+                .containsExactly("DROP", "DROP", "empty", "ACCEPT", "LOG");
     }
 
     @Test
