@@ -232,6 +232,19 @@ public final class ManagerLinks implements AutoCloseable {
         });
     }
 
+    /// Compares this manager's generation with that of another, and waits for the answer.
+    ///
+    /// @param generations has learned of a newer generation when this returns
+    /// @return whether the other manager has answered
+    public boolean compare(Consensus consensus, String address, Generations generations) {
+        try {
+            boolean _ = announced(consensus, "", address, generations);
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
     private boolean announced(Consensus consensus, Set<String> told, Generations generations) {
         Member self = consensus.self();
         told.add(self.nodeId());

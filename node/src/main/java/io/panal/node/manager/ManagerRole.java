@@ -226,6 +226,13 @@ public final class ManagerRole implements AutoCloseable {
         links.announce(consensus(), generations);
     }
 
+    /// Asks another manager whether the swarm was recreated without this one; if so, calls [Endings#leftOut].
+    ///
+    /// @return whether it has answered
+    public boolean compareGeneration(String address) {
+        return links.compare(consensus(), address, generations);
+    }
+
     public Consensus consensus() {
         return member.get().orElseThrow(() -> new IllegalStateException("this manager has not opened its log yet"));
     }

@@ -71,6 +71,11 @@ final class ActiveMembership implements AutoCloseable {
     /// Whether the manager role runs with the log that [#reopenFormerLog] brought back.
     private volatile boolean hasFormerLog;
 
+    /// Whether the manager role is about to end because the swarm was recreated without it.
+    private volatile boolean isLeftOut;
+    /// Whether the last orders were for a worker.
+    private volatile boolean isOrderedToWork;
+
     private volatile boolean closed;
     private volatile Deadline leaderless = Deadline.after(LEADERLESS);
     /// Retries taking the role that the certificate gives.
@@ -92,7 +97,7 @@ final class ActiveMembership implements AutoCloseable {
         managers = new AtomicReference<>(details.managers());
         links = new ManagerLinks(identity);
         renewals = new CertificateRenewal(
-                identity, certificates, this::dialAddresses, this::selfIssued, this::certificateRoleChanged);
+                identity, certificates, this::issuers, this::selfIssued, this::certificateRoleChanged);
         recovery = new ManagerRecovery(new Recovering(), new DiskRoom(raftOf(host)), links);
         description = describe();
         trust = new Trust(identity, certificates);
@@ -135,8 +140,17 @@ final class ActiveMembership implements AutoCloseable {
         return own.isEmpty() || leaderless.isOver() ? managers.get() : List.of();
     }
 
-    private List<String> dialAddresses() {
-        return managers.get().stream().map(this::dialAddress).toList();
+    /// The managers to ask for a certificate. A worker's certificate erases the log, and the log of a swarm
+    /// that was
+    /// recreated without this manager may be the only copy of some changes. So a manager whose own log knows of no
+    /// demotion asks only one that has told it its generation.
+    private List<String> issuers() {
+        List<String> all = managers.get().stream().map(this::dialAddress).toList();
+        Optional<ManagerRole> own = manager.filter(role -> role.halted().isEmpty());
+        if (own.isEmpty() || !isOrderedToWork || identity.name().role() == NodeRole.WORKER || isBeingDemoted()) {
+            return all;
+        }
+        return all.stream().filter(own.get()::compareGeneration).limit(1).toList();
     }
 
     private void streamOpened(String kind, byte[] request, ByteStream stream) throws IOException, InterruptedException {
@@ -351,6 +365,7 @@ final class ActiveMembership implements AutoCloseable {
             managers.set(orders.managers());
             update(known -> known.managersChanged(orders.managers()));
         }
+        isOrderedToWork = orders.role() == Node.Role.WORKER;
         boolean isOther =
                 (orders.role() == Node.Role.MANAGER) != (identity.name().role() == NodeRole.MANAGER);
         if (trust.update(orders.trust()) || isOther) {
@@ -449,7 +464,7 @@ final class ActiveMembership implements AutoCloseable {
 
     private void becomeWorker() throws IOException {
         // The worker's certificate that this node requested when it was left out may arrive after it reopened its log.
-        if (manager.isPresent() && !hasFormerLog) {
+        if (manager.isPresent() && !hasFormerLog && !isLeftOut) {
             closeManager();
             Consensus.erase(raftOf(host));
             LOG.log(INFO, "demoted to worker");
@@ -475,6 +490,7 @@ final class ActiveMembership implements AutoCloseable {
     /// Another manager has recreated the swarm and has proven it, so this node continues as a worker. Its log may
     /// hold the only copy of some changes, so it is kept; [#reopenFormerLog] reopens it.
     private void leftOut(long generation) {
+        isLeftOut = true;
         Thread _ = Thread.ofVirtual().name("outcast").start(() -> {
             roles.lock();
             try {
@@ -498,6 +514,7 @@ final class ActiveMembership implements AutoCloseable {
             } catch (IOException failed) {
                 LOG.log(WARNING, "could not move the log of the former swarm", failed);
             } finally {
+                isLeftOut = false;
                 roles.unlock();
             }
         });
