@@ -199,7 +199,8 @@ def limits():
     ONE.sh(f"grep -x 'frozen 1' {group}/cgroup.events")
     ONE.docker("rm -f limited")
     ONE.sh(f"test ! -e {group}")
-    ONE.docker("run --name greedy --network none --memory 16m --memory-swap 16m busybox dd if=/dev/zero of=/dev/null bs=64M count=1", fails=True)
+    # With 16 MB, runc did not always get as far as the command.
+    ONE.docker("run --name greedy --network none --memory 64m --memory-swap 64m busybox dd if=/dev/zero of=/dev/null bs=256M count=1", fails=True)
     eventually(lambda: same(ONE.docker("inspect -f '{{.State.ExitCode}} {{.State.OOMKilled}}' greedy"), "137 true", "a container's end"), 30)
     ONE.docker("rm greedy")
 
