@@ -195,13 +195,7 @@ public final class TaskNamespace implements Closeable {
             return;
         }
         Ipv6Alias alias = routes.alias().get();
-        String device = "ipv6/conf/" + alias.hop().device();
-        boolean _ = namespace.enter(() -> {
-            KernelSettings.writeHere(List.of(
-                    new KernelSettings.Setting(device + "/addr_gen_mode", NO_LINK_LOCAL),
-                    new KernelSettings.Setting(device + "/disable_ipv6", "0")));
-            return true;
-        });
+        enableIpv6(alias);
         if (!before) {
             relay = Optional.of(Ipv6Relay.open(namespace, alias.address()));
         }
@@ -219,6 +213,16 @@ public final class TaskNamespace implements Closeable {
                 route.send(aliasRequests(route, alias, routes.isMarked()));
             }
         }
+    }
+
+    private void enableIpv6(Ipv6Alias alias) throws IOException {
+        String device = "ipv6/conf/" + alias.hop().device();
+        boolean _ = namespace.enter(() -> {
+            KernelSettings.writeHere(List.of(
+                    new KernelSettings.Setting(device + "/addr_gen_mode", NO_LINK_LOCAL),
+                    new KernelSettings.Setting(device + "/disable_ipv6", "0")));
+            return true;
+        });
     }
 
     /// Disables IPv6 in a task whose networks have none, as Docker does, unless it has an IPv6 alias.
@@ -362,6 +366,10 @@ public final class TaskNamespace implements Closeable {
                 }
             }
             if (mends && isComplete) {
+                Optional<Ipv6Alias> alias = outbound.flatMap(OutboundRoutes::alias);
+                if (alias.isPresent()) {
+                    enableIpv6(alias.get());
+                }
                 configure(route, plan, outbound);
                 entries.clear();
             }

@@ -188,6 +188,11 @@ class Ipv6MeshTest {
         assertThat(hosts.tally(Hosts.client(), Hosts.address(3), 2))
                 .isEqualTo(Map.of("task1 " + Hosts.CLIENT, 1, "task2 " + Hosts.CLIENT, 1));
 
+        // The periodic check finds this change, the next orders find the others.
+        for (int host = 1; host <= COUNT; host++) {
+            Hosts.in(host, "ip", "link", "set", "eth0", "mtu", "1330");
+            of(host).examine(true);
+        }
         mtu(1330);
         assertThat(hosts.tally(Hosts.client(), Hosts.address6(3), 2)).isEqualTo(known);
         mtu(1300);
