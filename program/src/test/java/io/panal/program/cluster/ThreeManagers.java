@@ -34,13 +34,15 @@ final class ThreeManagers implements AutoCloseable {
     /// @param cidr see [Place#in]
     static ThreeManagers in(String cidr) throws Exception {
         Place place = Place.in(cidr);
+        AutoCloseable made = place;
         try {
             ThreeManagers managers = new ThreeManagers(place);
+            made = managers;
             managers.fill();
             managers.join();
             return managers;
         } catch (Exception | AssertionError failed) {
-            place.close();
+            made.close();
             throw failed;
         }
     }
