@@ -6,19 +6,20 @@ import './session/words.js';
 import './terminal/words.js';
 import { render } from 'preact';
 import { Class } from './class/Class.js';
+import { Dashboard } from './dashboard/Dashboard.js';
 import { Home } from './home/Home.js';
 import { Questions } from './parts/dialogs.js';
 import { html } from './parts/html.js';
 import { Toasts } from './parts/toasts.js';
-import { Cluster } from './picture/Cluster.js';
 import { path } from './route.js';
 import { SessionPage } from './session/SessionPage.js';
 
 function Here() {
     const at = path.value;
     const key = at.match(/^\/s\/([^/]+)/)?.[1];
+    if (key && at.startsWith(`/s/${key}/cluster`)) return html`<${Dashboard} key=${key} base=${`/s/${key}/cluster`} scope=${'/api/sessions/' + key} back=${'/s/' + key} />`;
     if (key) return html`<${SessionPage} key=${key} sessionKey=${key} />`;
-    if (at.startsWith('/cluster')) return html`<${Cluster} />`;
+    if (at.startsWith('/cluster')) return html`<${Dashboard} base="/cluster" scope="/api/cluster" />`;
     if (at.startsWith('/class')) return html`<${Class} />`;
     return html`<${Home} />`;
 }

@@ -34,10 +34,10 @@ test('each tab keeps its link, and asks for a new one when the server has starte
     await owner.getByRole('button', { name: 'Enter' }).click();
     await owner.getByText('such.sock').first().waitFor();
     await viewer.goto(first.view);
-    await viewer.locator('header .mark:not(.warn)').waitFor();
+    await viewer.locator('header .read-only').waitFor();
     await owner.reload();
     await owner.locator('header').getByText('such.sock').waitFor();
-    assert.equal(await owner.locator('header .mark:not(.warn)').count(), 0, 'the first tab may still change the cluster');
+    assert.equal(await owner.locator('header .read-only').count(), 0, 'the first tab may still change the cluster');
 
     await first.stop();
     context.after((await serve(new URL(first.full).port)).stop);

@@ -59,7 +59,8 @@ public final class PageFiles {
             throw new HttpRefusal(405, "only GET is allowed here");
         }
         boolean isFile = files.containsKey(exchange.path());
-        if (!isFile && exchange.path().contains(".")) {
+        // All files lie in the root. Deeper paths belong to the page, and may end with a name such as `nginx.conf`.
+        if (!isFile && exchange.path().contains(".") && exchange.path().lastIndexOf('/') == 0) {
             throw new HttpRefusal(404, "there is no " + exchange.path());
         }
         String name = isFile ? exchange.path() : INDEX;

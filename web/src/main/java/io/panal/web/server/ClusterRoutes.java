@@ -1,9 +1,10 @@
 package io.panal.web.server;
 
+import io.panal.cli.client.DaemonAddress;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
-import io.panal.machines.model.MachineName;
+import io.panal.web.cluster.ClusterWatch;
 import io.panal.web.cluster.EngineProxy;
 import io.panal.web.http.JsonRecords;
 import io.panal.web.play.PlaySession;
@@ -12,31 +13,43 @@ import java.io.IOException;
 import java.util.List;
 
 /// Calls to the engines of a session's machines, and for stacks on its swarm.
-record ClusterRoutes(Gate gate) implements RouteGroup {
+record ClusterRoutes(Gate gate) implements RouteGroup, ClusterAccess {
     private static final String SESSION = "/api/sessions/{key}";
 
     @Override
     public void add(Router router) {
         for (String method : EngineProxy.METHODS) {
-            router.on(method, SESSION + "/engine/{path...}", this::swarm)
-                    .on(method, SESSION + "/machines/{name}/engine/{path...}", this::machine);
+            router.on(method, SESSION + "/machines/{name}/engine/{path...}", this::machine);
         }
+        new DashboardRoutes(this).add(router);
         router.on("POST", SESSION + "/stacks/{name}", this::deploy);
     }
 
-    private void swarm(Call call) throws IOException {
+    @Override
+    public String path() {
+        return SESSION;
+    }
+
+    @Override
+    public DaemonAddress manager(Call call) throws IOException {
         PlaySession session = gate.session(call);
-        pass(call, session, session.manager(), 4);
+        return session.engines().endpoint(session.manager());
+    }
+
+    @Override
+    public ClusterWatch watch(Call call) throws IOException {
+        return gate.live(gate.session(call)).cluster();
+    }
+
+    @Override
+    public boolean isReader(Call call) {
+        return false;
     }
 
     private void machine(Call call) throws IOException {
         PlaySession session = gate.session(call);
-        pass(call, session, session.machine(call.name("name")), 6);
-    }
-
-    private static void pass(Call call, PlaySession session, MachineName machine, int segments) throws IOException {
-        String target = EngineProxy.after(call.exchange().target(), segments);
-        EngineProxy.pass(call.exchange(), target, session.engines().endpoint(machine));
+        String target = EngineProxy.after(call.exchange().target(), 6);
+        EngineProxy.pass(call.exchange(), target, session.engines().endpoint(session.machine(call.name("name"))));
     }
 
     /// The machine's own client deploys the stack, so files and variables in the text are the machine's.

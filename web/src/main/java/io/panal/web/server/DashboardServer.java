@@ -12,7 +12,6 @@ import io.panal.http.WebSocket;
 import io.panal.web.cluster.ClientDeployment;
 import io.panal.web.cluster.ClusterWatch;
 import io.panal.web.cluster.DockerClient;
-import io.panal.web.cluster.EngineProxy;
 import io.panal.web.cluster.Managers;
 import io.panal.web.cluster.TaskPlace;
 import io.panal.web.http.Guard;
@@ -38,6 +37,7 @@ public final class DashboardServer implements Closeable {
     private final Cluster cluster;
     private final Managers managers;
     private final ClusterWatch watch;
+    private final ClusterAccess access = new Access();
     private final ClientDeployment stacks;
     private final SessionTerminals terminals = new SessionTerminals();
     private final Router router = new Router(call -> {
@@ -66,9 +66,7 @@ public final class DashboardServer implements Closeable {
                 .on("GET", "/api/cluster/live", this::live)
                 .on("POST", "/api/cluster/stacks/{name}", this::deploy)
                 .on("GET", "/api/cluster/tasks/{task}/terminals/{id}", this::terminal);
-        for (String method : EngineProxy.METHODS) {
-            router.on(method, "/api/cluster/engine/{path...}", this::engine);
-        }
+        new DashboardRoutes(access).add(router);
     }
 
     /// @param tls required if other hosts can reach the address
@@ -92,43 +90,47 @@ public final class DashboardServer implements Closeable {
         }
     }
 
-    /// Users of the second link can only read.
-    private boolean isReader(Call call) {
-        return cluster.readOnly() || guard.role(call.exchange()) != VisitorRole.TEACHER;
-    }
+    private final class Access implements ClusterAccess {
+        @Override
+        public String path() {
+            return "/api/cluster";
+        }
 
-    private void requireRights(Call call) throws IOException {
-        if (isReader(call)) {
-            throw new HttpRefusal(403, "you may view this cluster, but not change it");
+        @Override
+        public DaemonAddress manager(Call call) throws IOException {
+            return managers.answering();
+        }
+
+        @Override
+        public ClusterWatch watch(Call call) {
+            return watch;
+        }
+
+        /// Users of the second link can only read.
+        @Override
+        public boolean isReader(Call call) {
+            return cluster.readOnly() || guard.role(call.exchange()) != VisitorRole.TEACHER;
         }
     }
 
     private void about(Call call) throws IOException {
         String name = String.join(
                 ", ", cluster.managers().stream().map(DaemonAddress::name).toList());
-        JsonRecords.respond(call.exchange(), 200, Map.of("name", name, "readOnly", isReader(call)));
+        JsonRecords.respond(call.exchange(), 200, Map.of("name", name, "readOnly", access.isReader(call)));
     }
 
     private void live(Call call) throws IOException {
         new Broadcast().serve(WebSocket.accept(call.exchange()), List::of, watch);
     }
 
-    private void engine(Call call) throws IOException {
-        String target = EngineProxy.after(call.exchange().target(), 3);
-        if (isReader(call)) {
-            EngineProxy.requireLogs(call.exchange().method(), target);
-        }
-        EngineProxy.pass(call.exchange(), target, managers.answering());
-    }
-
     private void deploy(Call call) throws IOException {
-        requireRights(call);
+        access.requireRights(call);
         String file = new String(call.exchange().bodyBytes(), StandardCharsets.UTF_8);
         JsonRecords.respond(call.exchange(), 200, stacks.deploy(managers.answering(), call.name("name"), file));
     }
 
     private void terminal(Call call) throws IOException {
-        requireRights(call);
+        access.requireRights(call);
         TaskPlace place = TaskPlace.of(managers.answering(), call.name("task"));
         var words = new ArrayList<>(List.of("exec", "--interactive", "--tty", place.container()));
         words.addAll(SHELL);

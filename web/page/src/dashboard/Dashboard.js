@@ -1,0 +1,89 @@
+// The dashboard: one cluster, with a page for each thing in it. `panal dashboard` serves it, and each session has one.
+import '../picture/words.js';
+import './words.js';
+import { useSignal } from '@preact/signals';
+import { useEffect, useMemo, useRef } from 'preact/hooks';
+import { NoRight } from '../home/NoRight.js';
+import { openLive } from '../live.js';
+import { html } from '../parts/html.js';
+import { Cell, Icon } from '../parts/Icon.js';
+import { Preferences } from '../parts/theme.js';
+import { attempt } from '../parts/toasts.js';
+import { path } from '../route.js';
+import { ask } from '../server.js';
+import { say } from '../words.js';
+import { Loading, Missing } from './Page.js';
+import { SECTIONS } from './sections.js';
+
+/**
+ * What each page gets.
+ *
+ * @typedef {object} Cluster
+ * @property {string} scope where its calls begin: `/api/cluster` or `/api/sessions/KEY`
+ * @property {import('../live.js').Live} live
+ * @property {Picture} picture the newest
+ * @property {{ change: boolean }} rights
+ * @property {(section: string, ...names: string[]) => string} link the address of a page: `link('services', 'web', 'logs')`
+ */
+
+/** @param {string} part */
+function decoded(part) {
+    try {
+        return decodeURIComponent(part);
+    } catch {
+        return part;
+    }
+}
+
+/** @param {{ base: string, scope: string, back?: string }} given `base`: where its addresses begin; `back`: the session's page */
+export function Dashboard({ base, scope, back }) {
+    const live = useMemo(() => openLive(scope), [scope]);
+    const about = useSignal(/** @type {{ name: string, readOnly?: boolean } | null} */ (null));
+    const main = useRef(/** @type {HTMLElement | null} */ (null));
+    const [key = '', name, tab] = path.value.slice(base.length).split('/').filter(Boolean).map(decoded);
+    useEffect(() => live.close, [live]);
+    useEffect(() => {
+        // The header says why, if the connection fails.
+        if (live.connected.value) attempt(() => ask('GET', scope)).then((answer) => (about.value = answer ?? about.value));
+    }, [live.connected.value]);
+    useEffect(() => void main.current?.scrollTo(0, 0), [key, name]);
+    if (live.refused.value) {
+        return html`<main class="home"><${NoRight} title=${say('picture.noToken')} what=${say('picture.noTokenWhat')} /></main>`;
+    }
+
+    /** @type {Cluster['link']} */
+    const link = (...parts) => [base, ...parts.filter(Boolean).map(encodeURIComponent)].join('/');
+    const picture = live.picture.value;
+    const rights = { change: about.value !== null && !about.value.readOnly };
+    const sections = SECTIONS.filter((section) => rights.change || !section.needsRights);
+    const section = sections.find((each) => each.key === key);
+    const Shown = name ? section?.One : section?.All;
+    document.title = [name, say('dashboard.section.' + (section?.key || 'overview')), 'Panal'].filter(Boolean).join(' · ');
+
+    function content() {
+        if (live.ended.value) return html`<${Missing} text=${say('dashboard.ended')} />`;
+        if (!picture || !about.value) return html`<${Loading} />`;
+        if (!Shown) return html`<${Missing} text=${say('dashboard.noPage')} />`;
+        return html`<${Shown} key=${key + '/' + name} cluster=${{ scope, live, picture, rights, link }} name=${name} tab=${tab ?? ''} />`;
+    }
+
+    return html`<div class="dashboard">
+        <header class="top">
+            <a class="top-home" href=${back ?? base} aria-label=${say(back ? 'dashboard.back' : 'dashboard.section.overview')}><${Cell} /></a>
+            <b class="top-name">Panal</b>
+            <code class="soft clip grow">${about.value?.name}</code>
+            ${about.value?.readOnly && html`<span class="mark read-only">${say('picture.readOnly')}</span>`}
+            ${!live.connected.value && html`<span class="mark warn" role="status">${say('parts.unreachable')}</span>`}
+            <${Preferences} />
+        </header>
+        <nav aria-label=${say('dashboard.pages')}>
+            ${sections.map(
+                (each) => html`<a key=${each.key} href=${link(each.key)} aria-current=${each === section ? 'page' : undefined}>
+                    <${Icon} name=${each.icon} />${say('dashboard.section.' + (each.key || 'overview'))}
+                </a>`,
+            )}
+            ${back && html`<a class="back" href=${back}><${Icon} name="terminal" />${say('dashboard.back')}</a>`}
+        </nav>
+        <main ref=${main} tabindex="0">${content()}</main>
+    </div>`;
+}

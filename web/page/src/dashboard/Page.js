@@ -1,0 +1,51 @@
+// The parts that the dashboard's pages are made of.
+import { html } from '../parts/html.js';
+import { say } from '../words.js';
+
+/**
+ * @param {{
+ *   title: string, above?: [text: string, link: string][], mark?: unknown, actions?: unknown, fills?: boolean,
+ *   tabs?: { label: string, link: string, isShown: boolean }[], children?: unknown,
+ * }} given `above`: the pages that lead here; `fills`: the content is as high as the window, and scrolls by itself
+ */
+export function Page({ title, above, mark, actions, tabs, fills, children }) {
+    return html`<div class=${'page' + (fills ? ' fills' : '')}>
+        <header class="page-head">
+            ${above && html`<p class="page-above">${above.map(([text, link]) => html`<a href=${link}>${text}</a>`)}</p>`}
+            <div class="page-title"><h1>${title}</h1>${mark}</div>
+            ${actions && html`<div class="page-actions">${actions}</div>`}
+        </header>
+        ${tabs && html`<nav class="page-tabs" aria-label=${title}>${tabs.map((tab) => html`<a href=${tab.link} aria-current=${tab.isShown ? 'page' : undefined}>${tab.label}</a>`)}</nav>`}
+        ${children}
+    </div>`;
+}
+
+/** @param {{ title: string, note?: unknown, actions?: unknown, children?: unknown }} given */
+export function Section({ title, note, actions, children }) {
+    return html`<section class="page-section">
+        <header class="row"><h2>${title}</h2><span class="soft grow">${note}</span>${actions}</header>
+        ${children}
+    </section>`;
+}
+
+/** Names and values; what is empty is left out. @param {{ of: [name: string, value: unknown][] }} given */
+export function Facts({ of }) {
+    const known = of.filter(([, value]) => value && !(Array.isArray(value) && !value.length));
+    return html`<dl class="page-facts card">${known.map(([name, value]) => html`<div key=${name}><dt>${name}</dt><dd>${value}</dd></div>`)}</dl>`;
+}
+
+export const Loading = () => html`<p class="page-empty soft"><span class="spinner" /> ${say('parts.loading')}</p>`;
+
+/** In place of a page or a list that is not there. @param {{ text: string }} given */
+export const Missing = ({ text }) => html`<p class="page-empty soft">${text}</p>`;
+
+/**
+ * Shows an answer of `useAnswer` when it has come, and says so if it has not.
+ *
+ * @template T
+ * @param {{ answer: import('./answers.js').Answer<T>, children: (value: T) => unknown }} given
+ */
+export function Answered({ answer: { value, failure }, children }) {
+    return html`${failure && html`<p class="notice bad" role="alert">${failure}${value !== undefined && ' ' + say('dashboard.earlierAnswer')}</p>`}
+    ${value !== undefined ? children(value) : !failure && html`<${Loading} />`}`;
+}

@@ -1,0 +1,44 @@
+// Times and sizes as people read them.
+import { signal } from '@preact/signals';
+import { html } from '../parts/html.js';
+import { language } from '../words.js';
+
+const now = signal(Date.now());
+setInterval(() => (now.value = Date.now()), 5000);
+
+/** @type {[unit: Intl.RelativeTimeFormatUnit, seconds: number][]} */
+const UNITS = [['day', 86400], ['hour', 3600], ['minute', 60], ['second', 1]];
+
+/** Making a format costs more than a whole row of a table. */
+const FORMATS = Object.fromEntries(
+    ['en', 'es'].map((each) => [
+        each,
+        {
+            relative: new Intl.RelativeTimeFormat(each, { style: 'short' }),
+            date: new Intl.DateTimeFormat(each, { dateStyle: 'medium', timeStyle: 'medium', hourCycle: 'h23' }),
+            number: new Intl.NumberFormat(each, { maximumFractionDigits: 1 }),
+        },
+    ]),
+);
+
+/** `3 min. ago`, or `in 2 hr.`; the exact time is its tip. @param {{ at: string }} given RFC 3339; empty shows nothing */
+export function Ago({ at }) {
+    const time = Date.parse(at);
+    if (!time) return null;
+    const seconds = (time - Math.max(now.value, Date.now())) / 1000;
+    const [unit, length] = UNITS.find(([, each]) => Math.abs(seconds) >= each) ?? ['second', 1];
+    const { relative, date } = FORMATS[language.value];
+    // The server's clock may be a little ahead of this one.
+    const count = Math.abs(seconds) < 5 ? -Math.abs(Math.trunc(seconds)) : Math.trunc(seconds / length);
+    return html`<time datetime=${at} title=${date.format(time)}>${relative.format(count, unit)}</time>`;
+}
+
+/** With one decimal at most. @param {number} value */
+export const number = (value) => FORMATS[language.value].number.format(value);
+
+/** `1.5 GiB` @param {number} bytes */
+export function size(bytes) {
+    const step = Math.min(4, Math.floor(Math.log2(Math.max(1, bytes)) / 10));
+    const value = bytes / 1024 ** step;
+    return `${number(value < 10 ? value : Math.round(value))}\u00a0${['B', 'KiB', 'MiB', 'GiB', 'TiB'][step]}`;
+}

@@ -1,0 +1,19 @@
+// The dashboard's sections, in the order of its menu.
+import { html } from '../parts/html.js';
+import { Picture } from '../picture/Picture.js';
+import { Nodes } from './Nodes.js';
+import { Services } from './Services.js';
+
+/** @param {{ cluster: import('./Dashboard.js').Cluster }} given */
+const MapPage = ({ cluster }) => html`<${Picture} scope=${cluster.scope} live=${cluster.live} rights=${cluster.rights} />`;
+
+/**
+ * `All` is shown at `/KEY`, and `One` at `/KEY/NAME` and `/KEY/NAME/TAB`; both get `cluster`, `name` and `tab`.
+ *
+ * @type {{ key: string, icon: import('../parts/Icon.js').IconName, All: Function, One?: Function, needsRights?: boolean }[]}
+ */
+export const SECTIONS = [
+    { key: '', icon: 'grid', All: MapPage },
+    { key: 'services', icon: 'box', All: Services },
+    { key: 'nodes', icon: 'server', All: Nodes },
+];
