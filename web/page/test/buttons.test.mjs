@@ -153,6 +153,7 @@ step('the picture changes a node', async () => {
         ['Make it a worker', 'Role', 'worker'],
     ]) {
         await choose('Change', item);
+        if (item === 'Drain' || item === 'Make it a worker') await confirm(item);
         await until('/engine/nodes/node2', (node) => node.Spec?.[key] === value);
     }
     await choose('Change', 'Labels');
@@ -201,7 +202,11 @@ step('the picture deploys a stack and changes its service', async () => {
     await confirm('Change');
     await until(service, (now) => now.Spec.TaskTemplate.ContainerSpec.Image.startsWith('nginx'));
     await choose('Change', 'Roll back');
+    await confirm('Roll back');
     await until(service, (now) => now.Spec.TaskTemplate.ContainerSpec.Image.startsWith('busybox'));
+    await choose('Change', 'Restart');
+    await confirm('Restart');
+    await until(service, (now) => now.Spec.TaskTemplate.ForceUpdate === 1);
     await choose('Change', 'Remove');
     await confirm('Remove');
     await until('/engine/services', (services) => services.length === 0);

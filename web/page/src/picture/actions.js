@@ -18,14 +18,14 @@ async function withValue(title, field, deed) {
     if (given) await attempt(() => deed(given.value));
 }
 
-/** @param {string} title @param {string} text @param {() => Promise<unknown>} deed */
-async function afterYes(title, text, deed) {
-    if (await question({ title, text, action: title, danger: true })) await attempt(deed);
+/** @param {string} key of the action's word; the question's keys end with `Ask` and `What` @param {string} name @param {() => Promise<unknown>} deed */
+async function afterYes(key, name, deed) {
+    if (await question({ title: say(key + 'Ask', { name }), text: say(key + 'What', { name }), action: say(key), danger: true })) await attempt(deed);
 }
 
 /** @param {string} scope @param {ClusterService} service @returns {Item[]} */
 export function ofService(scope, service) {
-    const { id, name } = service;
+    const { id, name, canRollBack = true } = /** @type {ClusterService & { canRollBack?: boolean }} */ (service);
     return [
         {
             label: say('picture.scale'),
@@ -41,13 +41,20 @@ export function ofService(scope, service) {
             icon: 'up',
             onSelect: () => withValue(say('picture.changeImageWhat', { name }), { label: say('picture.image'), value: service.image }, (image) => engine.changeImage(scope, id, image.trim())),
         },
-        { label: say('picture.rollBack'), icon: 'again', onSelect: () => attempt(() => engine.rollBack(scope, id)) },
+        { label: say('picture.restart'), icon: 'again', onSelect: () => afterYes('picture.restart', name, () => engine.restart(scope, id)) },
+        {
+            label: say('picture.rollBack'),
+            icon: 'back',
+            disabled: !canRollBack,
+            hint: canRollBack ? undefined : say('picture.rollBackWhen'),
+            onSelect: () => afterYes('picture.rollBack', name, () => engine.rollBack(scope, id)),
+        },
         'line',
         {
             label: say('picture.remove'),
             icon: 'bin',
             danger: true,
-            onSelect: () => afterYes(say('picture.remove'), say('picture.removeService', { name }), () => engine.removeService(scope, id)),
+            onSelect: () => afterYes('picture.removeService', name, () => engine.removeService(scope, id)),
         },
     ];
 }
@@ -66,7 +73,10 @@ export function ofNode(scope, node) {
         label: say('picture.do.' + to),
         icon,
         disabled: node.availability === to,
-        onSelect: () => attempt(() => engine.setAvailability(scope, id, to)),
+        onSelect() {
+            const deed = () => engine.setAvailability(scope, id, to);
+            return to === 'drain' ? afterYes('picture.drain', name, deed) : attempt(deed);
+        },
     });
     const isManager = node.role === 'manager';
     const labels = Object.entries(node.labels).map(([key, value]) => `${key}=${value}`).join(', ');
@@ -78,7 +88,7 @@ export function ofNode(scope, node) {
         {
             label: say(isManager ? 'picture.demote' : 'picture.promote'),
             icon: 'crown',
-            onSelect: () => attempt(() => engine.setRole(scope, id, isManager ? 'worker' : 'manager')),
+            onSelect: () => (isManager ? afterYes('picture.demote', name, () => engine.setRole(scope, id, 'worker')) : attempt(() => engine.setRole(scope, id, 'manager'))),
         },
         {
             label: say('picture.labels'),
@@ -95,7 +105,7 @@ export function ofNode(scope, node) {
             danger: true,
             disabled: node.state === 'ready',
             hint: node.state === 'ready' ? say('picture.removeNodeWhen') : undefined,
-            onSelect: () => afterYes(say('picture.remove'), say('picture.removeNode', { name }), () => engine.removeNode(scope, id)),
+            onSelect: () => afterYes('picture.removeNode', name, () => engine.removeNode(scope, id)),
         },
     ];
 }

@@ -40,6 +40,9 @@ export const scale = (scope, id, replicas) =>
 /** @param {string} scope @param {string} id @param {string} image */
 export const changeImage = (scope, id, image) => change(scope, '/services/' + id, (spec) => (spec.TaskTemplate.ContainerSpec.Image = image));
 
+/** Replaces all tasks, as `docker service update --force` does. @param {string} scope @param {string} id */
+export const restart = (scope, id) => change(scope, '/services/' + id, (spec) => (spec.TaskTemplate.ForceUpdate = (spec.TaskTemplate.ForceUpdate ?? 0) + 1));
+
 /** @param {string} scope @param {string} id */
 export const rollBack = (scope, id) => change(scope, '/services/' + id, () => {}, '&rollback=previous');
 

@@ -1,0 +1,107 @@
+// Why a task waits or failed: the cluster says it in English, and the page in the reader's language.
+import { language, own } from '../words.js';
+
+/**
+ * What the scheduler, the updater and the agents say. `{}` stands for a name or a number, and `$1` for the first of
+ * them. `{*}` stands for further reasons, and `{"}` for the words of somebody else. The English text is given only where
+ * it differs.
+ *
+ * @type {[said: string, es: string, en?: string][]}
+ */
+const REASONS = [
+    ['no suitable node', 'ningún nodo es adecuado'],
+    ['no suitable node ({*})', 'ningún nodo es adecuado ($1)'],
+    ['1 node not available for new tasks', '1 nodo no acepta tareas nuevas'],
+    ['{} nodes not available for new tasks', '$1 nodos no aceptan tareas nuevas'],
+    ['insufficient resources on {*}', 'faltan recursos en $1'],
+    ['missing plugin on {*}', 'falta un plugin en $1'],
+    ['scheduling constraints not satisfied on {*}', 'las restricciones no se cumplen en $1'],
+    ['unsupported platform on {*}', 'la plataforma no es compatible en $1'],
+    ['host-mode port already in use on {*}', 'el puerto del host ya está ocupado en $1'],
+    ['max replicas per node limit exceed', 'se alcanzó el máximo de réplicas por nodo', 'the limit of replicas per node is reached'],
+    ['1 node', '1 nodo'],
+    ['{} nodes', '$1 nodos'],
+    ['network {} not found', 'no existe la red $1'],
+    ['network {} has no subnet: the address pool is used up', 'la red $1 no tiene subred: no quedan direcciones'],
+    ['network {} has no free address: {"}', 'la red $1 no tiene direcciones libres: $2'],
+
+    ['waits for the pre_start commands of its service', 'espera a los comandos pre_start de su servicio'],
+    ['waits for service {} to be created', 'espera a que se cree el servicio $1'],
+    ['waits for service {} to start: {*}', 'espera a que arranque el servicio $1: $2'],
+    ['waits for service {} to be healthy: {*}', 'espera a que el servicio $1 esté sano: $2'],
+    ['waits for service {} to complete: {*}', 'espera a que termine el servicio $1: $2'],
+    ['{} of {} tasks', '$1 de $2 tareas'],
+    ['one has failed: {*}', 'una ha fallado: $1'],
+
+    ['is down', 'no responde'],
+    ['is down: {*}', 'no responde: $1'],
+    ['heartbeat failure', 'no envía señales de vida'],
+    ['takes no new tasks: its availability is {}', 'no acepta tareas nuevas: su disponibilidad es $1'],
+    ['has too few free resources', 'no tiene suficientes recursos libres'],
+    ['needs {} {} of memory, has {} {} of {} {} free', 'necesita $1 $2 de memoria, y hay $3 $4 libres de $5 $6'],
+    ['needs {} {}, has {} of {} free', 'necesita $1 $2, y hay $3 libres de $4'],
+    ['lacks a volume or log driver', 'le falta un driver de volúmenes o de logs'],
+    ['does not meet the constraints', 'no cumple las restricciones'],
+    ['does not meet {}', 'no cumple $1'],
+    ['is {}, and the image is for {}', 'es $1, y la imagen es para $2'],
+    ['port {} is taken by {}', 'el puerto $1 está ocupado por $2'],
+    ['a port is taken', 'un puerto está ocupado'],
+    ["has {} of the service's tasks, and the limit for a node is {}", 'tiene $1 de las tareas del servicio, y el límite por nodo es $2'],
+
+    ['task: non-zero exit ({})', 'terminó con el código $1', 'exited with status $1'],
+    ['task: non-zero exit ({}): {*}', 'terminó con el código $1: $2', 'exited with status $1: $2'],
+    ['dockerexec: unhealthy container', 'no superó su comprobación de salud', 'failed its health check'],
+    ['unhealthy: {"} (dockerexec: unhealthy container)', 'no superó su comprobación de salud: $1', 'failed its health check: $1'],
+    ['unhealthy: {"} (task: non-zero exit ({}): dockerexec: unhealthy container)', 'no superó su comprobación de salud: $1', 'failed its health check: $1'],
+    ['No such image: {}', 'no existe la imagen $1', 'there is no image $1'],
+    ['No such image: {} ({"})', 'no existe la imagen $1: $2', 'there is no image $1: $2'],
+    ['task belonged to a node that was down too long', 'su nodo estuvo demasiado tiempo sin responder'],
+    ['the node gave no reason', 'el nodo no dio ningún motivo'],
+
+    ['update in progress', 'actualización en curso'],
+    ['update completed', 'actualización terminada'],
+    ['rollback completed', 'rollback terminado'],
+    ['manually requested rollback', 'rollback pedido a mano'],
+    ['update paused due to failure or early termination of task {}', 'actualización en pausa: la tarea $1 falló o terminó antes de tiempo'],
+    ['rollback paused due to failure or early termination of task {}', 'rollback en pausa: la tarea $1 falló o terminó antes de tiempo'],
+    ['update rolled back due to failure or early termination of task {}', 'actualización revertida: la tarea $1 falló o terminó antes de tiempo'],
+];
+
+const HOLE = /(\{[*"]?\})/;
+
+const KNOWN = REASONS.map(([said, es, en]) => {
+    const parts = said.split(HOLE);
+    const pattern = parts.map((part, at) => (at % 2 === 0 ? part.replace(/[()]/g, '\\$&') : part === '{}' ? '(\\S+)' : '(.+)'));
+    const same = parts.map((part, at) => (at % 2 === 0 ? part : '$' + (at + 1) / 2));
+    return { pattern: new RegExp(`^${pattern.join('')}$`, 's'), holes: parts.filter((_, at) => at % 2), es, en: en ?? same.join('') };
+});
+
+/** Words that are not the page's own, and may be in another language. @param {string} text */
+export const quoted = (text) => (language.value === 'es' ? `«${text}»` : `“${text}”`);
+
+/**
+ * A task's error, an update's message or a line of `service why`, to stand after a colon or alone. What is not known
+ * here comes as a quotation.
+ *
+ * @param {string} text
+ * @returns {string} empty for an empty text
+ */
+export function reasonOf(text) {
+    if (!text) return '';
+    for (const known of KNOWN) {
+        const found = text.match(known.pattern);
+        if (!found) continue;
+        return known[language.value].replace(/\$(\d)/g, (_, number) => {
+            const hole = known.holes[number - 1];
+            const value = found[number];
+            return hole === '{}' ? value : hole === '{"}' ? quoted(value) : value.split('; ').map(reasonOf).join('; ');
+        });
+    }
+    return quoted(text);
+}
+
+/** An event's text; that of a failed task ends with the task's error. @param {ClusterEvent} event */
+export function eventText(event) {
+    const text = own(event.text);
+    return event.kind === 'task' ? text.replace(/: (.+)/s, (_, reason) => ': ' + reasonOf(reason)) : text;
+}

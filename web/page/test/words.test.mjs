@@ -1,0 +1,33 @@
+// What the page says of reasons and errors, without a browser.
+import assert from 'node:assert/strict';
+import { test } from 'node:test';
+
+Object.assign(globalThis, { localStorage: { getItem: () => 'en' }, document: { documentElement: {} } });
+const { language } = await import('../src/words.js');
+const { eventText, reasonOf } = await import('../src/picture/reasons.js');
+
+test("a reason is in the reader's language, or else a quotation", () => {
+    for (const [said, en, es] of [
+        ['', '', ''],
+        ['task: non-zero exit (3)', 'exited with status 3', 'terminó con el código 3'],
+        [
+            'no suitable node (insufficient resources on 2 nodes; 1 node not available for new tasks)',
+            'no suitable node (insufficient resources on 2 nodes; 1 node not available for new tasks)',
+            'ningún nodo es adecuado (faltan recursos en 2 nodos; 1 nodo no acepta tareas nuevas)',
+        ],
+        ['no suitable node (the moon is full)', 'no suitable node (“the moon is full”)', 'ningún nodo es adecuado («the moon is full»)'],
+        ['No such image: x:1 (costs $1)', 'there is no image x:1: “costs $1”', 'no existe la imagen x:1: «costs $1»'],
+        ['disk on fire', '“disk on fire”', '«disk on fire»'],
+    ]) {
+        language.value = 'en';
+        assert.equal(reasonOf(said), en);
+        language.value = 'es';
+        assert.equal(reasonOf(said), es);
+    }
+});
+
+test("the error of a failed task's event is translated too", () => {
+    language.value = 'es';
+    const text = { en: '', es: 'web.1 ha fallado en node1: task: non-zero exit (1)' };
+    assert.equal(eventText({ at: '', kind: 'task', subject: 'web', text }), 'web.1 ha fallado en node1: terminó con el código 1');
+});
