@@ -1,5 +1,5 @@
 // What happens in a session or a cluster, as signals that are always the newest.
-import { signal } from '@preact/signals';
+import { computed, signal } from '@preact/signals';
 import { ask, connect, Refusal } from './server.js';
 
 const KINDS = /** @type {const} */ (['nodes', 'services', 'tasks', 'networks']);
@@ -104,7 +104,13 @@ export function openLive(scope) {
     const isSession = scope.startsWith('/api/sessions/');
     const more = isSession ? { quietMs: QUIET_MS, onFailed: lookWhy } : { onFailed: lookWhy };
     const connection = connect(scope + '/live', hear, more);
+    const freshness = computed(() => {
+        const isCutOff = !connection.connected.value;
+        const isLive = !isCutOff && picture.value?.reachable;
+        return /** @type {Freshness} */ ({ state: isLive ? 'live' : 'stale', since: isLive ? '' : (picture.value?.at ?? ''), isCutOff });
+    });
     return {
+        freshness,
         scope,
         session,
         stats,

@@ -85,6 +85,37 @@ interface ClusterNode {
     labels: Record<string, string>;
 }
 
+type Condition =
+    | 'healthy' | 'starting' | 'updating' | 'paused' | 'degraded' | 'waiting' | 'crashing' | 'stopped'
+    | 'running' | 'completed' | 'failed' | 'scheduled';
+
+/** A service's recent failures; `at` and what follows are of the last one. */
+interface Failures {
+    count: number;
+    /** The swarm may have forgotten earlier ones. */
+    atLeast: boolean;
+    at: string;
+    /** Empty if the swarm keeps no ended tasks. */
+    task: string;
+    exit: number | null;
+    error: string;
+}
+
+/** What a node says to another task of a service; `reason` is empty if it accepts one. */
+interface NodeReason {
+    node: string;
+    name: string;
+    reason: string;
+}
+
+/** `since`: when the picture was last known to be true, by this browser's clock; empty while live, or if it never was. */
+interface Freshness {
+    state: 'live' | 'slow' | 'stale';
+    since: string;
+    /** It is the page's own server that does not answer. */
+    isCutOff: boolean;
+}
+
 interface ClusterService {
     id: string;
     name: string;
@@ -96,6 +127,16 @@ interface ClusterService {
     ports: { published: number; target: number; protocol: string }[];
     networks: string[];
     update: string;
+    updateMessage: string;
+    updatedAt: string;
+    canRollBack: boolean;
+    condition: Condition;
+    failures: Failures | null;
+    /** Of a job's present run. */
+    completed: number;
+    secrets: string[];
+    configs: string[];
+    volumes: string[];
 }
 
 interface ClusterTask {
@@ -110,6 +151,10 @@ interface ClusterTask {
     since: string;
     message: string;
     error: string;
+    exit: number | null;
+    createdAt: string;
+    /** Its node is down, so `state` is only what that reported last. */
+    stranded: boolean;
 }
 
 interface ClusterNetwork {

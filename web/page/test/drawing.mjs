@@ -37,7 +37,7 @@ function simulate(route) {
         id: 'n' + at, name: 'node' + at, role: at < 3 ? 'manager' : 'worker', leader: at === 0, state: 'ready', availability: 'active',
         reachability: at < 3 ? 'reachable' : '', address: '', cpus: 2, memory: 2 ** 32, version: '', labels: {},
     }));
-    const services = [{ id: 'web', name: 'web', stack: '', mode: 'replicated', wanted: TASKS, running: TASKS, image: 'nginx:1', ports: [], networks: [], update: '' }];
+    const services = [{ id: 'web', name: 'web', stack: '', mode: 'replicated', wanted: TASKS, running: TASKS, image: 'nginx:1', ports: [], networks: [], update: '', condition: 'healthy', failures: null }];
     let made = 0;
     /** @param {number} slot @param {number} machine */
     const task = (slot, machine) => ({

@@ -5,6 +5,7 @@ import { useSignal } from '@preact/signals';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 import { NoRight } from '../home/NoRight.js';
 import { openLive } from '../live.js';
+import { Freshness } from '../parts/Freshness.js';
 import { html } from '../parts/html.js';
 import { Cell, Icon } from '../parts/Icon.js';
 import { Preferences } from '../parts/theme.js';
@@ -73,7 +74,8 @@ export function Dashboard({ base, scope, back }) {
             <b class="top-name">Panal</b>
             <code class="soft clip grow">${about.value?.name}</code>
             ${about.value?.readOnly && html`<span class="mark read-only">${say('picture.readOnly')}</span>`}
-            ${!live.connected.value && html`<span class="mark warn" role="status">${say('parts.unreachable')}</span>`}
+            ${!live.connected.value && !picture && html`<span class="mark warn" role="status">${say('parts.unreachable')}</span>`}
+            <${Freshness} live=${live} />
             <${Preferences} />
         </header>
         <nav aria-label=${say('dashboard.pages')}>

@@ -1,6 +1,6 @@
 // All services.
 import { html } from '../parts/html.js';
-import { conditionOf } from '../picture/Services.js';
+import { conditionOf } from '../picture/states.js';
 import { say } from '../words.js';
 import { Page } from './Page.js';
 import { byName, Table } from './Table.js';

@@ -3,19 +3,13 @@ import { html } from '../parts/html.js';
 import { say } from '../words.js';
 import { hueOf } from './colours.js';
 import { servicesInOrder, tagOf } from './scene.js';
+import { conditionOf } from './states.js';
 
 /** Versions that run, the newest first. @param {ClusterService} service @param {ClusterTask[]} tasks */
 function versions(service, tasks) {
     const counts = new Map([[service.image, 0]]);
     for (const { image } of tasks) counts.set(image, (counts.get(image) ?? 0) + 1);
     return [...counts];
-}
-
-/** @param {ClusterService} service @returns {[kind: string, text: string] | null} what is not as usual */
-export function conditionOf(service) {
-    if (/paused/.test(service.update)) return ['bad', say('picture.update.' + service.update)];
-    if (service.update === 'updating' || service.update === 'rollback_started') return ['busy', say('picture.update.' + service.update)];
-    return service.running < service.wanted && !service.mode.endsWith('job') ? ['warn', say('picture.short')] : null;
 }
 
 /** @param {{ view: import('./view.js').View }} given */
@@ -28,7 +22,7 @@ export function Services({ view }) {
     const chosen = view.chosen.value;
     return html`<ul class="services" aria-label=${say('picture.services')}>
         ${servicesInOrder(picture).map((service) => {
-            const condition = conditionOf(service);
+            const condition = service.condition === 'healthy' ? null : conditionOf(service);
             const images = versions(service, tasks.get(service.id) ?? []);
             return html`<li key=${service.id}>
                 <button
@@ -40,7 +34,7 @@ export function Services({ view }) {
                 >
                     <i class="swatch" />
                     <span class="service-name clip">${service.name}</span>
-                    <span class=${'service-count ' + (condition?.[0] ?? '')}>${service.running}/${service.wanted}</span>
+                    <span class=${'service-count ' + (condition?.[0] ?? '')}>${service.mode.endsWith('job') ? service.completed : service.running}/${service.wanted}</span>
                     <span class="service-more">
                         ${images.map(([image, count]) => html`<span class=${image === service.image ? '' : 'old'}>${tagOf(image)}${images.length > 1 && ' × ' + count}</span>`)}
                         ${condition && html`<span class=${condition[0]}>${condition[1]}</span>`}

@@ -1,4 +1,5 @@
 // What a task's state means to a reader, and the sign for it.
+import { addWords, say } from '../words.js';
 
 /** @typedef {'running' | 'coming' | 'waiting' | 'bad' | 'done' | 'leaving'} Sense */
 
@@ -19,7 +20,7 @@ const SENSES = {
 export function senseOf(task) {
     const sense = SENSES[task.state] ?? 'coming';
     const isToEnd = ['shutdown', 'remove', 'orphaned'].includes(task.wanted);
-    return isToEnd && sense !== 'bad' && sense !== 'done' ? 'leaving' : sense;
+    return isToEnd && sense !== 'bad' && sense !== 'done' ? 'leaving' : task.stranded ? 'waiting' : sense;
 }
 
 /** In a square of 12; each differs in its form, not only in its colour. @type {Record<Sense, string>} */
@@ -36,4 +37,29 @@ export const SIGNS = {
 export function troubleOf(node) {
     if (node.state !== 'ready' || node.reachability === 'unreachable') return 'bad';
     return node.availability === 'active' ? '' : 'warn';
+}
+
+/** @type {Record<Condition, [kind: '' | 'good' | 'busy' | 'warn' | 'bad', en: string, es: string]>} */
+const CONDITIONS = {
+    healthy: ['good', 'healthy', 'sano'],
+    starting: ['busy', 'starting', 'arrancando'],
+    updating: ['busy', 'updating', 'actualizando'],
+    paused: ['bad', 'update paused', 'actualización en pausa'],
+    degraded: ['warn', 'degraded', 'degradado'],
+    waiting: ['warn', 'waiting', 'en espera'],
+    crashing: ['bad', 'crash loop', 'falla en bucle'],
+    stopped: ['', 'stopped', 'detenido'],
+    running: ['busy', 'running', 'en marcha'],
+    completed: ['good', 'completed', 'completado'],
+    failed: ['bad', 'failed', 'fallido'],
+    scheduled: ['', 'scheduled', 'programado'],
+};
+for (const [key, [, en, es]] of Object.entries(CONDITIONS)) addWords({ ['condition.' + key]: [en, es] });
+addWords({ 'condition.down': ['down', 'caído'] });
+
+/** How a service is, as the server has decided. @param {ClusterService} service @returns {[kind: string, text: string]} */
+export function conditionOf({ condition, update, running, mode }) {
+    if (condition === 'degraded' && !running && !mode.endsWith('job')) return ['bad', say('condition.down')];
+    const isRollingBack = (condition === 'updating' || condition === 'paused') && update.startsWith('rollback');
+    return [CONDITIONS[condition][0], say(isRollingBack ? 'picture.update.' + update : 'condition.' + condition)];
 }

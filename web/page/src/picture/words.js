@@ -15,7 +15,6 @@ addWords({
     'picture.unplaced': ['Without a machine', 'Sin máquina'],
     'picture.waits': ['{count} task waits:', '{count} tarea espera:'],
     'picture.wait': ['{count} tasks wait:', '{count} tareas esperan:'],
-    'picture.short': ['not all are running', 'no todas están en marcha'],
     'picture.on': ['on {node}', 'en {node}'],
     'picture.tasks': ['tasks: {count}', 'tareas: {count}'],
 

@@ -2,12 +2,13 @@ package io.panal.web.cluster;
 
 import io.panal.cli.json.JsonObject;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
@@ -15,10 +16,6 @@ import tools.jackson.databind.node.ObjectNode;
 /// Converts the Engine API's lists into a picture's objects.
 final class Drawing {
     private static final String STACK = "com.docker.stack.namespace";
-    /// Final states of a task.
-    private static final Set<String> ENDED = Set.of("complete", "shutdown", "failed", "rejected", "remove", "orphaned");
-    /// Final states that are shown if no task follows.
-    private static final Set<String> TELLING = Set.of("complete", "failed", "rejected");
 
     private Drawing() {}
 
@@ -43,39 +40,17 @@ final class Drawing {
     }
 
     /// @param networks from [#networks], because a service may refer to one by its name
-    /// @param tasks from [#tasks]
-    static Map<String, ObjectNode> services(
-            List<JsonObject> listed, Map<String, ObjectNode> networks, Map<String, ObjectNode> tasks) {
-        Map<String, List<ObjectNode>> byService = new LinkedHashMap<>();
-        tasks.values()
-                .forEach(task -> byService
-                        .computeIfAbsent(task.path("service").asString(), _ -> new ArrayList<>())
-                        .add(task));
-        return byId(listed.stream()
-                .map(service -> service(service, networks, byService.getOrDefault(service.text("ID"), List.of())))
-                .toList());
-    }
-
-    private static ObjectNode service(JsonObject service, Map<String, ObjectNode> networks, List<ObjectNode> tasks) {
+    static ObjectNode service(JsonObject service, ServiceHealth health, Map<String, ObjectNode> networks) {
         ObjectNode drawn = object(service.text("ID"), service.text("Spec.Name"));
         drawn.put("stack", service.strings("Spec.Labels").getOrDefault(STACK, ""));
-        JsonObject mode = service.tree("Spec.Mode");
-        Optional<String> name = mode.map().keySet().stream().findFirst();
+        Optional<String> name =
+                service.tree("Spec.Mode").map().keySet().stream().findFirst();
         drawn.put("mode", name.map(Drawing::mode).orElse("replicated"));
-        long live = tasks.stream()
-                .filter(task -> task.path("wanted").asString().equals("running"))
-                .count();
-        drawn.put(
-                "wanted",
-                mode.has("Replicated")
-                        ? mode.number("Replicated.Replicas")
-                        : mode.has("ReplicatedJob") ? mode.number("ReplicatedJob.TotalCompletions") : live);
-        drawn.put(
-                "running",
-                tasks.stream()
-                        .filter(task -> task.path("wanted").asString().equals("running"))
-                        .filter(task -> task.path("state").asString().equals("running"))
-                        .count());
+        drawn.put("wanted", health.wanted());
+        drawn.put("running", health.running());
+        drawn.put("completed", health.completed());
+        drawn.put("condition", health.condition().word());
+        drawn.set("failures", health.failures().map(Drawing::failures).orElse(null));
         drawn.put("image", image(service.text("Spec.TaskTemplate.ContainerSpec.Image")));
         ArrayNode ports = drawn.putArray("ports");
         for (JsonObject port : service.trees("Endpoint.Ports")) {
@@ -89,6 +64,38 @@ final class Drawing {
             joined.add(idOf(network.text("Target"), networks));
         }
         drawn.put("update", service.text("UpdateStatus.State"));
+        drawn.put("updateMessage", service.text("UpdateStatus.Message"));
+        drawn.put("updatedAt", service.text("UpdatedAt"));
+        drawn.put("canRollBack", service.has("PreviousSpec"));
+        JsonObject container = service.tree("Spec.TaskTemplate.ContainerSpec");
+        drawn.set("secrets", names(container.trees("Secrets").stream(), "SecretName"));
+        drawn.set("configs", names(container.trees("Configs").stream(), "ConfigName"));
+        drawn.set("volumes", names(container.trees("Mounts").stream().filter(Drawing::isVolume), "Source"));
+        return drawn;
+    }
+
+    private static boolean isVolume(JsonObject mount) {
+        return mount.text("Type").equals("volume") || mount.text("Type").equals("cluster");
+    }
+
+    private static ArrayNode names(Stream<JsonObject> objects, String member) {
+        ArrayNode names = JsonNodeFactory.instance.arrayNode();
+        objects.map(object -> object.text(member))
+                .filter(name -> !name.isEmpty())
+                .distinct()
+                .forEach(names::add);
+        return names;
+    }
+
+    private static ObjectNode failures(ServiceHealth.Failures failures) {
+        ObjectNode drawn = JsonNodeFactory.instance.objectNode();
+        drawn.put("count", failures.count());
+        drawn.put("atLeast", failures.isAtLeast());
+        drawn.put("at", failures.at().toString());
+        drawn.put("task", failures.last().map(ListedTask::id).orElse(""));
+        drawn.putNull("exit");
+        failures.last().ifPresent(task -> task.exit().ifPresent(status -> drawn.put("exit", status)));
+        drawn.put("error", failures.last().map(ListedTask::error).orElse(""));
         return drawn;
     }
 
@@ -112,42 +119,22 @@ final class Drawing {
                         .orElse(target);
     }
 
-    /// Current and future tasks. A slot without one shows the last task that ended on its own.
-    static Map<String, ObjectNode> tasks(List<JsonObject> listed) {
-        Map<String, JsonObject> shown = new LinkedHashMap<>();
-        Map<String, JsonObject> last = new LinkedHashMap<>();
-        for (JsonObject task : listed) {
-            boolean isEnded = hasEnded(task);
-            if (!isEnded) {
-                shown.put(task.text("ID"), task);
-            }
-            last.merge(slot(task), task, Drawing::standing);
-        }
-        for (JsonObject task : last.values()) {
-            if (hasEnded(task) && TELLING.contains(task.text("Status.State"))) {
-                shown.put(task.text("ID"), task);
+    /// A service's current and future tasks. A slot without one shows the last task that ended on its own.
+    static Map<String, ObjectNode> tasks(JsonObject service, Collection<ListedTask> tasks, DownNodes down) {
+        List<ListedTask> shown = new ArrayList<>();
+        for (TaskSlot slot : TaskSlot.of(service, tasks)) {
+            List<ListedTask> current =
+                    slot.tasks().stream().filter(task -> !task.hasEnded()).toList();
+            shown.addAll(current);
+            if (current.isEmpty() && slot.tasks().getFirst().hasEndedByItself()) {
+                shown.add(slot.tasks().getFirst());
             }
         }
-        return byId(shown.values().stream().map(Drawing::task).toList());
+        return byId(shown.stream().map(task -> task(task, down)).toList());
     }
 
-    private static boolean hasEnded(JsonObject task) {
-        return ENDED.contains(task.text("Status.State"));
-    }
-
-    private static String slot(JsonObject task) {
-        return task.text("ServiceID") + "/" + (task.has("Slot") ? task.number("Slot") : task.text("NodeID"));
-    }
-
-    /// Of two tasks in one slot, the current one or, without one, the newer.
-    private static JsonObject standing(JsonObject one, JsonObject other) {
-        if (hasEnded(one) != hasEnded(other)) {
-            return hasEnded(one) ? other : one;
-        }
-        return one.text("CreatedAt").compareTo(other.text("CreatedAt")) >= 0 ? one : other;
-    }
-
-    static ObjectNode task(JsonObject task) {
+    static ObjectNode task(ListedTask listed, DownNodes down) {
+        JsonObject task = listed.json();
         ObjectNode drawn = JsonNodeFactory.instance.objectNode();
         drawn.put("id", task.text("ID"));
         drawn.put("service", task.text("ServiceID"));
@@ -159,7 +146,11 @@ final class Drawing {
         drawn.put("health", health(task));
         drawn.put("since", task.text("Status.Timestamp"));
         drawn.put("message", task.text("Status.Message"));
-        drawn.put("error", task.text("Status.Err"));
+        drawn.put("error", listed.error());
+        drawn.putNull("exit");
+        listed.exit().ifPresent(status -> drawn.put("exit", status));
+        drawn.put("createdAt", task.text("CreatedAt"));
+        drawn.put("stranded", down.isStranded(listed));
         return drawn;
     }
 

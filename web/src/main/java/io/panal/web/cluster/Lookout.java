@@ -10,12 +10,14 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Instant;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 import tools.jackson.databind.node.ObjectNode;
 
 /// Reads a cluster's state from one manager's Engine API. Use it in one thread.
@@ -32,9 +34,8 @@ final class Lookout implements AutoCloseable {
     private final EngineClient engine;
     private final Thread listening;
     private Map<String, ObjectNode> networks = Map.of();
-    private Map<String, ObjectNode> failures = Map.of();
     private List<JsonObject> services = List.of();
-    private List<JsonObject> tasks = List.of();
+    private Map<String, List<ListedTask>> tasks = Map.of();
     private volatile boolean isDeaf;
 
     /// How much to read.
@@ -87,30 +88,32 @@ final class Lookout implements AutoCloseable {
         parts.putAll(last.parts());
         parts.put(PicturePart.NODES, Drawing.nodes(engine.list(NODES)));
         if (range != Range.NODES) {
-            tasks = engine.list("/tasks");
-            parts.put(PicturePart.TASKS, Drawing.tasks(tasks));
-            failures = failures();
+            tasks = engine.list("/tasks").stream()
+                    .map(ListedTask::of)
+                    .collect(Collectors.groupingBy(ListedTask::service));
         }
         if (range == Range.ALL) {
             services = engine.list("/services");
             networks = Drawing.networks(engine.list("/networks"));
             parts.put(PicturePart.NETWORKS, networks);
         }
-        parts.put(
-                PicturePart.SERVICES,
-                Drawing.services(services, networks, parts.getOrDefault(PicturePart.TASKS, Map.of())));
-        return new Sighting(new Picture(parts, Optional.empty()), failures);
-    }
-
-    private Map<String, ObjectNode> failures() {
-        Map<String, ObjectNode> failed = new LinkedHashMap<>();
-        for (JsonObject task : tasks) {
-            String state = task.text("Status.State");
-            if (state.equals("failed") || state.equals("rejected")) {
-                failed.put(task.text("ID"), Drawing.task(task));
-            }
+        DownNodes down =
+                DownNodes.of(parts.getOrDefault(PicturePart.NODES, Map.of()).values());
+        Map<String, ObjectNode> drawnServices = new LinkedHashMap<>();
+        Map<String, ObjectNode> drawnTasks = new LinkedHashMap<>();
+        Map<String, ObjectNode> failures = new LinkedHashMap<>();
+        for (JsonObject service : services) {
+            List<ListedTask> own = tasks.getOrDefault(service.text("ID"), List.of());
+            var health = new ServiceHealth(service, own, down, Instant.now());
+            drawnServices.put(service.text("ID"), Drawing.service(service, health, networks));
+            drawnTasks.putAll(Drawing.tasks(service, own, down));
+            own.stream()
+                    .filter(ListedTask::hasFailed)
+                    .forEach(task -> failures.put(task.id(), Drawing.task(task, down)));
         }
-        return failed;
+        parts.put(PicturePart.SERVICES, drawnServices);
+        parts.put(PicturePart.TASKS, drawnTasks);
+        return new Sighting(new Picture(parts, Optional.empty()), failures);
     }
 
     @Override

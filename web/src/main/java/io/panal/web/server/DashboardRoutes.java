@@ -1,8 +1,11 @@
 package io.panal.web.server;
 
 import io.panal.http.Call;
+import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
 import io.panal.web.cluster.EngineProxy;
+import io.panal.web.cluster.ServiceDetails;
+import io.panal.web.http.JsonRecords;
 import java.io.IOException;
 
 /// The calls of the dashboard's pages. The playground has the same ones for each session.
@@ -12,6 +15,25 @@ record DashboardRoutes(ClusterAccess access) implements RouteGroup {
         for (String method : EngineProxy.METHODS) {
             router.on(method, access.path() + "/engine/{path...}", this::engine);
         }
+        router.on("GET", access.path() + "/services/{id}/tasks", this::tasks);
+        router.on("GET", access.path() + "/services/{id}/why", this::why);
+    }
+
+    private void tasks(Call call) throws IOException {
+        JsonRecords.respond(call.exchange(), 200, ServiceDetails.tasks(access.manager(call), service(call)));
+    }
+
+    private void why(Call call) throws IOException {
+        JsonRecords.respond(call.exchange(), 200, ServiceDetails.why(access.manager(call), service(call)));
+    }
+
+    /// A reader must not choose another path of the engine.
+    private static String service(Call call) throws HttpRefusal {
+        String id = call.name("id");
+        if (!id.matches("\\w[\\w.-]*")) {
+            throw new HttpRefusal(400, "\"%s\" is not a service's id or name".formatted(id));
+        }
+        return id;
     }
 
     private void engine(Call call) throws IOException {

@@ -23,7 +23,11 @@ class HistoryTest {
         Picture last = Picture.NONE;
         for (int minute = 1; minute <= 30; minute++) {
             JsonObject task = JsonObject.of(FakeEngine.task("10", 1, "node" + minute, "running"));
-            Picture next = new Picture(Map.of(PicturePart.TASKS, Drawing.tasks(List.of(task))), Optional.empty());
+            Picture next = new Picture(
+                    Map.of(
+                            PicturePart.TASKS,
+                            Drawing.tasks(JsonObject.empty(), List.of(ListedTask.of(task)), DownNodes.NONE)),
+                    Optional.empty());
             Instant at = BEGIN.plusSeconds(60L * minute);
             history.add(next.since(last, at).orElseThrow(), at);
             last = next;

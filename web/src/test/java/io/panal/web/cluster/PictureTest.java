@@ -22,7 +22,13 @@ class PictureTest {
         return new Picture(
                 Map.of(
                         PicturePart.TASKS,
-                        Drawing.tasks(tasks.stream().map(JsonObject::of).toList())),
+                        Drawing.tasks(
+                                JsonObject.empty(),
+                                tasks.stream()
+                                        .map(JsonObject::of)
+                                        .map(ListedTask::of)
+                                        .toList(),
+                                DownNodes.NONE)),
                 Optional.empty());
     }
 

@@ -1,0 +1,23 @@
+package io.panal.web.cluster;
+
+import java.util.Locale;
+
+/// How a service is, in one word; docs/play-api.md explains each.
+enum ServiceCondition {
+    HEALTHY,
+    STARTING,
+    UPDATING,
+    PAUSED,
+    DEGRADED,
+    WAITING,
+    CRASHING,
+    STOPPED,
+    RUNNING,
+    COMPLETED,
+    FAILED,
+    SCHEDULED;
+
+    String word() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+}

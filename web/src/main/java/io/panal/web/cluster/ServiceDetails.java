@@ -1,0 +1,57 @@
+package io.panal.web.cluster;
+
+import io.panal.cli.client.DaemonAddress;
+import io.panal.cli.client.EngineClient;
+import io.panal.cli.client.HttpConnection;
+import io.panal.cli.client.RefusedException;
+import io.panal.cli.client.RequestPath;
+import io.panal.cli.json.JsonObject;
+import io.panal.cli.shown.Text;
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import tools.jackson.databind.node.ObjectNode;
+
+/// What a service's page needs beyond the picture. Nothing in it comes from the environment, so readers may have it.
+public final class ServiceDetails {
+    private ServiceDetails() {}
+
+    /// @param reason why the node refuses another task; empty if it accepts one
+    public record NodeReason(String node, String name, String reason) {}
+
+    /// All tasks that the swarm keeps, newest first; none if the service was removed.
+    public static List<ObjectNode> tasks(DaemonAddress manager, String service) throws IOException {
+        try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
+            List<JsonObject> tasks =
+                    found(engine, RequestPath.of("/tasks").filters(Map.of("service", List.of(service))));
+            DownNodes down = DownNodes.of(Drawing.nodes(engine.list("/nodes")).values());
+            return tasks.stream()
+                    .map(ListedTask::of)
+                    .sorted(ListedTask.NEWEST_FIRST)
+                    .map(task -> Drawing.task(task, down))
+                    .toList();
+        }
+    }
+
+    /// What each node says to another task; Docker does not tell.
+    public static List<NodeReason> why(DaemonAddress manager, String service) throws IOException {
+        try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
+            return found(engine, RequestPath.of("/panal/services/", service, "/nodes")).stream()
+                    .map(node -> new NodeReason(node.text("ID"), node.text("Hostname"), node.text("Reason")))
+                    .sorted(Comparator.comparing(NodeReason::name, Text.NATURAL))
+                    .toList();
+        }
+    }
+
+    private static List<JsonObject> found(EngineClient engine, RequestPath path) throws IOException {
+        try {
+            return engine.list(path.toString());
+        } catch (RefusedException refused) {
+            if (refused.isNotFound()) {
+                return List.of();
+            }
+            throw refused;
+        }
+    }
+}

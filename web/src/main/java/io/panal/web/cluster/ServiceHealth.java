@@ -1,0 +1,177 @@
+package io.panal.web.cluster;
+
+import io.panal.cli.json.JsonObject;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/// Decides how a service is. Only the result for a service with [#failures] changes with time alone.
+final class ServiceHealth {
+    /// A failure that has been made good is told for this long.
+    private static final Duration RECENT = Duration.ofMinutes(10);
+    /// A task that is created so soon after its service is the first of its slot.
+    private static final Duration AT_ONCE = Duration.ofSeconds(2);
+
+    private final JsonObject service;
+    private final DownNodes down;
+    private final Instant now;
+    private final List<TaskSlot> slots;
+
+    /// @param isAtLeast whether the swarm may have forgotten earlier ones
+    /// @param last empty if the swarm keeps no ended tasks
+    record Failures(long count, boolean isAtLeast, Instant at, Optional<ListedTask> last) {
+        Failures and(Failures other) {
+            Failures later = at.isAfter(other.at) ? this : other;
+            return new Failures(count + other.count, isAtLeast || other.isAtLeast, later.at, later.last);
+        }
+    }
+
+    /// @param tasks all of the service, including ended ones
+    ServiceHealth(JsonObject service, Collection<ListedTask> tasks, DownNodes down, Instant now) {
+        this.service = service;
+        this.down = down;
+        this.now = now;
+        long run = service.number("JobStatus.JobIteration.Index");
+        this.slots = TaskSlot.of(
+                service,
+                tasks.stream()
+                        .filter(task -> task.json().number("JobIteration.Index") == run)
+                        .filter(task -> !task.json().text("DesiredState").equals("remove"))
+                        .toList());
+    }
+
+    private boolean isJob() {
+        return service.has("Spec.Mode.ReplicatedJob") || service.has("Spec.Mode.GlobalJob");
+    }
+
+    /// Replicas, or a job's completions. Unlike in `service ls`, a global service still wants its task on a node
+    /// that is down, and one that was given up: otherwise the loss would read as `2/2`.
+    long wanted() {
+        JsonObject mode = service.tree("Spec.Mode");
+        if (mode.has("Replicated")) {
+            return mode.number("Replicated.Replicas");
+        }
+        if (mode.has("ReplicatedJob")) {
+            return mode.has("ReplicatedJob.TotalCompletions")
+                    ? mode.number("ReplicatedJob.TotalCompletions")
+                    : Math.max(1, mode.number("ReplicatedJob.MaxConcurrent"));
+        }
+        return count(slot -> slot.head().isWanted()
+                || slot.isGivenUp()
+                || (!isJob() && down.missed().contains(slot.head().node())));
+    }
+
+    /// The slots with a task that runs on a node that answers.
+    long running() {
+        return count(this::runs);
+    }
+
+    long completed() {
+        return isJob() ? count(slot -> slot.head().is("complete")) : 0;
+    }
+
+    private boolean runs(TaskSlot slot) {
+        return slot.tasks().stream().anyMatch(task -> task.isWanted() && task.is("running") && !down.isStranded(task));
+    }
+
+    private long count(Predicate<TaskSlot> filter) {
+        return slots.stream().filter(filter).count();
+    }
+
+    private boolean any(Predicate<TaskSlot> filter) {
+        return slots.stream().anyMatch(filter);
+    }
+
+    ServiceCondition condition() {
+        if (any(slot -> slot.isLooping(now))) {
+            return ServiceCondition.CRASHING;
+        }
+        if (isJob()) {
+            return ofJob();
+        }
+        if (service.has("Spec.Mode.Replicated") && wanted() == 0) {
+            return ServiceCondition.STOPPED;
+        }
+        return switch (service.text("UpdateStatus.State")) {
+            case "paused", "rollback_paused" -> ServiceCondition.PAUSED;
+            case "updating", "rollback_started" ->
+                any(slot -> slot.head().isHeldUp()) ? ServiceCondition.WAITING : ServiceCondition.UPDATING;
+            default -> wanted() > 0 && running() >= wanted() ? ServiceCondition.HEALTHY : ofLacking();
+        };
+    }
+
+    private ServiceCondition ofLacking() {
+        if (wanted() == 0 || any(slot -> slot.head().isHeldUp())) {
+            return ServiceCondition.WAITING;
+        }
+        // Before there were jobs, people ran a command once with a restart policy of `none` or `on-failure`.
+        if (count(TaskSlot::isGivenUp) >= wanted() && !any(slot -> slot.head().isWanted())) {
+            return any(slot -> slot.head().hasFailed()) ? ServiceCondition.FAILED : ServiceCondition.COMPLETED;
+        }
+        return any(slot -> !runs(slot) && hasLost(slot)) ? ServiceCondition.DEGRADED : ServiceCondition.STARTING;
+    }
+
+    /// Whether the newest task, or the one that it replaces, has ended by itself or lost its node.
+    private boolean hasLost(TaskSlot slot) {
+        return slot.tasks().stream()
+                .limit(2)
+                .anyMatch(task -> task.hasEndedByItself() || down.all().contains(task.node()));
+    }
+
+    private ServiceCondition ofJob() {
+        boolean isScheduled = service.strings("Spec.Labels").containsKey("io.panal.schedule");
+        if (any(slot -> slot.isGivenUp() && slot.head().hasFailed())) {
+            return ServiceCondition.FAILED;
+        }
+        if (any(slot -> slot.head().isHeldUp())) {
+            return ServiceCondition.WAITING;
+        }
+        if (any(slot -> slot.head().isWanted() && down.isStranded(slot.head()))) {
+            return ServiceCondition.DEGRADED;
+        }
+        if (isScheduled && !any(slot -> slot.head().isWanted() && !slot.head().is("complete"))) {
+            return ServiceCondition.SCHEDULED;
+        }
+        if (wanted() == 0 && service.has("Spec.Mode.GlobalJob")) {
+            return ServiceCondition.WAITING;
+        }
+        return completed() >= wanted() ? ServiceCondition.COMPLETED : ServiceCondition.RUNNING;
+    }
+
+    /// Those of the last minutes, and older ones from which the service has not recovered.
+    Optional<Failures> failures() {
+        boolean isLacking = (isJob() ? completed() : running()) < wanted();
+        return slots.stream()
+                .flatMap(slot -> failures(slot, isLacking).stream())
+                .reduce(Failures::and);
+    }
+
+    private Optional<Failures> failures(TaskSlot slot, boolean isLacking) {
+        boolean isLooping = slot.isLooping(now);
+        List<ListedTask> failed = new ArrayList<>(isLooping ? slot.crashed() : List.of());
+        if (!isLooping) {
+            boolean isOpen = isLacking && slot.isGivenUp();
+            slot.tasks().stream()
+                    .filter(task -> task.hasFailed()
+                            && (isOpen || task.since().plus(RECENT).isAfter(now)))
+                    .forEach(failed::add);
+        }
+        if (failed.isEmpty() && !isLooping) {
+            return Optional.empty();
+        }
+        ListedTask oldest = slot.tasks().getLast();
+        Instant begin = ListedTask.time(service, service.has("JobStatus") ? "JobStatus.LastExecution" : "CreatedAt");
+        boolean isCut = failed.contains(oldest) && oldest.createdAt().isAfter(begin.plus(AT_ONCE));
+        Optional<ListedTask> last = failed.stream().max(Comparator.comparing(ListedTask::since));
+        return Optional.of(new Failures(
+                Math.max(failed.size(), slot.isCounted() ? slot.crashes() : 0),
+                isCut && !slot.isCounted(),
+                last.map(ListedTask::since).orElse(slot.head().createdAt()),
+                last));
+    }
+}

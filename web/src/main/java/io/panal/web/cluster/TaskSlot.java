@@ -1,0 +1,87 @@
+package io.panal.web.cluster;
+
+import io.panal.cli.json.JsonObject;
+import io.panal.core.model.Task;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// The tasks that have followed each other in one place of a service.
+///
+/// @param tasks newest first; not empty
+record TaskSlot(List<ListedTask> tasks) {
+    private static final Duration DEFAULT_DELAY = Duration.ofSeconds(5);
+
+    TaskSlot {
+        tasks = tasks.stream().sorted(ListedTask.NEWEST_FIRST).toList();
+    }
+
+    /// @param service empty if it was removed
+    static List<TaskSlot> of(JsonObject service, Collection<ListedTask> tasks) {
+        // A job counts its slots from 0, which the API leaves out.
+        boolean isNumbered = service.has("Spec.Mode.ReplicatedJob");
+        Map<String, List<ListedTask>> slots = new LinkedHashMap<>();
+        for (ListedTask task : tasks) {
+            long number = task.json().number("Slot");
+            slots.computeIfAbsent(
+                            isNumbered || number > 0 ? Long.toString(number) : task.node(), _ -> new ArrayList<>())
+                    .add(task);
+        }
+        return slots.values().stream().map(TaskSlot::new).toList();
+    }
+
+    /// The task that holds the slot or, without one, the newest.
+    ListedTask head() {
+        return tasks.stream().filter(ListedTask::isWanted).findFirst().orElse(tasks.getFirst());
+    }
+
+    /// Whether its last task has ended by itself, and the restart policy allows no other.
+    boolean isGivenUp() {
+        return !head().isWanted() && head().hasEndedByItself();
+    }
+
+    /// The same rule as in `panal service why`: two tasks in a row ended early, and none has run for a minute
+    /// since.
+    boolean isLooping(Instant now) {
+        ListedTask head = head();
+        boolean isStable =
+                head.is("running") && head.since().plus(Task.Pace.STABLE_RUN).isBefore(now);
+        boolean isDone = head.is("complete") && head.json().text("DesiredState").equals("complete");
+        return head.isWanted() && !isStable && !isDone && crashes() > 1;
+    }
+
+    /// Whether the leader counts the crashes. Docker's does not, so only the tasks that it keeps can be counted.
+    boolean isCounted() {
+        return head().json().has("CrashLoop");
+    }
+
+    /// How many tasks in a row ended early before the head.
+    long crashes() {
+        return isCounted() ? head().json().number("CrashLoop.Count") : crashed().size();
+    }
+
+    /// The tasks before the head that ended early, back to the last stable run or update; newest first.
+    List<ListedTask> crashed() {
+        ListedTask head = head();
+        return tasks.stream()
+                .dropWhile(task -> !task.id().equals(head.id()))
+                .skip(1)
+                .takeWhile(task -> task.hasEndedByItself()
+                        && (isCounted() || wasShort(task))
+                        && task.json().tree("Spec").equals(head.json().tree("Spec")))
+                .limit(isCounted() ? crashes() : Long.MAX_VALUE)
+                .toList();
+    }
+
+    /// The API does not say when an ended task began to run, but it waited for the restart delay at least.
+    private static boolean wasShort(ListedTask task) {
+        String path = "Spec.RestartPolicy.Delay";
+        Duration delay = task.json().has(path) ? Duration.ofNanos(task.json().number(path)) : DEFAULT_DELAY;
+        return task.is("rejected")
+                || task.since().isBefore(task.createdAt().plus(delay).plus(Task.Pace.STABLE_RUN));
+    }
+}
