@@ -1,41 +1,91 @@
 // Chromium without a window, for the tests. PANAL_PLAY is the link that a running server printed, such as
 // http://127.0.0.1:8880/?token=...; CHROMIUM names another browser than Debian's.
 import { strict as assert } from 'node:assert';
+import { appendFileSync, mkdirSync } from 'node:fs';
 import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
+import { basename, dirname } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { chromium } from 'playwright-core';
+import { markedBuild, PRESSES } from './controls.mjs';
 
 /** @typedef {import('playwright-core').Page} Page */
 
-const server = process.env.PANAL_PLAY;
+const PATIENCE_MS = 60_000;
 const READY_MS = 180_000;
 
+/** @type {ReturnType<typeof markedBuild> | undefined} */
+let built;
+
+/** Gives the browser the page's scripts with their marks, and notes each press. @param {import('playwright-core').BrowserContext} context */
+async function notePresses(context) {
+    const { scripts, watch } = await (built ??= markedBuild());
+    mkdirSync(dirname(PRESSES), { recursive: true });
+    await context.exposeFunction('pressed', (/** @type {unknown} */ press) => appendFileSync(PRESSES, JSON.stringify(press) + '\n'));
+    await context.addInitScript(watch);
+    await context.route(/\/(main|marked)(-\w+)?\.js$/, (route) => {
+        const name = basename(route.request().url());
+        return route.fulfill({ contentType: 'text/javascript', body: scripts.get(name) ?? scripts.get('main.js') });
+    });
+}
+
 /**
- * Opens a browser and a page. What the page reports as an error in the console fails the test when it is closed.
+ * Opens a browser and a page. An error in the console of any tab, or an answer 404, fails the test when it is closed.
  *
- * @param {import('playwright-core').BrowserContextOptions} [options]
+ * @param {import('playwright-core').BrowserContextOptions & { link?: string, isAsShipped?: boolean }} [options] `link`:
+ *     of another server; `isAsShipped`: the page is the server's own, so its presses are not noted
  */
-export async function openBrowser(options) {
-    assert.ok(server, 'PANAL_PLAY is not set: it is the link that a running server printed');
+export async function openBrowser({ link = process.env.PANAL_PLAY, isAsShipped, ...options } = {}) {
+    assert.ok(link, 'PANAL_PLAY is not set: it is the link that a running server printed');
+    const { origin, searchParams } = new URL(link);
     const browser = await chromium.launch({
         executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',
-        args: ['--disable-quic', '--disable-component-update', '--disable-sync'],
+        args: ['--disable-quic', '--disable-component-update', '--disable-sync', '--disable-gpu'],
     });
-    const context = await browser.newContext({ baseURL: server, locale: 'en-GB', viewport: { width: 1280, height: 720 }, ...options });
-    const page = await context.newPage();
-    page.setDefaultTimeout(30_000);
+    const context = await browser.newContext({ baseURL: origin, locale: 'en-GB', viewport: { width: 1280, height: 720 }, reducedMotion: 'reduce', ...options });
+    context.setDefaultTimeout(PATIENCE_MS);
+    if (!isAsShipped) await notePresses(context);
     /** @type {string[]} */
     const errors = [];
-    page.on('pageerror', (error) => errors.push(String(error.stack)));
-    page.on('console', (line) => line.type() === 'error' && errors.push(line.text()));
-    await page.goto(server);
+    /** @type {RegExp[]} */
+    const expected = [];
+    context.on('weberror', (failure) => errors.push(String(failure.error().stack)));
+    context.on('console', (line) => line.type() === 'error' && line.page()?.url().startsWith(origin) && errors.push(`${line.text()} ${line.location().url}`));
+    context.on('response', (answer) => answer.status() === 404 && errors.push(`404 for ${answer.request().method()} ${answer.url()}`));
+    const page = await context.newPage();
+    await page.goto(link);
+
+    function hasNoErrors() {
+        const excuses = expected.splice(0);
+        assert.deepEqual(errors.splice(0).filter((error) => !excuses.some((excuse) => excuse.test(error))), []);
+    }
     return {
         page,
+        hasNoErrors,
+        /** Allows an error that the test provokes, until the next `hasNoErrors`. @param {RegExp} error such as `/409.*secrets/` */
+        expects: (error) => void expected.push(error),
+        /** Asks the server with the link's token. @param {string} method @param {string} path @param {unknown} [data] @returns {Promise<any>} */
+        async ask(method, path, data) {
+            const answer = await context.request.fetch(path, { method, data, headers: { Authorization: 'Bearer ' + searchParams.get('token') }, timeout: READY_MS });
+            const text = await answer.text();
+            return text && answer.headers()['content-type']?.includes('json') ? JSON.parse(text) : text;
+        },
         async close() {
             await browser.close();
-            assert.deepEqual(errors, []);
+            hasNoErrors();
         },
     };
+}
+
+/** Looks again and again until what it sees fits. @template T @param {() => Promise<T>} look @param {(seen: T) => unknown} fits */
+export async function eventually(look, fits) {
+    const end = Date.now() + READY_MS;
+    for (;;) {
+        const seen = await look();
+        if (fits(seen)) return seen;
+        assert.ok(Date.now() < end, `${fits} does not hold: ${JSON.stringify(seen)}`);
+        await setTimeout(150);
+    }
 }
 
 /** Begins a session with a template, by its title, and waits until its machines stand. @param {Page} page @param {string} title */
