@@ -1,7 +1,6 @@
 // The picture's arithmetic, without a browser.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { openFrames } from '../src/picture/frames.js';
 import { keysAfter, sceneOf, tagOf } from '../src/picture/scene.js';
 
 /** @param {string} id @param {number} slot @param {string} node @returns {ClusterTask} */
@@ -46,15 +45,4 @@ test('every box lies in its machine, and none on another', () => {
 
 test('an image is known by its tag', () => {
     assert.deepEqual(['nginx', 'nginx:1.27', 'registry:5000/web', 'registry:5000/web:2'].map(tagOf), ['latest', '1.27', 'latest', '2']);
-});
-
-test('log lines come whole, however their bytes are cut', () => {
-    const text = new TextEncoder().encode('com.docker.swarm.node.id=n,com.docker.swarm.task.id=t1 señal\n');
-    const frame = new Uint8Array([2, 0, 0, 0, 0, 0, 0, text.length, ...text]);
-    const all = new Uint8Array([...frame, ...frame]);
-    for (let cut = 0; cut <= all.length; cut++) {
-        const read = openFrames(false);
-        const lines = [...read(all.slice(0, cut)), ...read(all.slice(cut))];
-        assert.deepEqual(lines, [{ isError: true, task: 't1', text: 'señal' }, { isError: true, task: 't1', text: 'señal' }]);
-    }
 });

@@ -7,7 +7,7 @@ import { html } from '../parts/html.js';
 import { say } from '../words.js';
 import { Deploy } from './Deploy.js';
 import { Details } from './Details.js';
-import { Logs } from './Logs.js';
+import { LogsDialog } from './LogsDialog.js';
 import { Machines } from './Machines.js';
 import { Networks } from './Networks.js';
 import { Services } from './Services.js';
@@ -68,7 +68,7 @@ export function Picture({ scope, live, rights }) {
         </div>
         <${TimeLine} live=${live} view=${view} />
         ${isDeploying.value && html`<${Deploy} scope=${scope} onClose=${() => (isDeploying.value = false)} />`}
-        ${kind === 'logs' && html`<${Logs} scope=${scope} view=${view} of=${of} onClose=${close} />`}
+        ${kind === 'logs' && html`<${LogsDialog} scope=${scope} picture=${picture} of=${of} onClose=${close} />`}
         ${kind === 'shell' && html`<${TaskShell} scope=${scope} of=${of} onClose=${close} />`}
     </div>`;
 }

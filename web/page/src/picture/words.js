@@ -121,8 +121,6 @@ addWords({
     'picture.labelsHint': ['zone=a, disk=ssd', 'zona=a, disco=ssd'],
 
     'picture.logs': ['Logs', 'Registros'],
-    'picture.logsOf': ['Logs of {name}', 'Registros de {name}'],
-    'picture.filter': ['Only lines with…', 'Solo líneas con…'],
     'picture.shell': ['Shell', 'Terminal'],
     'picture.shellIn': ['Shell in {name}', 'Terminal en {name}'],
     'picture.deploy': ['Deploy a stack', 'Desplegar un stack'],

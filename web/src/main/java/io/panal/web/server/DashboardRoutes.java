@@ -6,6 +6,7 @@ import io.panal.http.Router;
 import io.panal.web.cluster.EngineProxy;
 import io.panal.web.cluster.ServiceDetails;
 import io.panal.web.http.JsonRecords;
+import io.panal.web.logs.MergedLogs;
 import java.io.IOException;
 
 /// The calls of the dashboard's pages. The playground has the same ones for each session.
@@ -15,6 +16,7 @@ record DashboardRoutes(ClusterAccess access) implements RouteGroup {
         for (String method : EngineProxy.METHODS) {
             router.on(method, access.path() + "/engine/{path...}", this::engine);
         }
+        router.on("GET", access.path() + "/logs", call -> MergedLogs.answer(call.exchange(), access.manager(call)));
         router.on("GET", access.path() + "/services/{id}/tasks", this::tasks);
         router.on("GET", access.path() + "/services/{id}/why", this::why);
     }

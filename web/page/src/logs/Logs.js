@@ -1,0 +1,131 @@
+// What a task, a service or a stack prints on all nodes.
+import './words.js';
+import { useSignal } from '@preact/signals';
+import { useEffect, useMemo, useRef } from 'preact/hooks';
+import { Button } from '../parts/Button.js';
+import { html } from '../parts/html.js';
+import { tell } from '../parts/toasts.js';
+import { say } from '../words.js';
+import { download } from './download.js';
+import { plain } from './escapes.js';
+import { byTime } from './lines.js';
+import { Range } from './Range.js';
+import { FIRST_LINES, follow, MOST_LINES } from './reading.js';
+import { Rows } from './Rows.js';
+
+/** @typedef {import('./lines.js').Line} Line */
+/** @typedef {{ kind: 'service' | 'task' | 'stack', id: string, name: string }} Subject */
+
+/** None of them is red. */
+const HUES = [250, 150, 310, 75, 200, 280, 120, 175, 225, 95];
+const DRAW_MS = 150;
+
+/** @param {Picture} picture @param {Subject} of */
+function sourcesOf(picture, of) {
+    if (of.kind !== 'stack') return `${of.kind}=${encodeURIComponent(of.id)}`;
+    return [...picture.services.values()].filter((service) => service.stack === of.name).map((service) => 'service=' + service.id).sort().join('&');
+}
+
+/** Gives each task a name and a colour, which it keeps when it has left the picture. @param {{ current: Picture }} picture */
+function openAuthors(picture) {
+    /** @type {Map<string, import('./Rows.js').Author & { isKnown: boolean }>} */
+    const authors = new Map();
+    return (/** @type {import('./lines.js').Origin} */ from) => {
+        const before = authors.get(from.task);
+        const task = picture.current.tasks.get(from.task);
+        if (before && (before.isKnown || !task)) return before;
+        const service = picture.current.services.get(from.service)?.name ?? from.service.slice(0, 12);
+        const node = picture.current.nodes.get(from.node)?.name ?? from.node.slice(0, 12);
+        const author = { name: `${service}.${task?.slot || from.task.slice(0, 5)}@${node}`, hue: before?.hue ?? HUES[authors.size % HUES.length], isKnown: Boolean(task) };
+        authors.set(from.task, author);
+        return author;
+    };
+}
+
+/** The newest lines of a range, in the order of their times. @param {import('./reading.js').Wanted} wanted @param {string} subject */
+function useLines(wanted, subject) {
+    const read = useSignal({ lines: /** @type {Line[]} */ ([]), hasDropped: false });
+    const standing = useSignal(/** @type {import('./reading.js').Standing} */ ({ state: 'loading', why: '', missing: [] }));
+    const newest = useRef({ wanted, reconnect() {} }).current;
+    newest.wanted = wanted;
+    // A stack gains and loses services.
+    useEffect(() => newest.reconnect(), [wanted.sources]);
+    useEffect(() => {
+        const stop = new AbortController();
+        /** @type {Line[]} */
+        let lines = [];
+        let hasDropped = false;
+        /** @type {ReturnType<typeof setTimeout> | undefined} */
+        let drawing;
+        function settle() {
+            hasDropped ||= lines.length > MOST_LINES;
+            lines = lines.sort(byTime).slice(-MOST_LINES);
+        }
+        function draw() {
+            drawing = undefined;
+            settle();
+            if (!stop.signal.aborted) read.value = { lines: [...lines], hasDropped };
+        }
+        /** @param {Line | null} line */
+        function add(line) {
+            if (line && lines.push(line) > 2 * MOST_LINES) settle();
+            drawing ??= setTimeout(draw, DRAW_MS);
+        }
+        draw();
+        standing.value = { state: 'loading', why: '', missing: [] };
+        newest.reconnect = follow(() => newest.wanted, { line: add, standing: (next) => void (stop.signal.aborted || (standing.value = next)) }, stop.signal).reconnect;
+        return () => stop.abort();
+    }, [wanted.scope, subject, wanted.since, wanted.until]);
+    return { ...read.value, ...standing.value };
+}
+
+/** It is as high as its parent. @param {{ scope: string, picture: Picture, of: Subject }} given */
+export function Logs({ scope, picture, of }) {
+    const span = useSignal(/** @type {import('./Range.js').Span} */ ({ choice: 'latest' }));
+    const filter = useSignal('');
+    const isSaving = useSignal(false);
+    const seen = useRef(picture);
+    seen.current = picture;
+    const authorOf = useMemo(() => openAuthors(seen), []);
+    const leaving = useMemo(() => new AbortController(), []);
+    useEffect(() => () => leaving.abort(), []);
+    const { since, until } = span.value;
+    const wanted = { scope, sources: sourcesOf(picture, of), since, until };
+    const { lines, hasDropped, state, why, missing } = useLines(wanted, of.kind + of.id + of.name);
+
+    /** Within a stack, its name says nothing. @param {Line} line */
+    function shownAuthor(line) {
+        const { name, hue } = authorOf(line.from);
+        return of.kind === 'task' ? null : { name: of.kind === 'stack' && name.startsWith(of.name + '_') ? name.slice(of.name.length + 1) : name, hue };
+    }
+    const words = filter.value.trim().toLowerCase();
+    const found = useMemo(
+        () => (words ? lines.filter((line) => `${shownAuthor(line)?.name ?? ''} ${line.isError ? 'stderr ' : ''}${plain(line.text)}`.toLowerCase().includes(words)) : lines),
+        [lines, words],
+    );
+    /** Engines name a node by its id. @param {string} reason */
+    function explained(reason) {
+        const nodes = [...reason.matchAll(/node (\w+) is not available/g)].map(([, id]) => picture.nodes.get(id)?.name ?? id);
+        return nodes.length ? say('logs.nodeAway', { node: nodes.join(', ') }) : reason;
+    }
+    async function save() {
+        isSaving.value = true;
+        const gap = await download(wanted, of.name, (from) => authorOf(from).name, leaving.signal).finally(() => (isSaving.value = false));
+        if (gap) tell(say('logs.incomplete', { why: explained(gap) }), 'bad');
+    }
+    const mayLack = span.value.choice === 'latest' && lines.length >= FIRST_LINES;
+    const first = hasDropped || lines.length === MOST_LINES ? say('logs.newestOnly', { count: MOST_LINES }) : mayLack ? say('logs.tailOnly', { count: FIRST_LINES }) : '';
+    const empty = lines.length ? say('logs.noMatch', { words: filter.value }) : state === 'loading' ? say('parts.loading') : say('logs.empty');
+    return html`<div class="logs">
+        <div class="logs-tools">
+            <input class="input" type="search" placeholder=${say('logs.filter')} aria-label=${say('logs.filter')} value=${filter.value} onInput=${(/** @type {any} */ event) => (filter.value = event.currentTarget.value)} />
+            <${Range} span=${span} />
+            <span class="grow soft">${words && say('logs.someOf', { some: found.length, all: lines.length })}</span>
+            ${state === 'live' && !missing.length && html`<span class="mark good">${say('logs.live')}</span>`}
+            <${Button} icon="download" label=${say('logs.download')} tip=${say('logs.downloadTip')} busy=${isSaving.value} onClick=${save} />
+        </div>
+        ${state === 'broken' && html`<p class="notice warn" role="status">${say('logs.broken')} ${why}</p>`}
+        ${missing.length > 0 && html`<p class="notice warn" role="status">${say('logs.missing', { why: missing.map(explained).join('; ') })}</p>`}
+        <${Rows} key=${[words, since, until].join()} lines=${found} authorOf=${shownAuthor} label=${say('logs.of', { name: of.name })} first=${first} empty=${empty} />
+    </div>`;
+}

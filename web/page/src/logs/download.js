@@ -1,0 +1,48 @@
+// A whole range of logs as a file.
+import { say } from '../words.js';
+import { plain } from './escapes.js';
+import { byTime, openLines } from './lines.js';
+import { readOnce } from './reading.js';
+
+/** The file is put together in the browser's memory, where each line costs more than its text. */
+const MOST_BYTES = 200e6;
+const BYTES_OF_A_LINE = 200;
+
+/**
+ * @param {import('./reading.js').Wanted} wanted
+ * @param {string} name
+ * @param {(from: import('./lines.js').Origin) => string} whose
+ * @param {AbortSignal} signal
+ * @returns {Promise<string>} why the file is incomplete, which its name and first line say too; empty if it is complete
+ */
+export async function download(wanted, name, whose, signal) {
+    const joining = openLines(Infinity);
+    /** @type {import('./lines.js').Line[]} */
+    const lines = [];
+    const gaps = new Set();
+    let bytes = 0;
+    await readOnce(wanted, '', signal, (message) => {
+        if (!message.from) return void (message.alive || gaps.add(message.missing));
+        const line = joining.take(message);
+        if (line) lines.push(line);
+        bytes += message.text.length + BYTES_OF_A_LINE;
+        if (bytes > MOST_BYTES) gaps.add(say('logs.tooLarge'));
+        return bytes > MOST_BYTES;
+    }).catch((failure) => gaps.add(failure.message || say('parts.unreachable')));
+    if (signal.aborted) return '';
+
+    const why = [...gaps].join('; ');
+    const parts = [new Blob([why && say('logs.incomplete', { why }) + '\n'])];
+    lines.sort(byTime);
+    for (let at = 0; at < lines.length; at += 10_000) {
+        const texts = lines.slice(at, at + 10_000).map((line) => `${line.time} ${whose(line.from)} ${line.isError ? 'stderr' : 'stdout'} | ${plain(line.text)}\n`);
+        parts.push(new Blob([texts.join('')]));
+        await new Promise((wake) => setTimeout(wake));
+    }
+    const link = document.createElement('a');
+    link.href = URL.createObjectURL(new Blob(parts, { type: 'text/plain' }));
+    link.download = `${name}${why ? '.incomplete' : ''}.log`;
+    link.click();
+    setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
+    return why;
+}

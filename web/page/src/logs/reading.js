@@ -1,0 +1,143 @@
+// Reads logs from the server: once, or on and on.
+import { authorization } from '../server.js';
+import { openLines, stamp } from './lines.js';
+
+/** The page keeps so many lines, of so many characters; a download has all. */
+export const MOST_LINES = 5000;
+const LONGEST = 4000;
+
+/** Of each task, when the reader has chosen no range. */
+export const FIRST_LINES = 300;
+
+/** The server sends a sign of life every five seconds. */
+const SILENCE_MS = 20_000;
+const RETRY_MISSING_MS = 20_000;
+
+/** A node's clock may be behind the server's, and its lines may be late. */
+const MARGIN_MS = 600_000;
+
+/** @typedef {import('./lines.js').Line} Line */
+/** @typedef {{ scope: string, sources: string, since?: number, until?: number }} Wanted `sources`: such as `service=a&service=b` */
+
+/** @param {number} milliseconds */
+const sleep = (milliseconds) => new Promise((wake) => setTimeout(wake, milliseconds));
+
+/**
+ * One answer of the server. It throws if that ends before its last message.
+ *
+ * @param {Wanted} wanted
+ * @param {string} more parameters
+ * @param {AbortSignal} signal
+ * @param {(message: any) => boolean | void} take true stops the reading
+ */
+export async function readOnce({ scope, sources, since, until }, more, signal, take) {
+    const stop = new AbortController();
+    const watch = () => setTimeout(() => stop.abort(), SILENCE_MS);
+    // Engines ignore `until` for services.
+    const last = until ? stamp(until) : '9';
+    let silence = watch();
+    try {
+        const path = `${scope}/logs?${sources}&since=${Math.max(0, Math.floor((since ?? 0) / 1000))}${more}`;
+        const answer = await fetch(path, { signal: AbortSignal.any([signal, stop.signal]), headers: authorization() });
+        if (!answer.ok || !answer.body) throw new Error((await answer.json()).message);
+        const reader = answer.body.pipeThrough(new TextDecoderStream()).getReader();
+        let rest = '';
+        let restedAt = performance.now();
+        for (let part = await reader.read(); !part.done; part = await reader.read()) {
+            clearTimeout(silence);
+            silence = watch();
+            const texts = (rest + part.value).split('\n');
+            rest = texts.pop() ?? '';
+            for (const message of texts.map((text) => JSON.parse(text))) {
+                if (message.broken) throw new Error(message.broken);
+                if (message.end || (!(message.time >= last) && take(message))) return;
+            }
+            // A flood leaves the page time for its reader.
+            if (performance.now() - restedAt > 30 && !document.hidden) restedAt = await sleep(10).then(() => performance.now());
+        }
+        throw new Error('');
+    } catch (failure) {
+        // The browser's own words for a lost connection say nothing.
+        throw failure instanceof Error && failure.name === 'Error' ? failure : new Error('');
+    } finally {
+        clearTimeout(silence);
+        stop.abort();
+    }
+}
+
+/**
+ * @typedef {object} Standing
+ * @property {'loading' | 'live' | 'whole' | 'broken'} state
+ * @property {string} why it is broken; may be empty
+ * @property {string[]} missing why some lines cannot be read
+ */
+
+/**
+ * Follows logs until their range ends or the signal says so. After a break it asks for as many lines as the page keeps,
+ * and skips those that it has.
+ *
+ * @param {() => Wanted} wanted asked anew for each connection
+ * @param {{ line: (line: Line | null) => void, standing: (standing: Standing) => void }} tell `line`: null if one has grown or came again
+ * @param {AbortSignal} signal
+ */
+export function follow(wanted, tell, signal) {
+    const lines = openLines(LONGEST);
+    let connection = new AbortController();
+    let isFirst = true;
+    let waitMs = 500;
+    /** All that is older has come, from these sources. */
+    let settled = { sources: '', until: 0 };
+    /** @type {string[]} */
+    let missing = [];
+
+    /** @returns {Promise<boolean>} whether the range is over */
+    async function readFurther() {
+        const asked = wanted();
+        const isOver = Boolean(asked.until && asked.until <= Date.now());
+        // The engine counts a tail from the log's end, not from that of the range.
+        const tail = asked.until ? 'all' : isFirst && !asked.since ? FIRST_LINES : MOST_LINES;
+        const since = Math.max(asked.since ?? 0, settled.sources === asked.sources ? settled.until : 0);
+        const startedAt = Date.now();
+        const found = new Set();
+        let beats = 0;
+        lines.rewind();
+        await readOnce({ ...asked, since }, `&tail=${tail}&follow=${isOver ? 0 : 1}`, AbortSignal.any([signal, connection.signal]), (message) => {
+            if (message.from) {
+                isFirst = false;
+                return tell.line(lines.take(message));
+            }
+            if (!message.alive) found.add(message.missing);
+            else if (++beats > 1) waitMs = 500;
+            // What was missing may be missing again in a moment.
+            if (found.size || beats > 1) missing = [...found].slice(0, 5);
+            if (beats > 2 && !found.size) settled = { sources: asked.sources, until: message.alive - MARGIN_MS };
+            tell.standing({ state: isOver ? 'loading' : 'live', why: '', missing });
+            return !isOver && found.size > 0 && Date.now() - startedAt > RETRY_MISSING_MS;
+        });
+        missing = [...found].slice(0, 5);
+        tell.standing({ state: isOver ? 'whole' : 'live', why: '', missing });
+        return isOver;
+    }
+
+    async function run() {
+        while (!signal.aborted) {
+            connection = new AbortController();
+            try {
+                if (await readFurther()) return;
+                await sleep(3000);
+            } catch (failure) {
+                if (!signal.aborted && !connection.signal.aborted) {
+                    tell.standing({ state: 'broken', why: /** @type {Error} */ (failure).message, missing });
+                    await sleep(waitMs);
+                    waitMs = Math.min(5000, waitMs * 2);
+                }
+            }
+            while (document.hidden && !signal.aborted) await sleep(300);
+        }
+    }
+
+    // All tabs share the browser's six connections to the server, so a hidden one gives its own back.
+    document.addEventListener('visibilitychange', () => document.hidden && connection.abort(), { signal });
+    run();
+    return { reconnect: () => connection.abort() };
+}

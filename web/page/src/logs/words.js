@@ -1,0 +1,35 @@
+import { addWords } from '../words.js';
+
+addWords({
+    'logs.of': ['Logs of {name}', 'Registros de {name}'],
+    'logs.filter': ['Only lines with…', 'Solo líneas con…'],
+    'logs.someOf': ['{some} of {all} lines', '{some} de {all} líneas'],
+    'logs.range': ['Range', 'Periodo'],
+    'logs.latest': ['Latest lines', 'Últimas líneas'],
+    'logs.minutes': ['Last {count} minutes', 'Últimos {count} minutos'],
+    'logs.hour': ['Last hour', 'Última hora'],
+    'logs.hours': ['Last {count} hours', 'Últimas {count} horas'],
+    'logs.between': ['From – to', 'Desde – hasta'],
+    'logs.since': ['From', 'Desde'],
+    'logs.until': ['To', 'Hasta'],
+    'logs.live': ['following', 'en directo'],
+    'logs.follow': ['Follow', 'Seguir'],
+    'logs.new': ['{count} new', 'nuevas: {count}'],
+    'logs.earlier': ['Show earlier lines', 'Mostrar líneas anteriores'],
+    'logs.download': ['Download', 'Descargar'],
+    'logs.downloadTip': ['All lines of the range, without the filter', 'Todas las líneas del periodo, sin el filtro'],
+
+    'logs.empty': ['Nothing was printed in this range.', 'No se escribió nada en este periodo.'],
+    'logs.noMatch': ['No line contains “{words}”.', 'Ninguna línea contiene «{words}».'],
+    'logs.newestOnly': ['The page keeps the newest {count} lines. A download has all of the range.', 'La página guarda las {count} líneas más recientes. La descarga contiene todo el periodo.'],
+    'logs.tailOnly': ['This begins with the last {count} lines of each task. Choose a range to see more.', 'Esto empieza con las últimas {count} líneas de cada tarea. Elige un periodo para ver más.'],
+    'logs.cut': ['… and {count} more characters', '… y {count} caracteres más'],
+    'logs.silent': ['The task has printed nothing.', 'La tarea no ha escrito nada.'],
+    'logs.unread': ['The task’s output cannot be read.', 'No se puede leer la salida de la tarea.'],
+
+    'logs.broken': ['The log has broken off. It will go on where it stopped.', 'El registro se ha interrumpido. Seguirá donde se quedó.'],
+    'logs.missing': ['Lines are missing: {why}', 'Faltan líneas: {why}'],
+    'logs.nodeAway': ['{node} does not answer', '{node} no responde'],
+    'logs.incomplete': ['This download is incomplete: {why}', 'Esta descarga está incompleta: {why}'],
+    'logs.tooLarge': ['it is too large for a browser; choose a shorter range', 'es demasiado grande para un navegador; elige un periodo más corto'],
+});

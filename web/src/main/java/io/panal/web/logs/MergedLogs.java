@@ -1,0 +1,143 @@
+package io.panal.web.logs;
+
+import io.panal.cli.client.DaemonAddress;
+import io.panal.cli.client.EngineClient;
+import io.panal.cli.client.HttpConnection;
+import io.panal.cli.client.RefusedException;
+import io.panal.cli.client.RequestPath;
+import io.panal.http.Exchange;
+import io.panal.http.HttpRefusal;
+import io.panal.web.http.JsonRecords;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+
+/// The logs of several services and tasks in one answer, because a browser opens only six connections to a host.
+public final class MergedLogs {
+    private static final int MOST_SOURCES = 250;
+    private static final Duration BEAT = Duration.ofSeconds(5);
+
+    /// A slow client slows the readers down.
+    private final BlockingQueue<LogMessage> messages = new ArrayBlockingQueue<>(256);
+
+    private final DaemonAddress manager;
+    private final boolean follows;
+
+    private MergedLogs(DaemonAddress manager, boolean follows) {
+        this.manager = manager;
+        this.follows = follows;
+    }
+
+    /// The parameters are `service` and `task`, each any number of times, and the engine's `since`, `tail` and
+    /// `follow`.
+    public static void answer(Exchange exchange, DaemonAddress manager) throws IOException {
+        var logs = new MergedLogs(manager, exchange.query().isSet("follow"));
+        List<String> paths = logs.paths(exchange);
+        ExecutorService readers = Executors.newVirtualThreadPerTaskExecutor();
+        try {
+            for (String path : paths) {
+                readers.execute(() -> logs.read(path));
+            }
+            logs.write(new BufferedOutputStream(exchange.stream(200, "application/x-ndjson")), paths.size());
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            if (!exchange.isClientGone()) {
+                throw new InterruptedIOException("the server stops");
+            }
+        } catch (IOException broken) {
+            if (!exchange.isClientGone()) {
+                throw broken;
+            }
+        } finally {
+            // Interrupting a read closes its connection.
+            readers.shutdownNow();
+        }
+    }
+
+    private List<String> paths(Exchange exchange) throws HttpRefusal {
+        List<String> paths = new ArrayList<>();
+        for (String kind : List.of("service", "task")) {
+            for (String id : exchange.query().all(kind)) {
+                if (!id.matches("\\w[\\w.-]*")) {
+                    throw new HttpRefusal(400, "\"%s\" is no name of a %s".formatted(id, kind));
+                }
+                paths.add(RequestPath.of("/" + kind + "s/", id, "/logs")
+                        .with("stdout", 1)
+                        .with("stderr", 1)
+                        .with("timestamps", 1)
+                        .with("details", 1)
+                        .with("follow", follows ? 1 : 0)
+                        .with("since", exchange.query().first("since").orElse("0"))
+                        .with("tail", exchange.query().first("tail").orElse("all"))
+                        .toString());
+            }
+        }
+        if (paths.size() > MOST_SOURCES) {
+            throw new HttpRefusal(400, "ask for the logs of at most %d services at once".formatted(MOST_SOURCES));
+        }
+        return paths;
+    }
+
+    private void read(String path) {
+        try {
+            try (var engine = new EngineClient(() -> new HttpConnection(manager), "");
+                    InputStream log = engine.stream(path)) {
+                LogPieces.read(log, messages::put);
+                // A daemon that stops ends the log of a service in good order.
+                if (follows && path.startsWith("/services/")) {
+                    messages.put(new LogMessage.Broken("the manager has ended the log"));
+                }
+            } catch (RefusedException refused) {
+                messages.put(new LogMessage.Missing(String.valueOf(refused.getMessage())));
+            } catch (IOException lost) {
+                String why = "the connection to the manager broke: " + lost.getMessage();
+                messages.put(follows ? new LogMessage.Broken(why) : new LogMessage.Missing(why));
+            }
+            messages.put(new LogMessage.End(true));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void write(OutputStream out, int sources) throws IOException, InterruptedException {
+        long beatAt = System.nanoTime();
+        int open = sources;
+        while (open > 0) {
+            if (System.nanoTime() - beatAt >= 0) {
+                write(out, new LogMessage.Alive(Instant.now().toEpochMilli()));
+                beatAt = System.nanoTime() + BEAT.toNanos();
+            }
+            if (messages.isEmpty()) {
+                out.flush();
+            }
+            LogMessage message = messages.poll(beatAt - System.nanoTime(), TimeUnit.NANOSECONDS);
+            if (message instanceof LogMessage.End) {
+                open--;
+            } else if (message != null) {
+                write(out, message);
+            }
+            if (message instanceof LogMessage.Broken) {
+                out.flush();
+                return;
+            }
+        }
+        write(out, new LogMessage.End(true));
+        out.flush();
+    }
+
+    private static void write(OutputStream out, LogMessage message) throws IOException {
+        out.write(JsonRecords.JSON.writeValueAsBytes(message));
+        out.write('\n');
+    }
+}
