@@ -1,5 +1,7 @@
 // The parts that the dashboard's pages are made of.
+import { Button } from '../parts/Button.js';
 import { html } from '../parts/html.js';
+import { Menu } from '../parts/Menu.js';
 import { say } from '../words.js';
 
 /**
@@ -48,4 +50,11 @@ export const Missing = ({ text }) => html`<p class="page-empty soft">${text}</p>
 export function Answered({ answer: { value, failure }, children }) {
     return html`${failure && html`<p class="notice bad" role="alert">${failure}${value !== undefined && ' ' + say('dashboard.earlierAnswer')}</p>`}
     ${value !== undefined ? children(value) : !failure && html`<${Loading} />`}`;
+}
+
+/** What can be done with the page's thing: the first few as buttons, the others in a menu. @param {{ items: import('../parts/Menu.js').Item[], first: number }} given */
+export function Actions({ items, first }) {
+    const buttons = items.slice(0, first).flatMap((item) => (typeof item === 'object' && 'label' in item && !item.disabled ? [item] : []));
+    return html`${buttons.map((item) => html`<${Button} key=${item.label} icon=${item.icon} label=${item.label} onClick=${item.onSelect} />`)}
+        <${Menu} icon="more" label=${say('picture.actions')} items=${items.slice(first)} />`;
 }

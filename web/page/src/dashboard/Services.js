@@ -1,27 +1,41 @@
-// All services.
+// All services, those in trouble first.
 import { html } from '../parts/html.js';
 import { conditionOf } from '../picture/states.js';
 import { say } from '../words.js';
 import { Page } from './Page.js';
 import { byName, Table } from './Table.js';
+import { urgencyOf } from './troubles.js';
 
 /** @typedef {import('./Dashboard.js').Cluster} Cluster */
 
 /** @param {{ service: ClusterService }} given */
 export function ServiceMark({ service }) {
-    const condition = conditionOf(service);
-    return condition && html`<span class=${'mark ' + condition[0]}>${condition[1]}</span>`;
+    const [kind, text] = conditionOf(service);
+    return html`<span class=${'mark ' + kind}>${text}</span>`;
 }
+
+/** `2/3`: the tasks that run, or for a job those that have completed. @param {ClusterService} service */
+export const tasksOf = (service) => `${service.mode.endsWith('job') ? service.completed : service.running}/${service.wanted}`;
+
+/** `8080 → 80` @param {ClusterService} service */
+export const portsOf = (service) => service.ports.map(({ published, target, protocol }) => `${published}\u00a0→\u00a0${target}${protocol === 'tcp' ? '' : '/' + protocol}`).join(', ');
 
 /** @param {{ cluster: Cluster, services: ClusterService[], searchable?: boolean }} given */
 export function ServiceTable({ cluster, services, searchable }) {
+    const { link } = cluster;
     /** @type {import('./Table.js').Column<ClusterService>[]} */
     const columns = [
-        { label: say('picture.name'), value: (service) => service.name, cell: (service) => html`<a href=${cluster.link('services', service.name)}>${service.name}</a>` },
-        { label: say('picture.state'), cell: (service) => html`<${ServiceMark} service=${service} />` },
-        { label: say('picture.tasksHead'), isNumber: true, value: (service) => service.running, cell: (service) => `${service.running}/${service.wanted}` },
+        { label: say('picture.name'), value: (service) => service.name, cell: (service) => html`<a class="name" href=${link('services', service.name)}>${service.name}</a>` },
+        { label: say('picture.state'), value: urgencyOf, words: (service) => conditionOf(service)[1], cell: (service) => html`<${ServiceMark} service=${service} />` },
+        { label: say('picture.tasksHead'), isNumber: true, value: (service) => service.wanted, cell: tasksOf },
+        { label: say('picture.image'), isMinor: true, value: (service) => service.image, cell: (service) => html`<code class="cut" title=${service.image}>${service.image}</code>` },
+        { label: say('picture.ports'), isMinor: true, value: portsOf },
     ];
-    return html`<${Table} label=${say('picture.services')} rows=${services.toSorted(byName)} columns=${columns} keyOf=${(/** @type {ClusterService} */ service) => service.id} empty=${say('picture.noServices')} searchable=${searchable} />`;
+    if (new Set(services.map((service) => service.stack)).size > 1) {
+        columns.splice(3, 0, { label: say('picture.stack'), isMinor: true, value: (service) => service.stack, cell: ({ stack }) => stack && html`<a href=${link('stacks', stack)}>${stack}</a>` });
+    }
+    const rows = services.toSorted((one, other) => urgencyOf(one) - urgencyOf(other) || byName(one, other));
+    return html`<${Table} label=${say('picture.services')} rows=${rows} columns=${columns} keyOf=${(/** @type {ClusterService} */ service) => service.id} empty=${say('picture.noServices')} searchable=${searchable} />`;
 }
 
 /** @param {{ cluster: Cluster }} given */

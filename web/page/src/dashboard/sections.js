@@ -1,7 +1,9 @@
 // The dashboard's sections, in the order of its menu.
 import { html } from '../parts/html.js';
 import { Picture } from '../picture/Picture.js';
-import { Nodes } from './Nodes.js';
+import { NodePage, Nodes } from './Nodes.js';
+import { Overview } from './Overview.js';
+import { ServicePage } from './ServicePage.js';
 import { Services } from './Services.js';
 
 /** @param {{ cluster: import('./Dashboard.js').Cluster }} given */
@@ -13,7 +15,8 @@ const MapPage = ({ cluster }) => html`<${Picture} scope=${cluster.scope} live=${
  * @type {{ key: string, icon: import('../parts/Icon.js').IconName, All: Function, One?: Function, needsRights?: boolean }[]}
  */
 export const SECTIONS = [
-    { key: '', icon: 'grid', All: MapPage },
-    { key: 'services', icon: 'box', All: Services },
-    { key: 'nodes', icon: 'server', All: Nodes },
+    { key: '', icon: 'pulse', All: Overview },
+    { key: 'services', icon: 'box', All: Services, One: ServicePage },
+    { key: 'nodes', icon: 'server', All: Nodes, One: NodePage },
+    { key: 'map', icon: 'grid', All: MapPage },
 ];

@@ -1,0 +1,99 @@
+// One service: its state, its tasks and earlier ones, its logs, where it may run, and its spec.
+import { useSignal } from '@preact/signals';
+import { useEffect } from 'preact/hooks';
+import { Logs } from '../logs/Logs.js';
+import { html } from '../parts/html.js';
+import { ofService } from '../picture/actions.js';
+import { reasonOf } from '../picture/reasons.js';
+import { say } from '../words.js';
+import { useAnswer } from './answers.js';
+import { Ago } from './formats.js';
+import { Actions, Answered, Facts, Missing, Page, Section } from './Page.js';
+import { portsOf, ServiceMark, tasksOf } from './Services.js';
+import { byName, Table } from './Table.js';
+import { hasEnded, TaskTable } from './Tasks.js';
+import { ServiceTrouble } from './Trouble.js';
+import { isTroubled } from './troubles.js';
+
+/** @typedef {{ cluster: import('./Dashboard.js').Cluster, service: ClusterService }} Given */
+
+/** @param {Given} given */
+function Summary({ cluster, service }) {
+    const { picture, scope, link, rights } = cluster;
+    const drawn = [...picture.tasks.values()].filter((task) => task.service === service.id);
+    const current = drawn.filter((task) => !hasEnded(task)).sort((one, other) => one.slot - other.slot || one.node.localeCompare(other.node));
+    const all = useAnswer(`${scope}/services/${service.id}/tasks`, [drawn.map((task) => task.id + hasEnded(task)).join()]);
+    /** @param {string} section @param {string[]} names @param {boolean} hasPage */
+    const several = (section, names, hasPage) => names.length > 0 && html`<span class="several">${names.map((name) => (hasPage ? html`<a href=${link(section, name)}>${name}</a>` : html`<span>${name}</span>`))}</span>`;
+    const isJob = service.mode.endsWith('job');
+    /** @type {[string, unknown][]} */
+    const facts = [
+        [say('picture.image'), html`<code>${service.image}</code>`],
+        [say('dashboard.mode'), say('dashboard.mode.' + service.mode)],
+        [say(isJob ? 'dashboard.completed' : 'picture.running'), tasksOf(service)],
+        [say('dashboard.changed'), html`<${Ago} at=${service.updatedAt} />`],
+        [say('picture.update'), service.update && say('picture.update.' + service.update)],
+        [say('picture.ports'), portsOf(service)],
+        [say('picture.networks'), service.networks.map((id) => picture.networks.get(id)?.name ?? id).join(', ')],
+        [say('dashboard.section.volumes'), several('volumes', service.volumes, true)],
+        [say('dashboard.section.secrets'), several('secrets', service.secrets, rights.change)],
+        [say('dashboard.section.configs'), several('configs', service.configs, rights.change)],
+    ];
+    return html`${isTroubled(service) && html`<${ServiceTrouble} cluster=${cluster} service=${service} isOnItsPage />`}
+        <${Facts} of=${facts} />
+        ${(current.length > 0 || !isJob) &&
+        html`<${Section} title=${say('picture.tasksHead')}><${TaskTable} cluster=${cluster} label=${say('picture.tasksHead')} tasks=${current} empty=${say('dashboard.noTasks')} /><//>`}
+        <${Section} title=${say('dashboard.earlierTasks')}>
+            <${Answered} answer=${all}>
+                ${(/** @type {ClusterTask[]} */ tasks) => html`<${TaskTable} cluster=${cluster} label=${say('dashboard.earlierTasks')} tasks=${tasks.filter(hasEnded)} empty=${say('dashboard.noEarlierTasks')} />`}
+            <//>
+        <//>`;
+}
+
+/** What `panal service why` prints. @param {Given} given */
+function Placement({ cluster, service }) {
+    /** @typedef {{ node: string, name: string, reason: string }} Verdict */
+    const answer = useAnswer(`${cluster.scope}/services/${service.id}/why`, [service, cluster.picture.nodes]);
+    /** @type {import('./Table.js').Column<Verdict>[]} */
+    const columns = [
+        { label: say('dashboard.node'), value: (row) => row.name, cell: (row) => html`<a href=${cluster.link('nodes', row.node)}>${row.name}</a>` },
+        { label: say('dashboard.accepts'), value: (row) => say(row.reason ? 'dashboard.no' : 'dashboard.yes'), cell: (row) => html`<span class=${'mark ' + (row.reason ? '' : 'good')}>${say(row.reason ? 'dashboard.no' : 'dashboard.yes')}</span>` },
+        { label: say('picture.reason'), value: (row) => row.reason, cell: (row) => row.reason && reasonOf(row.reason) },
+    ];
+    return html`<${Answered} answer=${answer}>
+        ${(/** @type {Verdict[]} */ rows) => html`<${Table} label=${say('dashboard.tab.placement')} rows=${rows.toSorted(byName)} columns=${columns} keyOf=${(/** @type {Verdict} */ row) => row.node} empty=${say('dashboard.onlyPanalTells')} />`}
+    <//>`;
+}
+
+/** @param {Given} given */
+function Spec({ cluster, service }) {
+    const answer = useAnswer(`${cluster.scope}/engine/services/${service.id}`, [service.updatedAt]);
+    // Most visits need no YAML, so it is loaded here. Until it has come, JSON shows the same.
+    const write = useSignal((/** @type {unknown} */ value) => JSON.stringify(value, null, 2));
+    useEffect(() => void import('yaml').then((yaml) => (write.value = (value) => yaml.stringify(value, { lineWidth: 0 }))), []);
+    return html`<${Answered} answer=${answer}>${(/** @type {any} */ whole) => html`<pre class="spec card" tabindex="0">${write.value(whole.Spec)}</pre>`}<//>`;
+}
+
+/** @param {Given} given */
+const ServiceLogs = ({ cluster, service }) => html`<${Logs} scope=${cluster.scope} picture=${cluster.picture} of=${{ kind: 'service', id: service.id, name: service.name }} />`;
+
+/** @param {{ cluster: Given['cluster'], name: string, tab: string }} given */
+export function ServicePage({ cluster, name, tab }) {
+    const { picture, link, rights, scope } = cluster;
+    const service = [...picture.services.values()].find((each) => each.name === name) ?? picture.services.get(name);
+    /** @type {[string, string][]} */
+    const above = service?.stack ? [[say('dashboard.section.stacks'), link('stacks')], [service.stack, link('stacks', service.stack)]] : [[say('dashboard.section.services'), link('services')]];
+    if (!service) return html`<${Page} title=${name} above=${above}><${Missing} text=${say('dashboard.noService', { name })} /><//>`;
+    const shown = new Map(Object.entries({ '': Summary, logs: ServiceLogs, placement: Placement, ...(rights.change && { spec: Spec }) }));
+    const Shown = shown.get(tab);
+    return html`<${Page}
+        title=${service.name}
+        above=${above}
+        mark=${html`<${ServiceMark} service=${service} />`}
+        actions=${rights.change && html`<${Actions} items=${ofService(scope, service)} first=${3} />`}
+        tabs=${[...shown.keys()].map((key) => ({ label: say('dashboard.tab.' + (key || 'summary')), link: link('services', name, key), isShown: key === tab }))}
+        fills=${tab === 'logs'}
+    >
+        ${Shown ? html`<${Shown} key=${service.id} cluster=${cluster} service=${service} />` : html`<${Missing} text=${say('dashboard.noPage')} />`}
+    <//>`;
+}
