@@ -19,6 +19,7 @@ final class PlayCommand implements Subcommand.Action {
             --listen string      Address of the server; with TLS if other hosts can reach it (default "127.0.0.1:8880")
             --machines uint      Maximum number of machines in a session (default 5)
             --memory string      Memory that all machines of a session may use together, such as 4g (default all)
+            --ports string       Ports of this host that lead to published ports, such as 8881-8899 (default any)
             --tlscert string     Certificate of the server (default a self-signed one)
             --tlskey string      Key of that certificate
             """;

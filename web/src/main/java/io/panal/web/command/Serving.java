@@ -9,10 +9,12 @@ import io.panal.web.lesson.Courses;
 import io.panal.web.play.Mirror;
 import io.panal.web.play.Playground;
 import io.panal.web.server.PlayServer;
+import io.panal.web.server.PortRange;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 
 /// `panal play` without a subcommand: serves until it is interrupted.
@@ -43,7 +45,7 @@ final class Serving {
         var over = new CountDownLatch(1);
         Runtime.getRuntime().addShutdownHook(new Thread(over::countDown, "interrupted"));
         try (PlayServer server = PlayServer.start(
-                        playground, courses, entrance.guard(), pages, entrance.address(), entrance.tls());
+                        playground, courses, entrance.guard(), pages, entrance.address(), entrance.tls(), ports());
                 var mirror = new Mirror(directory.resolve("images"), IMAGE_CACHE)) {
             playground.provide(mirror);
             greet(entrance, server.port());
@@ -52,6 +54,15 @@ final class Serving {
             Thread.currentThread().interrupt();
         }
         return 0;
+    }
+
+    private Optional<PortRange> ports() throws CommandFailure {
+        String text = arguments.text("ports", "");
+        Optional<PortRange> range = PortRange.parse(text);
+        if (arguments.has("ports") && range.isEmpty()) {
+            throw arguments.invalid("ports", text, "FIRST-LAST, such as 8881-8899");
+        }
+        return range;
     }
 
     /// This is for the courses' authors; students see only valid courses.

@@ -108,9 +108,11 @@ record MachineRoutes(Gate gate, Forwarder forwarder) implements RouteGroup {
         PlaySession session = gate.session(call);
         String address = session.address(session.machine(call.name("name")));
         int port = port(call.name("port"));
-        String url = gate.isLocal(call)
+        String host = call.exchange().header("Host").orElse("localhost").replaceFirst(":\\d+$", "");
+        var target = new Forwarder.Target(session.key(), new InetSocketAddress(address, port));
+        String url = gate.isLocal(call) && !forwarder.hasRange()
                 ? "http://%s:%d/".formatted(address, port)
-                : forwarder.open(call.exchange(), session.key(), new InetSocketAddress(address, port));
+                : forwarder.open(host, target, session.key());
         JsonRecords.respond(call.exchange(), 200, Map.of("url", url));
     }
 

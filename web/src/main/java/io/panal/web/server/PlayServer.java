@@ -38,25 +38,27 @@ public final class PlayServer implements Closeable {
     private final Thread expiry;
     private int port;
 
-    private PlayServer(Guard guard, PageFiles pages, Playground playground, InetSocketAddress address) {
+    private PlayServer(Guard guard, PageFiles pages, Playground playground, Forwarder forwarder) {
         this.guard = guard;
         this.pages = pages;
         this.playground = playground;
         this.gate = new Gate(guard, playground);
-        this.forwarder = new Forwarder(address.getAddress());
+        this.forwarder = forwarder;
         this.expiry = Thread.ofVirtual().name("expiry").unstarted(this::closeExpired);
     }
 
     /// @param tls required if other hosts can reach the address
+    /// @param ports that lead to machines; without them, any free ones
     public static PlayServer start(
             Playground playground,
             Courses courses,
             Guard guard,
             PageFiles pages,
             InetSocketAddress address,
-            Optional<Tls> tls)
+            Optional<Tls> tls,
+            Optional<PortRange> ports)
             throws IOException {
-        var server = new PlayServer(guard, pages, playground, address);
+        var server = new PlayServer(guard, pages, playground, new Forwarder(address.getAddress(), ports));
         Gate gate = server.gate;
         for (RouteGroup routes : List.of(
                 new SessionRoutes(gate, courses),

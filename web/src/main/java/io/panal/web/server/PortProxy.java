@@ -1,0 +1,184 @@
+package io.panal.web.server;
+
+import io.panal.kernel.listener.Acceptor;
+import io.panal.kernel.listener.Budget;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.security.MessageDigest;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// Passes HTTP and websockets on to a port of a machine, for browsers that have its pass.
+///
+/// The link turns the pass into a cookie, so that an application can load its own files. Browsers send cookies to all
+/// ports of a host, so each connection carries one request, from which the passes of all ports are removed.
+///
+/// @param port of this host
+/// @param pass a secret that opens only this port
+record PortProxy(int port, InetSocketAddress target, String pass) implements Acceptor.Handler {
+    private static final String LINK = "/.panal-pass/";
+    private static final String COOKIE = "panal-pass-";
+    private static final int CONNECT_MILLISECONDS = 5000;
+    private static final int HEAD_MILLISECONDS = 30_000;
+    private static final int PIECE_BYTES = 16 << 10;
+    private static final String NO_PASS = """
+            This port belongs to a session of the playground. To open it, click on the port in your session.
+            Este puerto pertenece a una sesión. Para abrirlo, pulsa el puerto en tu sesión.
+            """;
+
+    /// The path that admits a browser.
+    String link() {
+        return LINK + pass;
+    }
+
+    @Override
+    public void serve(SocketChannel channel, Budget.Share share) throws IOException {
+        Socket client = channel.socket();
+        var in = new BufferedInputStream(client.getInputStream());
+        client.setTcpNoDelay(true);
+        client.setSoTimeout(HEAD_MILLISECONDS);
+        MessageHead request = MessageHead.read(in);
+        client.setSoTimeout(0);
+        if (isSame(request.subject(), link())) {
+            String cookie = "Set-Cookie: %s; Path=/; HttpOnly; SameSite=Lax".formatted(cookie());
+            answer(client, "303 See Other", List.of("Location: /", cookie, "Referrer-Policy: no-referrer"), "");
+        } else if (cookies(request).noneMatch(each -> isSame(each, cookie())) || isForeignSocket(request)) {
+            answer(client, "403 Forbidden", List.of(), NO_PASS);
+        } else {
+            try (var server = new Socket()) {
+                new Passage(client, in, server, share).carry(request, target);
+            }
+        }
+    }
+
+    private String cookie() {
+        return COOKIE + port + "=" + pass;
+    }
+
+    private static Stream<String> cookies(MessageHead request) {
+        return request.values("Cookie").stream()
+                .flatMap(line -> Stream.of(line.split(";", -1)))
+                .map(String::strip);
+    }
+
+    private static List<String> withoutPasses(Stream<String> cookies) {
+        return cookies.filter(each -> !each.startsWith(COOKIE)).toList();
+    }
+
+    private static boolean isUpgrade(MessageHead request) {
+        return request.values("Upgrade").stream().anyMatch("websocket"::equalsIgnoreCase);
+    }
+
+    /// Browsers let the page of another port read from a websocket, and send this port's cookie with it.
+    private static boolean isForeignSocket(MessageHead request) {
+        String own = "http://" + String.join("", request.values("Host"));
+        return isUpgrade(request) && !request.values("Origin").stream().allMatch(own::equals);
+    }
+
+    private static boolean isSame(String shown, String known) {
+        return MessageDigest.isEqual(shown.getBytes(StandardCharsets.UTF_8), known.getBytes(StandardCharsets.UTF_8));
+    }
+
+    private static void answer(Socket client, String status, List<String> headers, String text) throws IOException {
+        byte[] body = text.getBytes(StandardCharsets.UTF_8);
+        forBrowser(new MessageHead("HTTP/1.1 " + status, headers))
+                .with("Content-Type", "text/plain; charset=utf-8")
+                .with("Content-Length", Integer.toString(body.length))
+                .write(client.getOutputStream());
+        client.getOutputStream().write(body);
+    }
+
+    /// Nothing may be cached, because this port of the host will lead to another application later.
+    private static MessageHead forBrowser(MessageHead response) {
+        return response.with("Connection", "close").with("Cache-Control", "no-store");
+    }
+
+    private static MessageHead forApplication(MessageHead request) {
+        List<String> own = withoutPasses(cookies(request));
+        return request.with("Cookie", own.isEmpty() ? own : List.of(String.join("; ", own)))
+                .with("Connection", isUpgrade(request) ? "Upgrade" : "close");
+    }
+
+    /// One request and its response.
+    private record Passage(Socket client, InputStream fromClient, Socket server, Budget.Share share) {
+        void carry(MessageHead request, InetSocketAddress target) throws IOException {
+            InputStream fromServer;
+            MessageHead response;
+            try {
+                server.connect(target, CONNECT_MILLISECONDS);
+                server.setTcpNoDelay(true);
+                forApplication(request).write(server.getOutputStream());
+                if (!isUpgrade(request)) {
+                    send(bodyBytes(request));
+                }
+                fromServer = new BufferedInputStream(server.getInputStream());
+                response = finalHead(fromServer);
+            } catch (IOException silent) {
+                answer(client, "502 Bad Gateway", List.of(), """
+                        No web server answers at port %1$d. If its service is still starting, reload this page.
+                        Ningún servidor web responde en el puerto %1$d. Si su servicio está arrancando, recarga la página.
+                        """.formatted(target.getPort()));
+                return;
+            }
+            response = response.with("Set-Cookie", withoutPasses(response.values("Set-Cookie").stream()));
+            if (isUpgrade(request) && response.subject().equals("101")) {
+                response.write(client.getOutputStream());
+                send(Long.MAX_VALUE);
+            } else {
+                forBrowser(response).write(client.getOutputStream());
+            }
+            copy(fromServer, client.getOutputStream(), Long.MAX_VALUE);
+        }
+
+        /// Passes on interim responses, such as `100 Continue`.
+        private MessageHead finalHead(InputStream fromServer) throws IOException {
+            MessageHead head = MessageHead.read(fromServer);
+            while (head.subject().matches("10[02-9]")) {
+                head.write(client.getOutputStream());
+                head = MessageHead.read(fromServer);
+            }
+            return head;
+        }
+
+        /// A body in chunks lasts until the connection ends; browsers send none.
+        private static long bodyBytes(MessageHead request) {
+            if (!request.values("Transfer-Encoding").isEmpty()) {
+                return Long.MAX_VALUE;
+            }
+            String length = String.join(",", request.values("Content-Length"));
+            return length.matches("\\d{1,18}") ? Long.parseLong(length) : 0;
+        }
+
+        /// Sends this many of the client's bytes in another thread, and drops the rest: it would be another
+        /// request.
+        private void send(long bytes) {
+            Thread.ofVirtual().name("port").start(() -> {
+                try {
+                    copy(fromClient, server.getOutputStream(), bytes);
+                    fromClient.transferTo(OutputStream.nullOutputStream());
+                    server.shutdownOutput();
+                } catch (IOException broken) {
+                    Acceptor.drop(server);
+                }
+            });
+        }
+
+        private void copy(InputStream from, OutputStream to, long most) throws IOException {
+            byte[] piece = new byte[PIECE_BYTES];
+            for (long left = most; left > 0; share.touch()) {
+                int count = from.read(piece, 0, (int) Math.min(piece.length, left));
+                if (count < 0) {
+                    return;
+                }
+                to.write(piece, 0, count);
+                left -= count;
+            }
+        }
+    }
+}
