@@ -5,7 +5,7 @@ import { useSignal } from '@preact/signals';
 import { useEffect, useMemo, useRef } from 'preact/hooks';
 import { NoRight } from '../home/NoRight.js';
 import { openLive } from '../live.js';
-import { Freshness } from '../parts/Freshness.js';
+import { Freshness, useFreshness } from '../parts/Freshness.js';
 import { html } from '../parts/html.js';
 import { Cell, Icon } from '../parts/Icon.js';
 import { Preferences } from '../parts/theme.js';
@@ -36,6 +36,9 @@ function decoded(part) {
     }
 }
 
+/** @param {{ live: import('../live.js').Live }} given */
+const Stale = ({ live }) => html`<p class="stale-notice notice warn">${useFreshness(live).why}</p>`;
+
 /** @param {{ base: string, scope: string, back?: string }} given `base`: where its addresses begin; `back`: the session's page */
 export function Dashboard({ base, scope, back }) {
     const live = useMemo(() => openLive(scope), [scope]);
@@ -47,7 +50,11 @@ export function Dashboard({ base, scope, back }) {
         // The header says why, if the connection fails.
         if (live.connected.value) attempt(() => ask('GET', scope)).then((answer) => (about.value = answer ?? about.value));
     }, [live.connected.value]);
-    useEffect(() => void main.current?.scrollTo(0, 0), [key, name]);
+    useEffect(() => {
+        main.current?.scrollTo(0, 0);
+        // On a phone the menu is wider than the screen.
+        document.querySelector('.dashboard > nav [aria-current]')?.scrollIntoView({ block: 'nearest', inline: 'center' });
+    }, [key, name]);
     if (live.refused.value) {
         return html`<main class="home"><${NoRight} title=${say('picture.noToken')} what=${say('picture.noTokenWhat')} /></main>`;
     }
@@ -55,6 +62,7 @@ export function Dashboard({ base, scope, back }) {
     /** @type {Cluster['link']} */
     const link = (...parts) => [base, ...parts.filter(Boolean).map(encodeURIComponent)].join('/');
     const picture = live.picture.value;
+    const isStale = picture !== null && picture.nodes.size > 0 && live.freshness.value.state === 'stale' && !live.ended.value;
     const rights = { change: about.value !== null && !about.value.readOnly };
     const sections = SECTIONS.filter((section) => rights.change || !section.needsRights);
     const section = sections.find((each) => each.key === key);
@@ -86,6 +94,6 @@ export function Dashboard({ base, scope, back }) {
             )}
             ${back && html`<a class="back" href=${back}><${Icon} name="terminal" />${say('dashboard.back')}</a>`}
         </nav>
-        <main ref=${main} tabindex="0">${content()}</main>
+        <main ref=${main} tabindex="0" class=${isStale ? 'stale' : ''}>${isStale && key !== 'map' && html`<${Stale} live=${live} />`}${content()}</main>
     </div>`;
 }

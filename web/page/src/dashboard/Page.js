@@ -56,5 +56,5 @@ export function Answered({ answer: { value, failure }, children }) {
 export function Actions({ items, first }) {
     const buttons = items.slice(0, first).flatMap((item) => (typeof item === 'object' && 'label' in item && !item.disabled ? [item] : []));
     return html`${buttons.map((item) => html`<${Button} key=${item.label} icon=${item.icon} label=${item.label} onClick=${item.onSelect} />`)}
-        <${Menu} icon="more" label=${say('picture.actions')} items=${items.slice(first)} />`;
+        <${Menu} icon="more" label=${say(first ? 'dashboard.more' : 'picture.actions')} items=${items.slice(first)} />`;
 }

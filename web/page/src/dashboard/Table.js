@@ -18,6 +18,7 @@ const collator = new Intl.Collator(undefined, { numeric: true, sensitivity: 'bas
  * @property {(row: T) => unknown} [cell] shown in place of the value
  * @property {(row: T) => string} [words] searched in place of the value
  * @property {boolean} [isNumber] aligned to the right, and sorted with the largest first
+ * @property {string} [width] so that two tables of one kind line up
  * @property {boolean} [isMinor] left out on a narrow screen
  */
 
@@ -65,7 +66,7 @@ export function Table({ label, rows, columns, keyOf, empty, searchable }) {
     function head(column, by) {
         const sign = order.value?.by === by ? order.value.sign : 0;
         const sort = () => (order.value = { by, sign: -sign || (column.isNumber ? -1 : 1) });
-        return html`<th scope="col" class=${classOf(column)} aria-sort=${sign ? (sign > 0 ? 'ascending' : 'descending') : undefined}>
+        return html`<th scope="col" class=${classOf(column)} style=${{ width: column.width }} aria-sort=${sign ? (sign > 0 ? 'ascending' : 'descending') : undefined}>
             ${column.value ? html`<button type="button" onClick=${sort}>${column.label}<${Icon} name="up" /></button>` : html`<span class=${column.label ? '' : 'unseen'}>${column.label || say('dashboard.actions')}</span>`}
         </th>`;
     }

@@ -55,18 +55,18 @@ export function TaskTable({ cluster, label, tasks, empty, isOfNode }) {
     }
     /** @param {ClusterTask} task */
     const actions = (task) => html`<span class="row-actions">
-        ${task.node && html`<${Button} small bare kind="quiet" icon="text" label=${say('logs.of', { name: nameOf(picture, task) })} onClick=${() => open('logs', task)} />`}
+        ${task.node && html`<${Button} small bare kind="quiet" icon="lines" label=${say('logs.of', { name: nameOf(picture, task) })} onClick=${() => open('logs', task)} />`}
         ${rights.change && task.state === 'running' && html`<${Button} small bare kind="quiet" icon="terminal" label=${say('picture.shellIn', { name: nameOf(picture, task) })} onClick=${() => open('shell', task)} />`}
     </span>`;
     /** @type {import('./Table.js').Column<ClusterTask>[]} */
     const columns = [
-        { label: say('dashboard.task'), value: (task) => nameOf(picture, task), cell: nameCell },
+        { label: say('dashboard.task'), width: '26%', value: (task) => nameOf(picture, task), cell: nameCell },
         { label: say('picture.state'), value: (task) => stateOf(picture, task)[1], words: (task) => stateOf(picture, task)[1] + ' ' + task.error, cell: stateCell },
         isOfNode
-            ? { label: say('picture.image'), isMinor: true, value: (task) => task.image, cell: (task) => html`<code class="cut" title=${task.image}>${task.image}</code>` }
-            : { label: say('dashboard.node'), isMinor: true, value: nodeOf, cell: (task) => nodeOf(task) && html`<a href=${link('nodes', task.node)}>${nodeOf(task)}</a>` },
-        { label: say('dashboard.when'), isMinor: true, value: (task) => -Date.parse(task.since), cell: (task) => html`<${Ago} at=${task.since} />` },
-        { label: '', isNumber: true, cell: actions },
+            ? { label: say('picture.image'), width: '20%', isMinor: true, value: (task) => task.image, cell: (task) => html`<code class="cut" title=${task.image}>${task.image}</code>` }
+            : { label: say('dashboard.node'), width: '14%', isMinor: true, value: nodeOf, cell: (task) => nodeOf(task) && html`<a href=${link('nodes', task.node)}>${nodeOf(task)}</a>` },
+        { label: say('dashboard.when'), width: '14%', isMinor: true, value: (task) => -Date.parse(task.since), cell: (task) => html`<${Ago} at=${task.since} />` },
+        { label: '', width: '88px', isNumber: true, cell: actions },
     ];
     const { what, of } = opened.value ?? {};
     return html`<${Table} label=${label} rows=${tasks} columns=${columns} keyOf=${(/** @type {ClusterTask} */ task) => task.id} empty=${empty} />

@@ -16,6 +16,7 @@ addWords({
     'dashboard.earlierAnswer': ['This is an earlier answer.', 'Esta es una respuesta anterior.'],
 
     'dashboard.actions': ['Actions', 'Acciones'],
+    'dashboard.more': ['More', 'Más'],
     'dashboard.search': ['Search', 'Buscar'],
     'dashboard.searchIn': ['Search: {label}', 'Buscar: {label}'],
     'dashboard.someOf': ['{some} of {all}', '{some} de {all}'],
@@ -32,7 +33,7 @@ addWords({
     'dashboard.exited': ['It ended with status {exit}.', 'Terminó con el código {exit}.'],
     'dashboard.lastExited': ['The last one ended with status {exit}.', 'La última terminó con el código {exit}.'],
     'dashboard.updatePaused': ['The update has stopped. Roll it back, or update the service again.', 'La actualización se ha detenido. Vuelve atrás, o actualiza el servicio de nuevo.'],
-    'dashboard.runningOf': ['Tasks that run: {running} of {wanted}.', 'Tareas en marcha: {running} de {wanted}.'],
+    'dashboard.runningOf': ['Running: {running} of {wanted}.', 'En marcha: {running} de {wanted}.'],
     'dashboard.whyEachNode': ['See the reason of each node', 'Ver el motivo de cada nodo'],
     'dashboard.nodeMissed': ['The managers do not reach it. Check the host at {address}, its daemon and its network.', 'Los managers no lo alcanzan. Comprueba el equipo {address}, su daemon y su red.'],
     'dashboard.managers': ['Managers', 'Managers'],
