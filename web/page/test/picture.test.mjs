@@ -1,6 +1,7 @@
 // The picture's arithmetic, without a browser.
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
+import { cut, sharedStarts } from '../src/picture/names.js';
 import { keysAfter, sceneOf, tagOf } from '../src/picture/scene.js';
 
 /** @param {string} id @param {number} slot @param {string} node @returns {ClusterTask} */
@@ -41,6 +42,27 @@ test('every box lies in its machine, and none on another', () => {
             }
         }
     }
+});
+
+test('names are cut where they are equal', () => {
+    /** @param {string[]} names @param {string} [end] */
+    function inTen(names, end) {
+        const shared = sharedStarts(names);
+        return names.map((name) => cut(name, (text) => text.length <= 10, { shared: shared.get(name), end }));
+    }
+    assert.deepEqual(inTen(['nginx_server'], '.10'), ['nginx_s…10']);
+    assert.deepEqual(inTen(['swarm-worker-1', 'swarm-worker-2', 'registry-of-all', 'web']), ['swarm-wo…1', 'swarm-wo…2', 'registry-…', 'web']);
+    assert.deepEqual(inTen(['company-site-front', 'company-site-back']), ['comp…front', 'compa…back']);
+    assert.deepEqual(inTen(['company-site-frontend-of-all', 'company-site-backend-of-all']), ['…frontend…', '…backend-…']);
+});
+
+test("a node's tasks are grouped by stack, and have a tag only while versions differ", () => {
+    const services = [['b_web', 'b'], ['alone', ''], ['a_web', 'a']].map(([name, stack]) => /** @type {ClusterService} */ ({ id: name, name, stack, image: 'nginx:1' }));
+    const tasks = services.map(({ id }) => ({ ...task(id, 1, 'n0'), service: id }));
+    tasks.push({ ...tasks[0], id: 'old', slot: 2, image: 'nginx:0' });
+    const scene = sceneOf({ ...picture(tasks, 1), services: new Map(services.map((each) => [each.id, each])) }, new Map(), 800, 700);
+    assert.deepEqual(scene.captions.map((each) => each.stack), ['a', 'b', '']);
+    assert.deepEqual(scene.boxes.map((box) => [box.stack, box.short, box.tag].join()), ['a,web,', 'b,web,1', 'b,web,0', ',alone,']);
 });
 
 test('an image is known by its tag', () => {

@@ -2,8 +2,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 
-Object.assign(globalThis, { localStorage: { getItem: () => 'en' }, document: { documentElement: {} } });
+Object.assign(globalThis, { localStorage: { getItem: () => 'en' }, document: { documentElement: {} }, location: new URL('http://panal/'), addEventListener() {}, setInterval() {} });
 const { language } = await import('../src/words.js');
+const { Refusal } = await import('../src/server.js');
 const { eventText, reasonOf } = await import('../src/picture/reasons.js');
 
 test("a reason is in the reader's language, or else a quotation", () => {
@@ -30,4 +31,10 @@ test("the error of a failed task's event is translated too", () => {
     language.value = 'es';
     const text = { en: '', es: 'web.1 ha fallado en node1: task: non-zero exit (1)' };
     assert.equal(eventText({ at: '', kind: 'task', subject: 'web', text }), 'web.1 ha fallado en node1: terminó con el código 1');
+});
+
+test('an error shows no key', () => {
+    const key = 'a-B_'.repeat(6).slice(2);
+    const said = `no route for POST /api/sessions/${key}/machines?token=${key}, or SWMTKN-1-${key}-${key}`;
+    assert.equal(new Refusal(404, said).message, 'no route for POST /api/sessions/…/machines?token=…, or SWMTKN-…');
 });

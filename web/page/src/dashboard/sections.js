@@ -7,7 +7,7 @@ import { ServicePage } from './ServicePage.js';
 import { Services } from './Services.js';
 
 /** @param {{ cluster: import('./Dashboard.js').Cluster }} given */
-const MapPage = ({ cluster }) => html`<${Picture} scope=${cluster.scope} live=${cluster.live} rights=${cluster.rights} />`;
+const MapPage = ({ cluster }) => html`<${Picture} scope=${cluster.scope} live=${cluster.live} rights=${cluster.rights} link=${cluster.link} />`;
 
 /**
  * `All` is shown at `/KEY`, and `One` at `/KEY/NAME` and `/KEY/NAME/TAB`; both get `cluster`, `name` and `tab`.

@@ -5,6 +5,7 @@ import { Button } from '../parts/Button.js';
 import { question } from '../parts/dialogs.js';
 import { html } from '../parts/html.js';
 import { attempt, tell } from '../parts/toasts.js';
+import { mayLeave, useUnsaved } from '../parts/unsaved.js';
 import { ask } from '../server.js';
 import { say } from '../words.js';
 import { Editor } from './Editor.js';
@@ -16,13 +17,14 @@ const MOST_BYTES = 4 << 20;
 
 /**
  * @typedef {{ path: string, text: string, isChanged: boolean }} OpenFile
- * @param {{ place: string, machine: string }} given `place` is `/api/sessions/KEY/machines/NAME`
+ * @param {{ place: string, machine: string, pane: string }} given `place` is `/api/sessions/KEY/machines/NAME`; `pane` is its pane's id
  */
-export function FilesPane({ place, machine }) {
+export function FilesPane({ place, machine, pane }) {
     const tree = useMemo(() => openTree(place), [place]);
     const file = useSignal(/** @type {OpenFile | null} */ (null));
     const text = useRef(() => '');
     const picker = useRef(/** @type {HTMLInputElement | null} */ (null));
+    useUnsaved(file.value?.isChanged ? file.value.path : '', pane);
     useEffect(() => void tree.open('/root'), [tree]);
     useSignalEffect(() => {
         if (arrived.value) tree.refresh();
@@ -30,16 +32,10 @@ export function FilesPane({ place, machine }) {
 
     const url = (/** @type {string} */ path) => `${place}/files?path=${encodeURIComponent(path)}`;
 
-    /** @returns {Promise<boolean>} whether nothing is lost by going on */
-    async function mayLeave() {
-        if (!file.value?.isChanged) return true;
-        const { path } = file.value;
-        return (await question({ title: say('files.unsaved', { path }), action: say('files.discard'), danger: true })) !== null;
-    }
-    /** @param {import('./directories.js').Entry} entry */
+    /** @param {{ path: string, directory: boolean, size: number }} entry */
     async function open(entry) {
         if (entry.directory) return tree.toggle(entry.path);
-        if (entry.path === file.value?.path || !(await mayLeave())) return;
+        if (entry.path === file.value?.path || !(await mayLeave(pane))) return;
         if (entry.size > MOST_BYTES) return tell(say('files.tooBigToEdit'), 'bad');
         const answer = await attempt(async () => {
             const got = await fetch(url(entry.path));
@@ -61,10 +57,15 @@ export function FilesPane({ place, machine }) {
     async function create() {
         const field = { name: 'path', label: say('files.path'), value: tree.chosen.value + '/compose.yml', required: true, pattern: '/.+' };
         const given = await question({ title: say('files.new'), action: say('files.create'), fields: [field] });
-        if (!given || !(await mayLeave())) return;
-        file.value = { path: given.path, text: '', isChanged: false };
-        await save();
+        if (!given) return;
+        const { path } = given;
+        // A file that exists is opened, and keeps its text.
+        const isThere = await attempt(async () => {
+            const ran = await ask('POST', place + '/exec', { command: ['sh', '-c', 'test -e "$0"', path] });
+            return ran.status === 0 || (await ask('PUT', url(path), ''), true);
+        });
         await tree.refresh();
+        if (isThere) await open({ path, directory: false, size: 0 });
     }
     /** @param {import('./directories.js').Entry} entry */
     async function remove({ path }) {

@@ -1,9 +1,11 @@
 // Files on their way to a machine.
 import { signal } from '@preact/signals';
+import { withoutKeys } from '../server.js';
 import { say } from '../words.js';
 
 const MOST_BYTES = 1 << 30;
 const SHOWN_MS = 4000;
+const FAILED_SHOWN_MS = 20_000;
 
 /**
  * @typedef {{ file: File, path: string }} Upload `path` is relative to the directory it is put into
@@ -33,7 +35,7 @@ function put(url, body, id) {
         request.upload.onprogress = ({ loaded }) => update(id, { sent: loaded });
         request.onload = () => {
             const isDone = request.status < 300;
-            update(id, isDone ? { isDone, sent: body.size } : { error: messageIn(request.responseText) || request.statusText });
+            update(id, isDone ? { isDone, sent: body.size } : { error: say('parts.refused', { reason: withoutKeys(messageIn(request.responseText) || request.statusText) }) });
             done(isDone);
         };
         request.onerror = () => done(update(id, { error: say('parts.unreachable') }));
@@ -84,6 +86,7 @@ export async function uploadAll(place, machine, directory, files) {
             setTimeout(() => dismiss(id), SHOWN_MS);
         }
     }
+    setTimeout(() => waiting.forEach(({ id }) => dismiss(id)), FAILED_SHOWN_MS);
 }
 
 /** All files in what was dropped, those in directories too. @param {DataTransfer} transfer @returns {Promise<Upload[]>} */

@@ -16,6 +16,4 @@ addWords({
     'files.choose': ['Open a file, or create a new one.', 'Abre un archivo, o crea uno nuevo.'],
     'files.download': ['Download', 'Descargar'],
     'files.remove': ['Delete {path}?', '¿Borrar {path}?'],
-    'files.unsaved': ['{path} has changes that are not saved', '{path} tiene cambios sin guardar'],
-    'files.discard': ['Discard them', 'Descartarlos'],
 });

@@ -6,9 +6,10 @@ import { html } from '../parts/html.js';
 import { Cell, Icon } from '../parts/Icon.js';
 import { Preferences } from '../parts/theme.js';
 import { attempt } from '../parts/toasts.js';
+import { quoted } from '../picture/reasons.js';
 import { go } from '../route.js';
 import { ask, Refusal } from '../server.js';
-import { showLesson } from '../session/SidePanel.js';
+import { area } from '../session/layout.js';
 import { say } from '../words.js';
 import { Lessons } from './Lessons.js';
 import { NoRight } from './NoRight.js';
@@ -42,7 +43,7 @@ export function Home() {
         });
         busy.value = '';
         if (!session) return;
-        if (beginning.lesson) showLesson();
+        area.value = beginning.lesson ? 'lesson' : 'panes';
         go('/s/' + session.key);
     }
 
@@ -64,7 +65,7 @@ export function Home() {
                     <${Button} icon="add" label=${say('home.empty')} busy=${busy.value === 'empty'} disabled=${busy.value} onClick=${() => begin({})} />
                 </div>
                 ${full.value && html`<div class="home-full card" role="alert">
-                    <${Icon} name="warning" /><div><strong>${say('home.full')}</strong><p>${full.value}</p><p class="soft">${say('home.fullWhat')}</p></div>
+                    <${Icon} name="warning" /><div><strong>${say('home.full')}</strong><p>${quoted(full.value)}</p><p class="soft">${say('home.fullWhat')}</p></div>
                 </div>`}
                 <${Templates} busy=${busy.value} most=${machines} isTeacher=${role === 'teacher'} onBegin=${begin} />
                 <${Lessons} busy=${busy.value} onBegin=${begin} />

@@ -15,7 +15,7 @@ function Code({ text }) {
     return html`<code
         >${pieces(text).map((piece) =>
             typeof piece === 'string'
-                ? piece
+                ? piece.split(/(\s+)/).map((word, at) => (at % 2 || !word ? word : html`<span class="word">${word}</span>`))
                 : html`<var title=${say('lesson.answer', { command: piece.command, machine: piece.machine })}>${piece.name}</var>`,
         )}</code
     >`;

@@ -3,8 +3,8 @@ import { addWords } from '../words.js';
 addWords({
     'lesson.choose': ['Choose a lesson', 'Elige una lección'],
     'lesson.steps': ['{steps} steps', '{steps} pasos'],
-    'lesson.broken': ['This course has an error: {problem}', 'Este curso tiene un error: {problem}'],
-    'lesson.machines': ['Machines for "{title}"', 'Máquinas para «{title}»'],
+    'lesson.broken': ['This course has an error: {problem}', 'Este curso tiene un error: «{problem}»'],
+    'lesson.machines': ['Machines for “{title}”', 'Máquinas para «{title}»'],
     'lesson.machines.text': [
         'The lesson starts with new machines. This deletes your current machines and everything on them.',
         'La lección empieza con máquinas nuevas. Se borran tus máquinas actuales y todo lo que hay en ellas.',
@@ -38,7 +38,7 @@ addWords({
     'lesson.making': ['Creating your machines', 'Creando tus máquinas'],
     'lesson.run': ['Run {command} in {machine}', 'Ejecutar {command} en {machine}'],
     'lesson.runIn': ['Run in {machine}', 'Ejecutar en {machine}'],
-    'lesson.answer': ['the output of "{command}" in {machine}', 'la salida de «{command}» en {machine}'],
+    'lesson.answer': ['the output of “{command}” in {machine}', 'la salida de «{command}» en {machine}'],
     'lesson.copy': ['Copy', 'Copiar'],
     'lesson.copied': ['Copied', 'Copiado'],
     'lesson.open': ['Open a port', 'Abrir un puerto'],

@@ -73,7 +73,6 @@ export function Menu({ items, ...button }) {
                     tabindex="-1"
                     role=${item.checked === undefined ? 'menuitem' : 'menuitemcheckbox'}
                     aria-checked=${item.checked === undefined ? undefined : String(item.checked)}
-                    class=${item.danger ? 'danger' : ''}
                     disabled=${item.disabled}
                     onClick=${() => select(item)}
                 >

@@ -1,13 +1,14 @@
 // Short messages in the corner: what was done, and what went wrong.
 import { signal } from '@preact/signals';
 import { useEffect, useRef } from 'preact/hooks';
+import { withoutKeys } from '../server.js';
 import { say } from '../words.js';
 import { Button } from './Button.js';
 import { html } from './html.js';
 
 /** @typedef {{ text: string, kind: 'good' | 'bad' | 'plain' }} Toast */
 
-const READ_MS = 5000;
+const READ_MS = { good: 5000, plain: 5000, bad: 12_000 };
 
 const toasts = signal(/** @type {Toast[]} */ ([]));
 
@@ -16,11 +17,13 @@ function dismiss(toast) {
     toasts.value = toasts.value.filter((each) => each !== toast);
 }
 
-/** Tells the reader something. What went wrong stays until it is dismissed. @param {string} text @param {Toast['kind']} [kind] */
+/** Tells the reader something. It goes away by itself. @param {string} text @param {Toast['kind']} [kind] */
 export function tell(text, kind = 'plain') {
-    const toast = { text, kind };
-    toasts.value = [...toasts.value.filter((each) => each.text !== text), toast].slice(-5);
-    if (kind !== 'bad') setTimeout(() => dismiss(toast), READ_MS);
+    const toast = { text: withoutKeys(text), kind };
+    toasts.value = [...toasts.value.filter((each) => each.text !== toast.text), toast].slice(-5);
+    // It stays under the pointer of somebody who reads or copies it.
+    const leave = () => (document.querySelector('.toast:hover') ? setTimeout(leave, 1000) : dismiss(toast));
+    setTimeout(leave, READ_MS[kind]);
 }
 
 /**
@@ -35,7 +38,7 @@ export async function attempt(work) {
         return await work();
     } catch (failure) {
         const { status, message } = /** @type {import('../server.js').Refusal} */ (failure);
-        tell(status === 0 ? say('parts.unreachable') : message, 'bad');
+        tell(status === 0 ? say('parts.unreachable') : say('parts.refused', { reason: message }), 'bad');
         return undefined;
     }
 }

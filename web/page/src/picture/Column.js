@@ -20,9 +20,9 @@ export function standingOf(node) {
  * @param {{ column: import('./scene.js').Column, look: import('./scene.js').Look, chosen: boolean }} given
  */
 export function Column({ column, look, chosen }) {
-    const { node, x, y, width, height, tasks } = column;
+    const { node, x, y, width, height, tasks, shared } = column;
     const isManager = node.role === 'manager';
-    const left = isManager ? 28 : 10;
+    const left = isManager ? 25 : 8;
     const count = String(tasks);
     const standing = standingOf(node);
     return html`<g
@@ -35,10 +35,10 @@ export function Column({ column, look, chosen }) {
             tabindex=${x === 0 && y === 0 ? 0 : -1}
             aria-label=${[node.name, standing, say('picture.tasks', { count })].join(', ')}
             x="0.5" y="0.5" width=${width - 1} height=${height - 1} rx="8" />
-        ${isManager && html`<path class=${node.leader ? 'crown' : 'ring'} d=${node.leader ? CROWN : RING} transform=${`translate(9 ${look.head > 40 ? 9 : 8})`} />`}
-        <text aria-hidden="true" class="name" x=${left} y=${look.head > 40 ? 21 : 20}>${fit(node.name, width - left - 16 - 7 * count.length, 'name')}</text>
-        <text aria-hidden="true" class="count" x=${width - 10} y=${look.head > 40 ? 21 : 20}>${count}</text>
-        ${look.head > 40 && html`<text aria-hidden="true" class="standing" x="10" y="38">${fit(standing, width - 20, 'small')}</text>`}
-        ${look.head <= 40 && html`<title>${node.name + ' · ' + standing}</title>`}
+        ${isManager && html`<path class=${node.leader ? 'crown' : 'ring'} d=${node.leader ? CROWN : RING} transform="translate(7 8)" />`}
+        <text aria-hidden="true" class="name" x=${left} y="19">${fit(node.name, width - left - 12 - 7 * count.length, 'name', { shared })}</text>
+        <text aria-hidden="true" class="count" x=${width - 8} y="19">${count}</text>
+        ${look.head > 40 && html`<text aria-hidden="true" class="standing" x="8" y="35">${fit(standing, width - 16, 'small')}</text>`}
+        <title>${node.name + ' · ' + standing}</title>
     </g>`;
 }

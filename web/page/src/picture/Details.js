@@ -1,12 +1,14 @@
 // What is known of the chosen machine, service or task, and what can be done with it.
 import { Button } from '../parts/Button.js';
 import { html } from '../parts/html.js';
+import { Icon } from '../parts/Icon.js';
 import { Menu } from '../parts/Menu.js';
 import { say } from '../words.js';
 import { ofNode, ofService } from './actions.js';
 import { standingOf } from './Column.js';
+import { quoted, reasonOf } from './reasons.js';
 import { nameOf } from './scene.js';
-import { senseOf } from './states.js';
+import { conditionOf, senseOf } from './states.js';
 import { clock } from './TimeLine.js';
 
 /** @typedef {{ kind: 'logs' | 'shell', of: { kind: 'service' | 'task', id: string, name: string } }} Opened */
@@ -23,18 +25,20 @@ function taskFacts(picture, task) {
     const isLate = task.message && task.message !== task.state && !task.error;
     return {
         state: say('picture.state.' + senseOf(task)) + (task.state === 'running' ? '' : ` (${task.state})`),
-        reason: task.error,
+        reason: reasonOf(task.error),
         machine: picture.nodes.get(task.node)?.name,
         image: html`<code>${task.image}</code>`,
         health: task.health && say('picture.health.' + task.health),
         since: task.since && clock(task.since),
-        message: isLate && task.message,
+        message: isLate && task.state !== 'running' && quoted(task.message),
     };
 }
 
 /** @param {Picture} picture @param {ClusterService} service */
 const serviceFacts = (picture, service) => ({
+    state: html`<span class=${'mark ' + conditionOf(service)[0]}>${conditionOf(service)[1]}</span>`,
     running: `${service.running}/${service.wanted}`,
+    lastFailure: service.failures && reasonOf(service.failures.error),
     stack: service.stack,
     image: html`<code>${service.image}</code>`,
     ports: service.ports.map((port) => `${port.published} → ${port.target}/${port.protocol}`).join(', '),
@@ -54,9 +58,10 @@ const nodeFacts = (node) => ({
 /**
  * @param {{
  *   scope: string, view: import('./view.js').View, rights: { change: boolean }, onOpen: (what: Opened) => void,
+ *   link: (section: string, name: string) => string,
  * }} given
  */
-export function Details({ scope, view, rights, onOpen }) {
+export function Details({ scope, view, rights, link, onOpen }) {
     const picture = view.picture.value;
     const chosen = view.chosen.value;
     if (!picture || !chosen) return null;
@@ -72,15 +77,16 @@ export function Details({ scope, view, rights, onOpen }) {
     const open = (what, name) => onOpen({ kind: what, of: { kind: task ? 'task' : 'service', id, name } });
     return html`<section class="details card" aria-label=${name ?? ''}>
         <header class="row">
-            <h3 class="grow clip">${name ?? say('picture.gone')}</h3>
+            <h2 class="grow">${name ?? say('picture.gone')}</h2>
             <${Button} icon="close" bare small kind="quiet" label=${say('picture.close')} onClick=${() => (view.chosen.value = null)} />
         </header>
         ${task && Facts(taskFacts(picture, task))} ${node && Facts(nodeFacts(node))} ${!task && service && Facts(serviceFacts(picture, service))}
         ${name &&
         html`<div class="details-actions">
-            ${!node && html`<${Button} small icon="text" label=${say('picture.logs')} onClick=${() => open('logs', name)} />`}
+            ${!node && html`<${Button} small icon="file" label=${say('picture.logs')} onClick=${() => open('logs', name)} />`}
             ${task && mayChange && html`<${Button} small icon="terminal" label=${say('picture.shell')} disabled=${task.state !== 'running'} onClick=${() => open('shell', name)} />`}
             ${mayChange && items.length > 0 && html`<${Menu} small icon="more" label=${task && service ? say('picture.changeOf', { name: service.name }) : say('picture.actions')} items=${items} />`}
+            ${(node ?? service) && html`<a class="button small" href=${node ? link('nodes', node.id) : link('services', service?.name ?? '')}><${Icon} name="pulse" />${say('picture.page')}</a>`}
         </div>`}
     </section>`;
 }

@@ -3,44 +3,49 @@ import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
 import { html } from '../parts/html.js';
 import { say } from '../words.js';
+import { hueIn } from './colours.js';
 import { Column } from './Column.js';
-import { fit } from './fit.js';
+import { fit, widthOf } from './fit.js';
 import { showMoves } from './moves.js';
 import { neighbour } from './neighbour.js';
+import { reasonOf } from './reasons.js';
 import { keysAfter, sceneOf } from './scene.js';
 import { senseOf, SIGNS } from './states.js';
 
 /** @typedef {import('./scene.js').Box} Box */
 /** @typedef {import('./scene.js').Scene} Scene */
 
-const LEAST_ROOM = 480;
+/** The height of what stands above and below the drawing. */
+const AROUND = 112;
 
 /** @param {Picture} picture @param {Box} box */
 function spoken(picture, { task, name }) {
     const node = picture.nodes.get(task.node)?.name;
-    const words = [name, say('picture.state.' + senseOf(task)), node && say('picture.on', { node }), task.image, task.health, task.error];
+    const words = [name, say('picture.state.' + senseOf(task)), node && say('picture.on', { node }), task.image, task.health && say('picture.health.' + task.health), reasonOf(task.error)];
     return words.filter(Boolean).join(', ');
 }
 
-/** @param {Picture} picture @param {Box} box @param {string} more classes */
-function drawn(picture, box, more) {
-    const { task, width, height, name, tag } = box;
+/** @param {Picture} picture @param {Box} box @param {string} more classes @param {number} hue */
+function drawn(picture, box, more, hue) {
+    const { task, width, height, name, short, shared } = box;
     const sense = senseOf(task);
     const isCell = width < 40;
-    const sign = isCell ? (width - 12) / 2 : 6;
-    const isLong = width > 120;
-    const shownTag = isLong ? fit(tag, width / 3, 'small') : '';
+    const tag = isCell || !box.tag ? '' : fit(box.tag, width / 3, 'small');
+    const isQuiet = sense === 'running' && !more.includes('troubled');
+    const left = isQuiet ? 7 : 20;
+    const room = width - left - 4 - (tag ? widthOf(tag, 'small') + 6 : 0);
+    const sign = sense === 'running' ? 'M6 2.5v4M6 9.3v.2' : SIGNS[sense];
     return html`<g
         key=${box.key}
         class=${`box ${sense} ${box.isOld ? 'old' : ''} ${more}`}
-        style=${`--hue: ${box.hue}; transform: translate(${box.x}px, ${box.y}px)`}
+        style=${`--hue: ${hue}; transform: translate(${box.x}px, ${box.y}px)`}
         data-task=${task.id}
     >
-        <rect role="button" tabindex="-1" aria-label=${spoken(picture, box)} width=${width} height=${height} rx="4" />
-        ${!(isCell && sense === 'running') && html`<path class="sign" d=${SIGNS[sense]} transform=${`translate(${sign} ${(height - 12) / 2})`} />`}
-        ${!isCell && html`<text aria-hidden="true" x="22" y=${height / 2 + 4}>${fit(name, width - (isLong ? width / 3 + 34 : 26), 'box')}</text>`}
-        ${isLong && html`<text aria-hidden="true" class="tag" x=${width - 8} y=${height / 2 + 4}>${shownTag}</text>`}
-        ${isCell && html`<title>${name + ' · ' + tag}</title>`}
+        <rect role="button" tabindex="-1" aria-label=${spoken(picture, box)} width=${width} height=${height} rx=${height < 16 ? 3 : 4} />
+        ${!isQuiet && html`<path class="sign" d=${sign} transform=${`translate(${isCell ? (width - 12) / 2 : 5} ${(height - 12) / 2})`} />`}
+        ${!isCell && html`<text aria-hidden="true" x=${left} y=${height / 2 + 4}>${fit(short, room, 'box', { shared, end: task.slot ? '.' + task.slot : '' })}</text>`}
+        ${tag && html`<text aria-hidden="true" class="tag" x=${width - 6} y=${height / 2 + 4}>${tag}</text>`}
+        <title>${name + ' · ' + task.image}</title>
     </g>`;
 }
 
@@ -48,6 +53,7 @@ function drawn(picture, box, more) {
 export function Machines({ view }) {
     const place = useRef(/** @type {HTMLElement | null} */ (null));
     const width = useSignal(0);
+    const height = useSignal(0);
     const memory = useRef({
         keys: /** @type {ReturnType<typeof keysAfter>} */ (new Map()),
         /** What did not change is given to Preact as it was, which then does not look into it. */
@@ -57,12 +63,17 @@ export function Machines({ view }) {
 
     useEffect(() => {
         const element = /** @type {HTMLElement} */ (place.current);
-        const watching = new ResizeObserver(() => (width.value = element.clientWidth));
+        const whole = element.closest('.picture') ?? element;
+        const watching = new ResizeObserver(() => {
+            width.value = element.clientWidth;
+            height.value = whole.clientHeight;
+        });
         watching.observe(element);
+        watching.observe(whole);
         return () => watching.disconnect();
     }, []);
 
-    const picture = view.picture.value;
+    const picture = view.found.value;
     const scenes = useRef(/** @type {{ shown?: Scene, next?: Scene }} */ ({}));
     useLayoutEffect(() => {
         const { shown, next } = scenes.current;
@@ -72,7 +83,7 @@ export function Machines({ view }) {
     if (!picture || !width.value) return html`<div class="hosts" ref=${place} />`;
     const was = memory.current;
     was.keys = keysAfter(was.keys, picture.tasks.values());
-    const scene = sceneOf(picture, was.keys, width.value, Math.max(LEAST_ROOM, innerHeight - 240));
+    const scene = sceneOf(picture, was.keys, width.value, height.value - AROUND);
     scenes.current.next = scene;
     const next = new Map();
     const chosen = view.chosen.value;
@@ -81,12 +92,15 @@ export function Machines({ view }) {
     /** @param {Box} box */
     function boxOf(box) {
         const isChosen = chosen?.kind === 'task' && chosen.id === box.task.id;
-        const more = isChosen ? 'chosen' : service && service !== box.task.service ? 'dim' : '';
+        // A task of a crash loop may be running just now.
+        const isTroubled = picture?.services.get(box.task.service)?.condition === 'crashing';
+        const more = (isChosen ? 'chosen' : service && service !== box.task.service ? 'dim' : '') + (isTroubled ? ' troubled' : '');
+        const hue = hueIn(/** @type {Picture} */ (view.picture.value), box.task.service);
         const node = picture?.nodes.get(box.task.node)?.name;
         const { task } = box;
-        const sign = [box.x, box.y, box.width, box.height, box.name, box.isOld, more, node, task.id, task.state, task.wanted, task.image, task.health, task.error, say('picture.language')].join('|');
+        const sign = [box.x, box.y, box.width, box.height, box.name, box.shared, box.tag, box.isOld, hue, more, node, task.id, task.state, task.wanted, task.image, task.health, task.error, say('picture.language')].join('|');
         const before = was.drawn.get(box.key);
-        const mine = before?.sign === sign ? before : { sign, node: drawn(/** @type {Picture} */ (picture), box, more) };
+        const mine = before?.sign === sign ? before : { sign, node: drawn(/** @type {Picture} */ (picture), box, more, hue) };
         next.set(box.key, mine);
         return mine.node;
     }
@@ -129,8 +143,11 @@ export function Machines({ view }) {
             ${lane &&
             html`<g class="lane" style=${`transform: translateY(${lane.y}px)`}>
                 <rect x="0.5" y="0.5" width=${scene.width - 1} height=${lane.height - 1} rx="8" />
-                <text x="8" y="21">${say('picture.unplaced')}</text>
+                <text x="8" y="19">${say('picture.unplaced')}</text>
             </g>`}
+            <g class="captions" aria-hidden="true">
+                ${scene.captions.map(({ stack, shared, x, y, width }) => html`<text x=${x} y=${y}>${fit(stack || say('picture.noStack'), width, 'small', { shared })}</text>`)}
+            </g>
             <g>${boxes}</g>
         </svg>
     </div>`;

@@ -1,14 +1,15 @@
 // Who talks to whom: services in a row, and below them a line for each network with a knot for each that is on it.
 import { html } from '../parts/html.js';
 import { say } from '../words.js';
-import { hueOf } from './colours.js';
+import { hueIn } from './colours.js';
 import { fit } from './fit.js';
-import { servicesInOrder } from './scene.js';
+import { sharedStarts, shortName } from './names.js';
+import { stacksOf } from './scene.js';
 
-const STEP = 128;
-const LEFT = 148;
-const TOP = 96;
-const LINE = 48;
+const STEP = 112;
+const LEFT = 132;
+const TOP = 80;
+const LINE = 40;
 
 /** The others on the networks of a service. @param {ClusterService[]} services @param {ClusterService} one */
 export function peersOf(services, one) {
@@ -26,26 +27,41 @@ const portsOf = (service) => service.ports.filter((port) => port.published).map(
 
 /** @param {{ view: import('./view.js').View }} given */
 export function Networks({ view }) {
-    const picture = view.picture.value;
+    const picture = view.found.value;
     if (!picture) return null;
-    const services = servicesInOrder(picture);
+    const stacks = stacksOf(picture);
+    if (!stacks.length) return html`<p class="picture-empty soft">${say('picture.noServices')}</p>`;
+    return html`<div class="networks" tabindex="0" role="group" aria-label=${say('picture.networks')}>
+        ${stacks.map(
+            ([stack, services]) => html`<div key=${stack}>
+                ${(stack || stacks.length > 1) && html`<p class="networks-stack">${stack || say('picture.noStack')}</p>`}
+                <${Wires} view=${view} picture=${view.picture.value} services=${services} />
+            </div>`,
+        )}
+        ${[...picture.services.values()].every((service) => !service.networks.length) && html`<p class="soft">${say('picture.noNetworks')}</p>`}
+    </div>`;
+}
+
+/** The services of one stack. @param {{ view: import('./view.js').View, picture: Picture, services: ClusterService[] }} given */
+function Wires({ view, picture, services }) {
+    const all = [...picture.services.values()];
     const networks = usedNetworks(picture, services);
-    if (!services.length) return html`<p class="picture-empty soft">${say('picture.noServices')}</p>`;
-    const chosen = services.find((service) => service.id === view.service.value);
-    const near = new Set(chosen ? [chosen, ...peersOf(services, chosen)] : services);
+    const chosen = picture.services.get(view.service.value);
+    const near = new Set(chosen ? [chosen, ...peersOf(all, chosen)] : services);
+    const shared = sharedStarts([...services.map(shortName), ...networks.map((network) => network.name)]);
     const width = LEFT + services.length * STEP;
     const isOn = (/** @type {string} */ id) => !chosen || chosen.networks.includes(id);
     const yOf = new Map(networks.map((network, at) => [network.id, TOP + 24 + at * LINE]));
 
     /** @param {ClusterService} service @param {number} at */
     function serviceOf(service, at) {
-        const peers = peersOf(services, service).map((each) => each.name).join(', ');
+        const peers = peersOf(all, service).map((each) => each.name).join(', ');
         const places = service.networks.flatMap((id) => yOf.get(id) ?? []);
         const middle = (STEP - 12) / 2;
         return html`<g
             key=${service.id}
-            class=${`joined ${near.has(service) ? '' : 'dim'} ${service === chosen ? 'chosen' : ''}`}
-            style=${`--hue: ${hueOf(service.id)}; transform: translateX(${LEFT + at * STEP}px)`}
+            class=${`joined ${near.has(service) ? '' : 'dim'} ${service === chosen ? 'chosen' : ''} ${service.condition === 'crashing' ? 'troubled' : ''}`}
+            style=${`--hue: ${hueIn(picture, service.id)}; transform: translateX(${LEFT + at * STEP}px)`}
             onClick=${() => view.choose('service', service.id)}
             onKeyDown=${(/** @type {KeyboardEvent} */ event) => event.key === 'Enter' && view.choose('service', service.id)}
         >
@@ -56,24 +72,24 @@ export function Networks({ view }) {
                 tabindex="0"
                 aria-label=${service.name + ', ' + (peers ? say('picture.talksTo', { peers }) : say('picture.alone'))}
                 y="42" width=${STEP - 12} height="40" rx="6" />
-            <text aria-hidden="true" x=${middle} y="59">${fit(service.name, STEP - 24, 'box')}</text>
+            <text aria-hidden="true" x=${middle} y="59">${fit(shortName(service), STEP - 24, 'box', { shared: shared.get(shortName(service)) })}</text>
             <text aria-hidden="true" class="count" x=${middle} y="74">${service.running + '/' + service.wanted}</text>
             ${places.map((y) => html`<circle cx=${middle} cy=${y} r="5" />`)}
         </g>`;
     }
 
-    return html`<div class="networks" tabindex="0" role="group" aria-label=${say('picture.networks')}>
-        <svg width=${width} height=${TOP + 24 + networks.length * LINE}>
-            ${networks.map((network) => {
-                const y = yOf.get(network.id) ?? 0;
-                return html`<g key=${network.id} class=${`wire ${isOn(network.id) ? '' : 'dim'}`}>
-                    <path d=${`M0 ${y}H${width}`} />
-                    <text class="name" x="0" y=${y - 6}>${fit(network.name, LEFT - 12, 'box')}</text>
-                    <text x="0" y=${y + 15}>${fit(network.subnet, LEFT - 12, 'small')}</text>
-                </g>`;
-            })}
-            ${services.map(serviceOf)}
-        </svg>
-        ${!networks.length && html`<p class="soft">${say('picture.noNetworks')}</p>`}
-    </div>`;
+    // Without published ports, the room for them is left out.
+    const top = services.some(portsOf) ? 0 : 36;
+    const height = TOP + 8 + networks.length * LINE - top;
+    return html`<svg width=${width} height=${height} viewBox=${`0 ${top} ${width} ${height}`}>
+        ${networks.map((network) => {
+            const y = yOf.get(network.id) ?? 0;
+            return html`<g key=${network.id} class=${`wire ${isOn(network.id) ? '' : 'dim'}`}>
+                <path d=${`M0 ${y}H${width}`} />
+                <text class="name" x="0" y=${y - 6}>${fit(network.name, LEFT - 12, 'name', { shared: shared.get(network.name) })}</text>
+                <text x="0" y=${y + 15}>${fit(network.subnet, LEFT - 12, 'small')}</text>
+            </g>`;
+        })}
+        ${services.map(serviceOf)}
+    </svg>`;
 }

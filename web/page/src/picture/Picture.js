@@ -10,12 +10,16 @@ import { Details } from './Details.js';
 import { LogsDialog } from './LogsDialog.js';
 import { Machines } from './Machines.js';
 import { Networks } from './Networks.js';
+import { quoted } from './reasons.js';
 import { Services } from './Services.js';
 import { TableView } from './TableView.js';
 import { TaskShell } from './TaskShell.js';
 import { TimeLine } from './TimeLine.js';
+import { Troubles } from './Troubles.js';
 import { drawing, openView } from './view.js';
-import { Waiting } from './Waiting.js';
+
+/** More services than these can be searched. */
+const FEW_SERVICES = 12;
 
 /** So many managers may fail before nothing can be changed any more. @param {Picture} picture */
 export function quorumOf(picture) {
@@ -33,8 +37,8 @@ function Quorum({ picture }) {
     return html`<span class=${'mark ' + kind} title=${text}>${say('picture.managers', { there, managers })}<span class="unseen">. ${text}</span></span>`;
 }
 
-/** @param {{ scope: string, live: import('../live.js').Live, rights: { change: boolean } }} given */
-export function Picture({ scope, live, rights }) {
+/** @param {{ scope: string, live: import('../live.js').Live, rights: { change: boolean }, link: (section: string, name: string) => string }} given */
+export function Picture({ scope, live, rights, link }) {
     const view = useMemo(() => openView(live), [live]);
     const isDeploying = useSignal(false);
     const opened = useSignal(/** @type {import('./Details.js').Opened | null} */ (null));
@@ -53,18 +57,21 @@ export function Picture({ scope, live, rights }) {
             </div>
             <${Quorum} picture=${picture} />
             <span class="grow" />
+            ${(picture.services.size > FEW_SERVICES || view.search.value) &&
+            html`<input class="input picture-find" type="search" aria-label=${say('picture.find')} placeholder=${say('picture.find')} value=${view.search.value}
+                onInput=${(/** @type {any} */ event) => (view.search.value = event.currentTarget.value)} />`}
             ${rights.change && html`<${Button} small icon="upload" label=${say('picture.deploy')} onClick=${() => (isDeploying.value = true)} />`}
         </div>
-        ${!picture.reachable && html`<p class="picture-lost mark bad" role="alert">${say('picture.lost')} ${picture.message}</p>`}
+        ${!picture.reachable && html`<p class="picture-lost mark bad" role="alert">${say('picture.lost')} ${picture.message && quoted(picture.message)}</p>`}
         <div class="picture-body">
             <${Services} view=${view} />
             <div class="picture-drawing">
-                <${Waiting} view=${view} />
+                <${Troubles} view=${view} />
                 ${drawing.value === 'machines' && picture.nodes.size > 0 && html`<${Machines} view=${view} />`}
                 ${drawing.value === 'networks' && html`<${Networks} view=${view} />`}
                 ${drawing.value === 'table' && html`<${TableView} view=${view} />`}
             </div>
-            <${Details} scope=${scope} view=${view} rights=${rights} onOpen=${(/** @type {any} */ what) => (opened.value = what)} />
+            <${Details} scope=${scope} view=${view} rights=${rights} link=${link} onOpen=${(/** @type {any} */ what) => (opened.value = what)} />
         </div>
         <${TimeLine} live=${live} view=${view} />
         ${isDeploying.value && html`<${Deploy} scope=${scope} onClose=${() => (isDeploying.value = false)} />`}

@@ -1,9 +1,14 @@
-// The services: their colours, how many tasks run, and which versions.
+// The services, by stack: their colours, how many tasks run, and which versions.
+import { groupBy } from '../parts/groupBy.js';
 import { html } from '../parts/html.js';
 import { say } from '../words.js';
-import { hueOf } from './colours.js';
-import { servicesInOrder, tagOf } from './scene.js';
+import { hueIn } from './colours.js';
+import { ownStart, sharedStarts, shortName } from './names.js';
+import { stacksOf, tagOf } from './scene.js';
 import { conditionOf } from './states.js';
+
+/** More than these get a list of their own, also where there is little room. */
+const FEW = 5;
 
 /** Versions that run, the newest first. @param {ClusterService} service @param {ClusterTask[]} tasks */
 function versions(service, tasks) {
@@ -14,33 +19,47 @@ function versions(service, tasks) {
 
 /** @param {{ view: import('./view.js').View }} given */
 export function Services({ view }) {
-    const picture = view.picture.value;
-    if (!picture?.services.size) return null;
-    /** @type {Map<string, ClusterTask[]>} */
-    const tasks = new Map();
-    for (const task of picture.tasks.values()) tasks.set(task.service, [...(tasks.get(task.service) ?? []), task]);
+    const picture = view.found.value;
+    const all = view.picture.value;
+    if (!picture || !all?.services.size) return null;
+    const tasks = groupBy(picture.tasks.values(), (task) => task.service);
     const chosen = view.chosen.value;
-    return html`<ul class="services" aria-label=${say('picture.services')}>
-        ${servicesInOrder(picture).map((service) => {
-            const condition = service.condition === 'healthy' ? null : conditionOf(service);
-            const images = versions(service, tasks.get(service.id) ?? []);
-            return html`<li key=${service.id}>
-                <button
-                    type="button"
-                    style=${`--hue: ${hueOf(service.id)}`}
-                    aria-pressed=${String(chosen?.id === service.id)}
-                    title=${service.image}
-                    onClick=${() => view.choose('service', service.id)}
-                >
-                    <i class="swatch" />
-                    <span class="service-name clip">${service.name}</span>
-                    <span class=${'service-count ' + (condition?.[0] ?? '')}>${service.mode.endsWith('job') ? service.completed : service.running}/${service.wanted}</span>
-                    <span class="service-more">
-                        ${images.map(([image, count]) => html`<span class=${image === service.image ? '' : 'old'}>${tagOf(image)}${images.length > 1 && ' × ' + count}</span>`)}
-                        ${condition && html`<span class=${condition[0]}>${condition[1]}</span>`}
-                    </span>
-                </button>
-            </li>`;
+
+    /** @param {ClusterService} service @param {Map<string, number>} shared */
+    function entry(service, shared) {
+        const [kind, condition] = conditionOf(service);
+        const isUsual = !kind || kind === 'good';
+        const images = versions(service, tasks.get(service.id) ?? []);
+        const name = shortName(service);
+        const own = ownStart(name, shared.get(name) ?? 0);
+        return html`<li key=${service.id}>
+            <button
+                type="button"
+                style=${`--hue: ${hueIn(/** @type {Picture} */ (all), service.id)}`}
+                aria-pressed=${String(chosen?.id === service.id)}
+                title=${`${service.name} · ${service.image} · ${condition}`}
+                onClick=${() => view.choose('service', service.id)}
+            >
+                <i class="swatch" />
+                <span class="service-name"><span class="clip">${name.slice(0, own)}</span><span class="clip">${name.slice(own)}</span></span>
+                <span class=${'service-count ' + (isUsual ? '' : kind)}>${service.mode.endsWith('job') ? condition : `${service.running}/${service.wanted}`}</span>
+                <span class="service-more">
+                    ${images.length > 1 && images.map(([image, count]) => html`<span class=${image === service.image ? '' : 'old'}>${tagOf(image)} × ${count}</span>`)}
+                    ${!isUsual && !service.mode.endsWith('job') && html`<span class=${kind}>${condition}</span>`}
+                </span>
+            </button>
+        </li>`;
+    }
+
+    const stacks = stacksOf(picture);
+    return html`<div class=${'services' + (all.services.size > FEW ? ' many' : '')} role="group" aria-label=${say('picture.services')}>
+        ${stacks.map(([stack, services]) => {
+            const shared = sharedStarts(services.map(shortName));
+            return html`<div class="services-stack" key=${stack}>
+                ${(stack || stacks.length > 1) && html`<p class="clip" title=${stack}>${stack || say('picture.noStack')}</p>`}
+                <ul aria-label=${stack || undefined}>${services.map((service) => entry(service, shared))}</ul>
+            </div>`;
         })}
-    </ul>`;
+        ${!stacks.length && html`<p class="soft">${say('picture.nothingFound')}</p>`}
+    </div>`;
 }

@@ -2,8 +2,9 @@
 import { html } from '../parts/html.js';
 import { say } from '../words.js';
 import { standingOf } from './Column.js';
+import { reasonOf } from './reasons.js';
 import { nameOf, nodesInOrder, servicesInOrder } from './scene.js';
-import { senseOf, troubleOf } from './states.js';
+import { conditionOf, senseOf, troubleOf } from './states.js';
 
 const MARKS = { running: 'good', coming: 'busy', waiting: 'warn', bad: 'bad', done: '', leaving: '' };
 const byName = new Intl.Collator(undefined, { numeric: true });
@@ -19,7 +20,7 @@ function Table({ caption, heads, children }) {
 
 /** @param {{ view: import('./view.js').View }} given */
 export function TableView({ view }) {
-    const picture = view.picture.value;
+    const picture = view.found.value;
     if (!picture) return null;
     const chosen = view.chosen.value;
     const service = view.service.value;
@@ -34,7 +35,7 @@ export function TableView({ view }) {
         .map((task) => ({ task, name: nameOf(picture, task) }))
         .sort((a, b) => byName.compare(a.name, b.name));
     return html`<div class="lists">
-        <${Table} caption="machines" heads=${['name', 'standing', 'address', 'tasksHead']}>
+        <${Table} caption="nodes" heads=${['name', 'standing', 'address', 'tasksHead']}>
             ${nodesInOrder(picture).map(
                 (node) => html`<tr key=${node.id}>
                     ${name('node', node.id, node.name)}
@@ -44,10 +45,11 @@ export function TableView({ view }) {
                 </tr>`,
             )}
         <//>
-        <${Table} caption="services" heads=${['name', 'running', 'image', 'networks']}>
+        <${Table} caption="services" heads=${['name', 'state', 'running', 'image', 'networks']}>
             ${servicesInOrder(picture).map(
                 (each) => html`<tr key=${each.id}>
                     ${name('service', each.id, each.name)}
+                    <td><span class=${'mark ' + conditionOf(each)[0]}>${conditionOf(each)[1]}</span></td>
                     <td>${each.running}/${each.wanted}</td>
                     <td class="mono">${each.image}</td>
                     <td>${each.networks.map((id) => picture.networks.get(id)?.name ?? id).join(', ')}</td>
@@ -61,7 +63,7 @@ export function TableView({ view }) {
                     <td><span class=${'mark ' + MARKS[senseOf(task)]}>${say('picture.state.' + senseOf(task))}</span></td>
                     <td>${picture.nodes.get(task.node)?.name ?? ''}</td>
                     <td class="mono">${task.image}</td>
-                    <td>${task.error}</td>
+                    <td>${reasonOf(task.error)}</td>
                 </tr>`,
             )}
         <//>

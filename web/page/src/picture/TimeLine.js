@@ -3,7 +3,8 @@ import { useEffect } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
 import { Button } from '../parts/Button.js';
 import { html } from '../parts/html.js';
-import { language, own, say } from '../words.js';
+import { language, say } from '../words.js';
+import { eventText } from './reasons.js';
 
 const SPEED = 8;
 const FRAME_MS = 100;
@@ -75,6 +76,6 @@ export function TimeLine({ live, view }) {
         <button type="button" class=${'time-now mark ' + (time === null ? 'good' : 'accent')} title=${say('picture.follow')} aria-pressed=${String(time === null)} onClick=${follow}>
             ${time === null ? say('picture.live') : clock(time) + ' → ' + say('picture.live')}
         </button>
-        <p class="time-said soft clip">${said && html`<time>${clock(said.at)}</time> ${own(said.text)}`}</p>
+        <p class="time-said soft clip" title=${said && eventText(said)}>${said && html`<time>${clock(said.at)}</time> ${eventText(said)}`}</p>
     </section>`;
 }

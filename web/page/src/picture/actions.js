@@ -25,7 +25,7 @@ async function afterYes(key, name, deed) {
 
 /** @param {string} scope @param {ClusterService} service @returns {Item[]} */
 export function ofService(scope, service) {
-    const { id, name, canRollBack = true } = /** @type {ClusterService & { canRollBack?: boolean }} */ (service);
+    const { id, name, canRollBack } = service;
     return [
         {
             label: say('picture.scale'),

@@ -1,7 +1,7 @@
 // Each service has a colour of its own, as long as the page is open.
 
-/** Hues in degrees, far from each other in the order in which they are given. */
-const HUES = [250, 150, 330, 60, 200, 290, 110, 20, 175, 270, 85, 350];
+/** Hues in degrees, far from each other in the order in which they are given. Red and orange are left to trouble. */
+const HUES = [250, 150, 300, 200, 110, 275, 175, 225];
 
 /** @type {Map<string, number>} */
 const given = new Map();
@@ -14,3 +14,6 @@ export function hueOf(service) {
     given.set(service, hue);
     return hue;
 }
+
+/** Where there are more services than colours, those of a stack share one. @param {Picture} picture @param {string} service its id */
+export const hueIn = (picture, service) => hueOf((picture.services.size > HUES.length && picture.services.get(service)?.stack) || service);

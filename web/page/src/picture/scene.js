@@ -1,34 +1,42 @@
 // Where everything stands in the drawing: a column for each machine, a box for each task.
-import { hueOf } from './colours.js';
+import { groupBy } from '../parts/groupBy.js';
+import { sharedStarts, shortName } from './names.js';
 
 /**
  * @typedef {{
- *   key: string, task: ClusterTask, name: string, tag: string, hue: number, isOld: boolean,
+ *   key: string, task: ClusterTask, name: string, stack: string, short: string, shared: number, tag: string, isOld: boolean,
  *   x: number, y: number, width: number, height: number,
- * }} Box
- * @typedef {{ node: ClusterNode, tasks: number, x: number, y: number, width: number, height: number }} Column
+ * }} Box `short` is its service's name in the stack; `tag` is empty unless the service runs several versions
+ * @typedef {Omit<Box, 'x' | 'y' | 'width' | 'height'>} Unplaced
+ * @typedef {{ node: ClusterNode, shared: number, tasks: number, x: number, y: number, width: number, height: number }} Column
+ * @typedef {{ stack: string, shared: number, x: number, y: number, width: number }} Caption
  * @typedef {{
- *   columns: Column[], boxes: Box[], look: Look, width: number, height: number,
+ *   columns: Column[], boxes: Box[], captions: Caption[], look: Look, width: number, height: number,
  *   lane: null | { y: number, height: number },
  * }} Scene
  * @typedef {typeof LOOKS[number]} Look
  */
 
 const GAP = 8;
-const EDGE = 8;
-const BETWEEN = 4;
-const WIDEST = 264;
+const EDGE = 6;
+const WIDEST = 360;
+/** Names are worth scrolling through a drawing of this height. */
+const SCROLLED = 560;
+const CAPTION = { height: 16, width: 64 };
 
-/** How boxes look, from few tasks to many. Sizes are pixels; `inLine` boxes share the width of a column. */
+/** How boxes look, from few tasks to many. Sizes are pixels; a box with a name is at least `named` wide, and the others are squares. */
 const LOOKS = /** @type {const} */ ([
-    { name: 'line', column: 152, head: 48, box: 28, inLine: 1 },
-    { name: 'half', column: 152, head: 48, box: 24, inLine: 2 },
-    { name: 'cell', column: 152, head: 32, box: 24, inLine: 0 },
-    { name: 'cell', column: 124, head: 32, box: 20, inLine: 0 },
-    { name: 'cell', column: 124, head: 32, box: 16, inLine: 0 },
+    { column: 128, head: 44, box: 24, between: 4, named: 160 },
+    { column: 108, head: 44, box: 20, between: 3, named: 84 },
+    { column: 128, head: 30, box: 20, between: 3, named: 0 },
+    { column: 120, head: 30, box: 16, between: 3, named: 0 },
+    { column: 120, head: 30, box: 12, between: 2, named: 0 },
 ]);
 
 const byName = new Intl.Collator(undefined, { numeric: true });
+
+/** @param {string} a @param {string} b */
+const byStack = (a, b) => (a === b ? 0 : Number(!a) - Number(!b) || byName.compare(a, b));
 
 /** Managers first. @param {Picture} picture */
 export function nodesInOrder(picture) {
@@ -39,6 +47,11 @@ export function nodesInOrder(picture) {
 /** @param {Picture} picture */
 export function servicesInOrder(picture) {
     return [...picture.services.values()].sort((a, b) => byName.compare(a.name, b.name));
+}
+
+/** Services by their stack; those without one come last. @param {Picture} picture */
+export function stacksOf(picture) {
+    return [...groupBy(servicesInOrder(picture), (service) => service.stack)].sort(([a], [b]) => byStack(a, b));
 }
 
 /** As docker names a task, such as `web.3`; of a global service, by its machine. @param {Picture} picture @param {ClusterTask} task */
@@ -73,36 +86,39 @@ export function keysAfter(before, tasks) {
 
 /** @param {Picture} picture @param {Map<string, { key: string }>} keys */
 function boxesByNode(picture, keys) {
-    /** @type {Map<string, Omit<Box, 'x' | 'y' | 'width' | 'height'>[]>} */
-    const all = new Map();
-    for (const task of picture.tasks.values()) {
-        const service = picture.services.get(task.service);
-        const box = {
-            key: keys.get(task.id)?.key ?? task.id,
-            task,
-            name: nameOf(picture, task),
-            tag: tagOf(task.image),
-            hue: hueOf(task.service),
-            isOld: service !== undefined && service.image !== task.image,
-        };
-        const node = picture.nodes.has(task.node) ? task.node : '';
-        const there = all.get(node);
-        if (there) there.push(box);
-        else all.set(node, [box]);
-    }
-    for (const boxes of all.values()) boxes.sort((a, b) => byName.compare(a.name, b.name) || (a.task.id < b.task.id ? -1 : 1));
-    return all;
+    const tasks = [...picture.tasks.values()];
+    const isOld = (/** @type {ClusterTask} */ task) => (picture.services.get(task.service)?.image ?? task.image) !== task.image;
+    const updated = new Set(tasks.filter(isOld).map((task) => task.service));
+    const stacks = stacksOf(picture);
+    const shared = new Map(stacks.map(([stack, services]) => [stack, sharedStarts(services.map(shortName))]));
+    const ranks = new Map(stacks.flatMap(([, services]) => services).map((service, at) => [service.id, at]));
+    const rank = (/** @type {ClusterTask} */ task) => ranks.get(task.service) ?? ranks.size;
+    const boxes = tasks
+        .sort((a, b) => rank(a) - rank(b) || a.slot - b.slot || (a.id < b.id ? -1 : 1))
+        .map((task) => {
+            const service = picture.services.get(task.service);
+            const stack = service?.stack ?? '';
+            const short = service ? shortName(service) : task.service;
+            return {
+                key: keys.get(task.id)?.key ?? task.id,
+                task,
+                name: nameOf(picture, task),
+                stack,
+                short,
+                shared: shared.get(stack)?.get(short) ?? 0,
+                tag: updated.has(task.service) ? tagOf(task.image) : '',
+                isOld: isOld(task),
+            };
+        });
+    return groupBy(boxes, ({ task }) => (picture.nodes.has(task.node) ? task.node : ''));
 }
-
-/** @param {Look} look @param {number} inner */
-const perLine = (look, inner) => look.inLine || Math.max(1, Math.floor((inner + BETWEEN) / (look.box + BETWEEN)));
 
 /** @param {Look} look @param {number} width @param {number} count */
 function grid(look, width, count) {
     const most = Math.max(1, Math.floor((width + GAP) / (look.column + GAP)));
     // Rows of one length: none is left with a single machine.
     const across = Math.max(1, Math.ceil(count / Math.ceil(count / most)));
-    return { across, column: Math.min(WIDEST, Math.floor((width - GAP * (across - 1)) / across)) };
+    return { across, column: Math.min(look.named ? WIDEST : width, Math.floor((width - GAP * (across - 1)) / across)) };
 }
 
 /**
@@ -115,52 +131,65 @@ function grid(look, width, count) {
 export function sceneOf(picture, keys, width, room) {
     const nodes = nodesInOrder(picture);
     const boxes = boxesByNode(picture, keys);
-    const looks = LOOKS.map((look) => placed(nodes, boxes, look, width));
-    return looks.find((scene) => scene.height <= room) ?? looks[looks.length - 1];
+    const stacks = sharedStarts([...picture.services.values()].map((service) => service.stack));
+    for (let at = 0; ; at++) {
+        const scene = placed(nodes, { boxes, stacks }, LOOKS[at], width);
+        if (scene.height <= (at ? Math.max(room, SCROLLED) : room) || at === LOOKS.length - 1) return scene;
+    }
+}
+
+/**
+ * Puts boxes into lines, stack by stack. A stack's name stands above boxes with names, and beside squares.
+ *
+ * @param {Scene} scene
+ * @param {Unplaced[]} boxes
+ * @param {Map<string, number>} stacks from `sharedStarts`
+ * @param {{ x: number, y: number, width: number, column: number }} place `column`: the inner width of a node
+ * @returns {number} the height that they take
+ */
+function fill(scene, boxes, stacks, { x, y, width, column }) {
+    const { box: height, between, named } = scene.look;
+    const hasCaptions = [...stacks.keys()].some(Boolean) && (named > 0 || column > 2.5 * CAPTION.width);
+    const indent = hasCaptions && !named ? CAPTION.width : 0;
+    const boxWidth = named ? (column + between) / Math.max(1, Math.floor((column + between) / (named + between))) - between : height;
+    const inLine = Math.max(1, Math.floor((width - indent + between + 0.01) / (boxWidth + between)));
+    let top = y;
+    for (const [stack, group] of groupBy(boxes, (box) => (hasCaptions ? box.stack : ''))) {
+        if (hasCaptions) scene.captions.push({ stack, shared: stacks.get(stack) ?? 0, x: x + 2, y: top + (indent ? height / 2 + 4 : 11), width: (indent || width) - 6 });
+        if (hasCaptions && !indent) top += CAPTION.height;
+        for (const [at, box] of group.entries()) {
+            scene.boxes.push({ ...box, x: x + indent + (at % inLine) * (boxWidth + between), y: top + Math.floor(at / inLine) * (height + between), width: boxWidth, height });
+        }
+        top += Math.ceil(group.length / inLine) * (height + between) + (indent ? 2 : 0);
+    }
+    return Math.max(height, top - y - between);
 }
 
 /**
  * @param {ClusterNode[]} nodes
- * @param {ReturnType<typeof boxesByNode>} boxes
+ * @param {{ boxes: Map<string, Unplaced[]>, stacks: Map<string, number> }} content
  * @param {Look} look
  * @param {number} width
  * @returns {Scene}
  */
-function placed(nodes, boxes, look, width) {
+function placed(nodes, { boxes, stacks }, look, width) {
     const { across, column } = grid(look, width, nodes.length);
     const inner = column - 2 * EDGE;
-    const inLine = perLine(look, inner);
-    const boxWidth = look.inLine ? (inner - BETWEEN * (inLine - 1)) / inLine : look.box;
+    const shared = sharedStarts(nodes.map((node) => node.name));
     /** @type {Scene} */
-    const scene = { columns: [], boxes: [], look, width, height: 0, lane: null };
-
-    /** @param {string} node @param {number} left @param {number} top @param {number} most */
-    function fill(node, left, top, most) {
-        for (const [at, box] of (boxes.get(node) ?? []).entries()) {
-            const x = left + (at % most) * (boxWidth + BETWEEN);
-            const y = top + Math.floor(at / most) * (look.box + BETWEEN);
-            scene.boxes.push({ ...box, x, y, width: boxWidth, height: look.box });
-        }
-    }
-
+    const scene = { columns: [], boxes: [], captions: [], look, width, height: 0, lane: null };
     let y = 0;
     for (let from = 0; from < nodes.length; from += across) {
-        const row = nodes.slice(from, from + across);
-        const lines = Math.max(1, ...row.map((node) => Math.ceil((boxes.get(node.id)?.length ?? 0) / inLine)));
-        const height = look.head + lines * (look.box + BETWEEN) - BETWEEN + EDGE;
-        for (const [at, node] of row.entries()) {
-            const x = at * (column + GAP);
-            scene.columns.push({ node, tasks: boxes.get(node.id)?.length ?? 0, x, y, width: column, height });
-            fill(node.id, x + EDGE, y + look.head, inLine);
-        }
+        const row = nodes.slice(from, from + across).map((node, at) => ({ node, x: at * (column + GAP), own: boxes.get(node.id) ?? [] }));
+        const heights = row.map(({ own, x }) => fill(scene, own, stacks, { x: x + EDGE, y: y + look.head, width: inner, column: inner }));
+        const height = look.head + Math.max(...heights) + EDGE;
+        for (const { node, x, own } of row) scene.columns.push({ node, shared: shared.get(node.name) ?? 0, tasks: own.length, x, y, width: column, height });
         y += height + GAP;
     }
-    const waiting = boxes.get('')?.length ?? 0;
+    const waiting = boxes.get('');
     if (waiting) {
-        const most = Math.max(1, Math.floor((width - 2 * EDGE + BETWEEN) / (boxWidth + BETWEEN)));
-        const height = 32 + Math.ceil(waiting / most) * (look.box + BETWEEN) + BETWEEN;
+        const height = 28 + fill(scene, waiting, stacks, { x: EDGE, y: y + 28, width: width - 2 * EDGE, column: inner }) + EDGE;
         scene.lane = { y, height };
-        fill('', EDGE, y + 32, most);
         y += height + GAP;
     }
     scene.height = Math.max(0, y - GAP);

@@ -29,6 +29,15 @@ export function openView(live) {
         const pictures = live.history.value;
         return time.value === null || !pictures.length ? live.picture.value : pictureAt(pictures, time.value);
     });
+    const search = signal('');
+    /** The picture with only the services whose names contain what is searched for. */
+    const found = computed(() => {
+        const all = picture.value;
+        const words = search.value.trim().toLowerCase();
+        if (!all || !words) return all;
+        const services = new Map([...all.services].filter(([, each]) => each.name.toLowerCase().includes(words)));
+        return { ...all, services, tasks: new Map([...all.tasks].filter(([, task]) => services.has(task.service))) };
+    });
     /** The service that is chosen, by itself or by one of its tasks. */
     const service = computed(() => {
         const what = chosen.value;
@@ -38,6 +47,8 @@ export function openView(live) {
         time,
         chosen,
         picture,
+        search,
+        found,
         service,
         /** Chooses, or lets go what is chosen. @param {Chosen['kind']} kind @param {string} id */
         choose(kind, id) {

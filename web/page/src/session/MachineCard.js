@@ -5,7 +5,7 @@ import { html } from '../parts/html.js';
 import { Icon } from '../parts/Icon.js';
 import { Menu } from '../parts/Menu.js';
 import { attempt, tell } from '../parts/toasts.js';
-import { ask } from '../server.js';
+import { ask, withoutKeys } from '../server.js';
 import { say } from '../words.js';
 import { faultItems, faultText, mend } from './faults.js';
 import { area } from './layout.js';
@@ -65,20 +65,17 @@ export function MachineCard({ machine, session, live, desk }) {
             <${Menu} icon="more" bare small kind="quiet" label=${say('machine.actions', { machine: machine.name })} items=${actions} />
         </div>
         <div class="machine-line">
-            <span class="mono soft">${machine.address}</span>
-            ${machine.state === 'running'
-                ? html`<${Usage} machine=${machine.name} stats=${live.stats} />`
-                : html`<span class=${'mark ' + KINDS[machine.state]}>${say('machine.is.' + machine.state)}</span>`}
-        </div>
-        ${machine.error && html`<p class="machine-error">${machine.error}</p>`}
-        ${machine.faults.length > 0 &&
-        html`<div class="machine-marks">
+            <span class="machine-address soft">${machine.address}</span>
+            <${Ports} session=${session} machine=${machine} />
             ${machine.faults.map(
                 (fault) => html`<button type="button" class="mark warn fault" title=${say('fault.mend')} onClick=${() => mend(session, machine, fault.kind)}>
                     ${faultText(fault)}<${Icon} name="close" /><span class="unseen">${say('fault.mend')}</span>
                 </button>`,
             )}
-        </div>`}
-        <${Ports} session=${session} machine=${machine} />
+            ${machine.state === 'running'
+                ? html`<${Usage} machine=${machine.name} stats=${live.stats} />`
+                : !machine.faults.length && html`<span class=${'mark ' + KINDS[machine.state]}>${say('machine.is.' + machine.state)}</span>`}
+        </div>
+        ${machine.error && html`<p class="machine-error">${withoutKeys(machine.error)}</p>`}
     </li>`;
 }

@@ -47,7 +47,7 @@ export function Machines({ session, live, desk, children }) {
             <${Menu} icon="down" bare label=${say('session.addAs')} disabled=${isFull} items=${roles} />
             <${Menu} icon="wrench" bare label=${say('session.templates')} items=${[title, ...forms]} />
         </div>
-        <h2 class="machines-count">${say('session.machines')} <span class="soft">${machines.length}/${limit}</span></h2>
+        <h2 class="unseen">${say('session.machines')} ${machines.length}/${limit}</h2>
         <ul class="machines-list">
             ${machines.map((machine) => html`<${MachineCard} key=${machine.name} machine=${machine} session=${session} live=${live} desk=${desk} />`)}
         </ul>

@@ -6,6 +6,7 @@ import { dropped, uploadAll } from '../files/upload.js';
 import { Button } from '../parts/Button.js';
 import { html } from '../parts/html.js';
 import { Icon } from '../parts/Icon.js';
+import { withoutKeys } from '../server.js';
 import { TerminalView } from '../terminal/TerminalView.js';
 import { say } from '../words.js';
 import { mend } from './faults.js';
@@ -18,7 +19,7 @@ function Off({ machine, session }) {
     return html`<div class="pane-off">
         ${machine.state === 'making' ? html`<span class="spinner" />` : html`<${Icon} name=${machine.state === 'failed' ? 'warning' : 'power'} />`}
         <strong>${machine.name}: ${say('machine.is.' + machine.state)}</strong>
-        ${machine.error && html`<pre>${machine.error}</pre>`}
+        ${machine.error && html`<pre>${withoutKeys(machine.error)}</pre>`}
         ${fault && html`<${Button} kind="main" icon="play" label=${say('machine.start')} onClick=${() => mend(session, machine, fault.kind)} />`}
     </div>`;
 }
@@ -78,7 +79,7 @@ export function Pane({ pane, machine, session, desk, isSeen, hasHead }) {
         </header>`}
         <div class="pane-body">
             ${pane.kind === 'files'
-                ? html`<${FilesPane} place=${place} machine=${machine.name} desk=${desk} pane=${pane} />`
+                ? html`<${FilesPane} place=${place} machine=${machine.name} pane=${pane.id} />`
                 : html`<${TerminalView}
                       path=${`${place}/terminals/${pane.number}`}
                       label=${name}

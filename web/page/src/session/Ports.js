@@ -22,8 +22,7 @@ async function openPort(session, machine, port) {
 
 /** @param {{ session: Session, machine: Machine }} given */
 export function Ports({ session, machine }) {
-    if (!machine.ports.length) return null;
-    return html`<div class="machine-marks">
+    return html`
         ${machine.ports.map(
             (port) => html`<a
                 class="port"
@@ -39,5 +38,5 @@ export function Ports({ session, machine }) {
                 >${port}<${Icon} name="link"
             /></a>`,
         )}
-    </div>`;
+    `;
 }

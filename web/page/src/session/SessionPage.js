@@ -1,22 +1,21 @@
 // One session: its machines, terminals, picture and lesson.
 import { useSignalEffect } from '@preact/signals';
-import { useEffect, useMemo } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useMemo } from 'preact/hooks';
 import { Uploads } from '../files/Uploads.js';
 import { remember } from '../home/remembered.js';
+import { Lesson } from '../lesson/Lesson.js';
 import { openLive } from '../live.js';
 import { html } from '../parts/html.js';
 import { Split } from '../parts/Split.js';
+import { Picture } from '../picture/Picture.js';
 import { say } from '../words.js';
 import { openDesk } from './desk.js';
 import { Ended } from './Ended.js';
-import { isShown, widths } from './layout.js';
+import { area, isShown, moved, show, sizes } from './layout.js';
 import { Machines } from './Machines.js';
 import { Notices } from './Notices.js';
 import { Panes } from './Panes.js';
-import { SidePanel } from './SidePanel.js';
 import { Areas, Top } from './Top.js';
-
-const LEAST_MIDDLE = 320;
 
 /** @param {{ sessionKey: string }} given */
 export function SessionPage({ sessionKey }) {
@@ -32,31 +31,42 @@ export function SessionPage({ sessionKey }) {
     });
 
     const session = live.session.value;
+    useLayoutEffect(() => {
+        if (session) show('lesson', Boolean(session.lesson));
+    }, [!session, session?.lesson?.name]);
     if (live.ended.value) return html`<${Ended} sessionKey=${sessionKey} name=${session?.name} />`;
     if (!session) return html`<main class="waiting"><span class="spinner" /> ${say('parts.loading')}</main>`;
 
-    const { machines, side } = widths.value;
-    const most = Math.max(LEAST_MIDDLE, innerWidth - (isShown('machines') ? machines : 0) - LEAST_MIDDLE);
-    const shown = Math.min(side, most);
-    /** @param {number} to */
-    const resizeMachines = (to) => (widths.value = { ...widths.value, machines: to });
-    /** @param {number} to */
-    const resizeSide = (to) => (widths.value = { ...widths.value, side: to });
-    return html`<div class="session" style=${`--machines: ${machines}px; --side: ${shown}px`}>
+    const size = sizes();
+    /** @param {keyof typeof size} which @param {'start' | 'end'} side */
+    const split = (which, side) =>
+        html`<${Split} label=${say('session.sizeOf.' + which)} side=${side} flat=${which === 'map'} ...${size[which]}
+            onSize=${(/** @type {number} */ to) => (moved.value = { ...moved.value, [which]: to })} />`;
+    /** @param {string[]} parts */
+    const link = (...parts) => ['/s', sessionKey, 'cluster', ...parts.map(encodeURIComponent)].join('/');
+    /** @type {typeof desk.run} */
+    function run(...command) {
+        area.value = 'panes';
+        return desk.run(...command);
+    }
+    return html`<div class="session" style=${`--machines: ${size.machines.size}px; --map: ${size.map.size}px; --side: ${size.lesson.size}px`}>
         <${Top} session=${session} />
         <${Notices} live=${live} />
-        <div class="session-body">
-            ${isShown('machines') &&
-            html`<${Machines} session=${session} live=${live} desk=${desk}>
-                <${Split} label=${say('session.widthOfMachines')} side="start" size=${machines} least=${208} most=${480} onSize=${resizeMachines} />
-            <//>`}
+        <div class=${'session-body' + (isShown('map') ? ' with-map' : '')}>
+            ${isShown('machines') && html`<${Machines} session=${session} live=${live} desk=${desk}>${split('machines', 'start')}<//>`}
+            ${isShown('map') &&
+            html`<section class="map" aria-label=${say('session.map')}>
+                <${Picture} scope=${live.scope} live=${live} rights=${{ change: true }} link=${link} />
+                ${split('map', 'start')}
+            </section>`}
             <${Panes} session=${session} desk=${desk} isShown=${isShown('panes')} />
-            ${isShown('side') &&
-            html`<${SidePanel} session=${session} live=${live} desk=${desk}>
-                <${Split} label=${say('session.widthOfSide')} side="end" size=${shown} least=${280} most=${most} onSize=${resizeSide} />
-            <//>`}
+            ${(isShown('lesson') || session.lesson) &&
+            html`<aside class="side" aria-label=${say('session.lesson')} hidden=${!isShown('lesson')}>
+                <${Lesson} session=${session} live=${live} run=${run} />
+                ${split('lesson', 'end')}
+            </aside>`}
         </div>
-        <${Areas} />
+        <${Areas} session=${session} />
         <${Uploads} />
     </div>`;
 }

@@ -6,12 +6,13 @@ import { Cell, Icon } from '../parts/Icon.js';
 import { Menu } from '../parts/Menu.js';
 import { Preferences } from '../parts/theme.js';
 import { attempt, tell } from '../parts/toasts.js';
+import { quoted } from '../picture/reasons.js';
 import { go } from '../route.js';
-import { ask } from '../server.js';
+import { ask, withoutKeys } from '../server.js';
 import { say } from '../words.js';
 import { Clock } from './Clock.js';
 import { Invite } from './Invite.js';
-import { area, isNarrow, isShown, toggle } from './layout.js';
+import { area, isNarrow, isShown, show } from './layout.js';
 
 /** @param {Session} session */
 async function close(session) {
@@ -60,6 +61,8 @@ function actions(session) {
     ];
 }
 
+const AREAS = /** @type {const} */ ([['machines', 'server'], ['panes', 'terminal'], ['map', 'grid'], ['lesson', 'book']]);
+
 /** @param {{ session: Session }} given */
 export function Top({ session }) {
     const isBusy = session.state === 'making';
@@ -68,33 +71,33 @@ export function Top({ session }) {
         <h1 class="clip">${session.name}</h1>
         <div class="top-note soft clip" role="status">
             ${isBusy && html`<span class="spinner" />`} ${isBusy && (session.step ? say('session.step.' + session.step.kind, session.step) : say('session.making'))}
-            ${!isBusy && session.note && html`<span class="mark bad clip" title=${session.note}>${session.note}</span>`}
+            ${!isBusy && session.note && html`<span class="mark bad clip" title=${withoutKeys(session.note)}><span class="clip">${say('session.failed')} ${quoted(withoutKeys(session.note))}</span></span>`}
         </div>
         ${session.canRetry && html`<${Button} small icon="again" kind="main" label=${say('session.retry')} onClick=${() => retry(session)} />`}
+        ${!isNarrow.value &&
+        html`<div class="top-areas" role="group" aria-label=${say('session.areas')}>
+                ${AREAS.filter(([key]) => key !== 'panes').map(
+                    ([key, icon]) => html`<${Button} small icon=${icon} kind="quiet" pressed=${isShown(key)} label=${say('session.' + key)} onClick=${() => show(key, !isShown(key))} />`,
+                )}
+            </div>
+            <a class="button quiet" href=${`/s/${session.key}/cluster`}><${Icon} name="pulse" />${say('session.dashboard')}</a>
+            <span class="top-line" />`}
         <${Clock} session=${session} />
         <${Invite} session=${session} />
         <${Menu} icon="more" bare kind="quiet" label=${say('session.more')} items=${actions(session)} />
-        ${!isNarrow.value &&
-        html`<${Preferences} />
-            <span class="top-line" />
-            <${Button} icon="side" bare kind="quiet" pressed=${isShown('machines')} label=${say('session.machines')} onClick=${() => toggle('machines')} />
-            <${Button} icon="panel" bare kind="quiet" pressed=${isShown('side')} label=${say('session.side')} onClick=${() => toggle('side')} />`}
+        ${!isNarrow.value && html`<${Preferences} />`}
     </header>`;
 }
 
-/** On a phone: which part is seen. */
-export function Areas() {
+/** On a phone: which part is seen. @param {{ session: Session }} given */
+export function Areas({ session }) {
     if (!isNarrow.value) return null;
-    const areas = /** @type {const} */ ([
-        ['machines', 'grid', 'session.machines'],
-        ['panes', 'terminal', 'session.terminals'],
-        ['side', 'panel', 'session.side'],
-    ]);
     return html`<nav class="areas" aria-label=${say('session.areas')}>
-        ${areas.map(
-            ([key, icon, text]) => html`<button type="button" aria-current=${area.value === key ? 'page' : undefined} onClick=${() => (area.value = key)}>
-                <${Icon} name=${icon} />${say(text)}
+        ${AREAS.map(
+            ([key, icon]) => html`<button type="button" aria-current=${area.value === key ? 'page' : undefined} onClick=${() => (area.value = key)}>
+                <${Icon} name=${icon} />${say('session.' + key)}
             </button>`,
         )}
+        <a href=${`/s/${session.key}/cluster`}><${Icon} name="pulse" />${say('session.dashboard')}</a>
     </nav>`;
 }

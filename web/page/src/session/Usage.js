@@ -13,9 +13,8 @@ export function memoryText(bytes) {
 export function Usage({ machine, stats }) {
     const used = stats.value[machine];
     if (!used) return null;
-    return html`<span class="usage mono">
+    return html`<span class="usage">
         <span title=${say('machine.cpu')}><span class="unseen">${say('machine.cpu')}</span>${Math.round(used.cpu * 100)} %</span>
-        <i class="meter" aria-hidden="true"><i style=${`width: ${Math.min(100, used.cpu * 100)}%`} /></i>
         <span title=${say('machine.memory')}><span class="unseen">${say('machine.memory')}</span>${memoryText(used.memory)}</span>
     </span>`;
 }

@@ -1,6 +1,7 @@
 // What lies open in the middle of a session: terminals, and machines' files.
 import { signal } from '@preact/signals';
 import { kept } from '../parts/kept.js';
+import { mayLeave } from '../parts/unsaved.js';
 
 /**
  * @typedef {{ id: string, machine: string, kind: 'terminal' | 'files', number: number }} Pane `number` counts a
@@ -74,7 +75,8 @@ export function openDesk(key) {
             show(pane(machine, 'terminal', number));
         },
         /** @param {string} id */
-        close(id) {
+        async close(id) {
+            if (!(await mayLeave(id))) return;
             const at = panes.value.findIndex((each) => each.id === id);
             panes.value = panes.value.filter((each) => each.id !== id);
             if (chosen.value === id) choose(panes.value[Math.min(at, panes.value.length - 1)]?.id ?? '');

@@ -50,6 +50,7 @@ export function openShell(path, heard = {}) {
         allowProposedApi: true,
         cursorBlink: false,
         fontFamily: getComputedStyle(document.documentElement).getPropertyValue('--mono'),
+        lineHeight: 1.15,
         linkHandler: { activate: (_, link) => open(link, '_blank', 'noopener') },
         minimumContrastRatio: 4.5,
         scrollback: SCROLLBACK_LINES,
@@ -64,6 +65,7 @@ export function openShell(path, heard = {}) {
     const state = signal(/** @type {'waiting' | 'open' | 'lost' | 'ended'} */ ('waiting'));
     /** The shell's working directory, when it tells. */
     const directory = signal('');
+    const width = signal(0);
     /** @type {ReturnType<typeof connect> | undefined} */
     let connection;
     let saw = openFlow(terminal, () => {});
@@ -143,7 +145,7 @@ export function openShell(path, heard = {}) {
     });
     bindKeys(terminal, heard);
     const stopLooks = effect(() => {
-        terminal.options.fontSize = fontSize.value;
+        terminal.options.fontSize = fontSize(width.value);
         terminal.options.theme = colours.value;
         terminal.options.screenReaderMode = screenReader.value;
         if (terminal.element) fitting.fit();
@@ -165,6 +167,7 @@ export function openShell(path, heard = {}) {
         /** Shows the terminal in an element, or fits it to the element's new size. @param {HTMLElement} place */
         fit(place) {
             if (!place.clientWidth || !place.clientHeight) return;
+            width.value = place.clientWidth;
             if (!terminal.element) {
                 terminal.open(place);
                 if (isFocusWanted) terminal.focus();

@@ -1,0 +1,35 @@
+// What is wrong, above the drawing: services that keep failing, and tasks that have no node.
+import { groupBy } from '../parts/groupBy.js';
+import { html } from '../parts/html.js';
+import { Icon } from '../parts/Icon.js';
+import { say } from '../words.js';
+import { reasonOf } from './reasons.js';
+import { servicesInOrder } from './scene.js';
+import { conditionOf } from './states.js';
+
+/** Tasks of one service that wait for one reason. @param {Picture} picture */
+export function waitingOf(picture) {
+    // One that has just been made waits for the next turn of the leader, and says nothing yet.
+    const waiting = [...picture.tasks.values()].filter((task) => !task.node && task.error);
+    return [...groupBy(waiting, (task) => task.service + ' ' + task.error).values()].map((tasks) => ({ service: tasks[0].service, reason: tasks[0].error, count: tasks.length }));
+}
+
+/** @param {{ view: import('./view.js').View }} given */
+export function Troubles({ view }) {
+    const picture = view.found.value;
+    if (!picture) return null;
+    const failing = servicesInOrder(picture).flatMap((service) => {
+        const [kind, text] = conditionOf(service);
+        return kind === 'bad' && service.failures ? [{ service: service.id, kind, text, reason: service.failures.error }] : [];
+    });
+    const waiting = waitingOf(picture).map(({ service, reason, count }) => ({ service, kind: 'warn', text: say(count === 1 ? 'picture.waits' : 'picture.wait', { count }), reason }));
+    if (!failing.length && !waiting.length) return null;
+    return html`<div class="picture-troubles" role="status" tabindex="0">
+        ${[...failing, ...waiting].map(
+            ({ service, kind, text, reason }) => html`<p key=${service + kind + reason} class=${kind}>
+                <${Icon} name=${kind === 'bad' ? 'warning' : 'clock'} />
+                <span><b>${picture.services.get(service)?.name ?? service}</b> · ${text}${reason && ': ' + reasonOf(reason)}</span>
+            </p>`,
+        )}
+    </div>`;
+}
