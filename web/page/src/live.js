@@ -1,11 +1,15 @@
 // What happens in a session or a cluster, as signals that are always the newest.
-import { computed, signal } from '@preact/signals';
+import { batch, signal } from '@preact/signals';
+import { openAge } from './freshness.js';
 import { ask, connect, Refusal } from './server.js';
 
 const KINDS = /** @type {const} */ (['nodes', 'services', 'tasks', 'networks']);
-const MOST_PICTURES = 2000;
+const MOST_STEPS = 2000;
 const MOST_EVENTS = 500;
+/** The server speaks each second. After the first time it counts as silent, after the second the page connects anew. */
+const SILENT_MS = 3000;
 const QUIET_MS = 15_000;
+const JUDGE_MS = 500;
 
 /** @typedef {ReturnType<typeof openLive>} Live */
 
@@ -13,29 +17,43 @@ const QUIET_MS = 15_000;
  * A picture with changes in it. The one given stays as it is, and so does every map in which nothing changed.
  *
  * @param {Picture} before
- * @param {Changes} changes
+ * @param {Changes[]} steps
  * @returns {Picture}
  */
-export function applied(before, changes) {
-    const after = { ...before, at: changes.at };
-    if (changes.reachable !== undefined) after.reachable = changes.reachable;
-    if (changes.message !== undefined) after.message = changes.message;
-    for (const kind of KINDS) {
-        const gone = changes.gone?.[kind] ?? [];
-        const fresh = changes[kind] ?? [];
-        if (!gone.length && !fresh.length) continue;
-        const things = new Map(/** @type {Map<string, any>} */ (before[kind]));
-        for (const id of gone) things.delete(id);
-        for (const thing of fresh) things.set(thing.id, thing);
-        after[kind] = /** @type {any} */ (things);
+export function applied(before, ...steps) {
+    const after = { ...before };
+    for (const changes of steps) {
+        after.at = changes.at;
+        if (changes.reachable !== undefined) after.reachable = changes.reachable;
+        if (changes.message !== undefined) after.message = changes.message;
+        for (const kind of KINDS) {
+            const gone = changes.gone?.[kind] ?? [];
+            const fresh = changes[kind] ?? [];
+            if (!gone.length && !fresh.length) continue;
+            const things = /** @type {Map<string, any>} */ (after[kind] === before[kind] ? new Map(/** @type {any} */ (before[kind])) : after[kind]);
+            for (const id of gone) things.delete(id);
+            for (const thing of fresh) things.set(thing.id, thing);
+            after[kind] = /** @type {any} */ (things);
+        }
     }
     return after;
 }
 
-/** @param {PictureMessage} message @returns {Picture} */
+/** The picture after the first steps of a history. @param {Changes[]} history @param {number} count */
+export const pictureAfter = (history, count) => applied(whole(history[0]), ...history.slice(1, count));
+
+/** @param {Changes} message @returns {Picture} */
 function whole(message) {
     const none = { nodes: new Map(), services: new Map(), tasks: new Map(), networks: new Map() };
     return applied({ ...none, at: '', reachable: true, message: '' }, message);
+}
+
+/** A history that is too long begins later. @param {Changes[]} history @returns {Changes[]} */
+function shortened(history) {
+    if (history.length < MOST_STEPS) return history;
+    const first = pictureAfter(history, MOST_STEPS / 4);
+    const lists = Object.fromEntries(KINDS.map((kind) => [kind, [...first[kind].values()]]));
+    return [{ at: first.at, reachable: first.reachable, message: first.message, ...lists }, ...history.slice(MOST_STEPS / 4)];
 }
 
 /**
@@ -50,7 +68,7 @@ export function openLive(scope) {
     const picture = signal(null);
     /** Oldest first. @type {import('@preact/signals').Signal<ClusterEvent[]>} */
     const events = signal([]);
-    /** The pictures of the last minutes, oldest first; the newest is `picture`. @type {import('@preact/signals').Signal<Picture[]>} */
+    /** The last minutes: a whole picture, then the changes up to `picture`. @type {import('@preact/signals').Signal<Changes[]>} */
     const history = signal([]);
     /** What the teacher said last to all. @type {import('@preact/signals').Signal<string>} */
     const message = signal('');
@@ -58,36 +76,55 @@ export function openLive(scope) {
     /** The server does not know the link's token. */
     const refused = signal(false);
 
-    /** @param {Picture} next */
-    function show(next) {
-        picture.value = next;
-        history.value = [...history.value.slice(1 - MOST_PICTURES), next];
+    const freshness = signal(/** @type {Freshness} */ ({ state: 'stale', since: '', isCutOff: false }));
+    const age = openAge();
+    let heardAt = performance.now();
+
+    /** The signal stays as it is while the picture is live, so that nothing is drawn again. */
+    function judge() {
+        const now = performance.now();
+        const isCutOff = !connection.connected.peek() || now - heardAt > SILENT_MS;
+        const state = isCutOff || !picture.peek()?.reachable ? 'stale' : age.state(now);
+        const time = state === 'live' ? NaN : Date.now() - age.age(now);
+        const before = freshness.peek();
+        const isSame = time ? Math.abs(time - Date.parse(before.since)) < JUDGE_MS : !before.since;
+        if (isSame && before.state === state && before.isCutOff === isCutOff) return;
+        freshness.value = { state, since: time ? new Date(time).toISOString() : '', isCutOff };
     }
 
     /** @param {any} said */
     function hear(said) {
+        heardAt = performance.now();
         if (said.session) session.value = said.session;
         if (said.stats) stats.value = said.stats;
         if (said.history) {
-            /** @type {Picture[]} */
-            const pictures = [];
-            for (const each of said.history.pictures) {
-                const last = pictures.at(-1);
-                pictures.push(last ? applied(last, each) : whole(each));
-            }
-            history.value = pictures;
+            history.value = said.history.pictures;
             events.value = said.history.events;
         }
-        if (said.picture) show(whole(said.picture));
-        if (said.changes && picture.value) show(applied(picture.value, said.changes));
+        if (said.fresh) age.hear(said.fresh, performance.now());
+        if (said.picture) {
+            picture.value = whole(said.picture);
+            history.value = [said.picture];
+        }
+        if (said.changes && picture.value) {
+            picture.value = applied(picture.value, said.changes);
+            history.value = [...shortened(history.value), said.changes];
+        }
         if (said.event) events.value = [...events.value.slice(1 - MOST_EVENTS), said.event];
         if (said.message) message.value = said.message;
         if (said.ended) end();
+        judge();
     }
 
     function end() {
         ended.value = true;
+        close();
+    }
+
+    function close() {
+        clearInterval(judging);
         connection.close();
+        judge();
     }
 
     /** The browser does not tell why a websocket was refused. */
@@ -100,27 +137,20 @@ export function openLive(scope) {
         }
     }
 
-    // A session speaks each second; a cluster that stands still says nothing.
-    const isSession = scope.startsWith('/api/sessions/');
-    const more = isSession ? { quietMs: QUIET_MS, onFailed: lookWhy } : { onFailed: lookWhy };
-    const connection = connect(scope + '/live', hear, more);
-    const freshness = computed(() => {
-        const isCutOff = !connection.connected.value;
-        const isLive = !isCutOff && picture.value?.reachable;
-        return /** @type {Freshness} */ ({ state: isLive ? 'live' : 'stale', since: isLive ? '' : (picture.value?.at ?? ''), isCutOff });
-    });
+    const connection = connect(scope + '/live', (said) => batch(() => hear(said)), { quietMs: QUIET_MS, onOpen: age.reconnect, onFailed: lookWhy });
+    const judging = setInterval(judge, JUDGE_MS);
     return {
-        freshness,
         scope,
         session,
         stats,
         picture,
+        freshness,
         events,
         history,
         message,
         ended,
         refused,
         connected: connection.connected,
-        close: connection.close,
+        close,
     };
 }

@@ -102,6 +102,7 @@ export function connect(path, onMessage, more = {}) {
         url.searchParams.set('token', token());
         const mine = (socket = new WebSocket(url));
         mine.binaryType = 'arraybuffer';
+        listen();
         mine.onopen = () => {
             if (mine !== socket) return;
             waitMs = 250;

@@ -76,7 +76,7 @@ export function Dashboard({ base, scope, back }) {
         return html`<${Shown} key=${key + '/' + name} cluster=${{ scope, live, picture, rights, link }} name=${name} tab=${tab ?? ''} />`;
     }
 
-    return html`<div class="dashboard">
+    return html`<div class="dashboard" data-freshness=${live.freshness.value.state}>
         <header class="top">
             <a class="top-home" href=${back ?? base} aria-label=${say(back ? 'dashboard.back' : 'dashboard.section.overview')}><${Cell} /></a>
             <b class="top-name">Panal</b>

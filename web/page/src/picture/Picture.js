@@ -28,11 +28,11 @@ export function quorumOf(picture) {
     return { managers: managers.length, there, spare: there - (Math.floor(managers.length / 2) + 1) };
 }
 
-/** @param {{ picture: Picture }} given */
-function Quorum({ picture }) {
+/** @param {{ picture: Picture, isSure: boolean }} given `isSure`: old data must not promise a majority */
+function Quorum({ picture, isSure }) {
     const { managers, there, spare } = quorumOf(picture);
     if (!managers) return null;
-    const kind = spare < 0 ? 'bad' : there < managers || (spare === 0 && managers > 1) ? 'warn' : 'good';
+    const kind = spare < 0 ? 'bad' : there < managers || (spare === 0 && managers > 1) ? 'warn' : isSure ? 'good' : '';
     const text = spare < 0 ? say('picture.noQuorum') : spare === 0 ? say('picture.lastQuorum') : say(spare === 1 ? 'picture.quorumOne' : 'picture.quorum', { spare });
     return html`<span class=${'mark ' + kind} title=${text}>${say('picture.managers', { there, managers })}<span class="unseen">. ${text}</span></span>`;
 }
@@ -49,13 +49,15 @@ export function Picture({ scope, live, rights, link }) {
 
     const drawings = /** @type {const} */ ([['machines', 'grid'], ['networks', 'share'], ['table', 'list']]);
     const { kind, of } = opened.value ?? {};
+    // The past does not age.
+    const freshness = view.time.value !== null && picture.reachable ? 'live' : live.freshness.value.state;
     const close = () => (opened.value = null);
-    return html`<div class=${'picture ' + (picture.reachable ? '' : 'lost')}>
+    return html`<div class=${'picture ' + (picture.reachable ? '' : 'lost')} data-freshness=${freshness}>
         <div class="picture-tools row">
             <div class="row" role="group" aria-label=${say('picture.drawings')}>
                 ${drawings.map(([key, icon]) => html`<${Button} small kind="quiet" icon=${icon} bare pressed=${drawing.value === key} label=${say('picture.' + key)} onClick=${() => (drawing.value = key)} />`)}
             </div>
-            <${Quorum} picture=${picture} />
+            <${Quorum} picture=${picture} isSure=${freshness === 'live'} />
             <span class="grow" />
             ${(picture.services.size > FEW_SERVICES || view.search.value) &&
             html`<input class="input picture-find" type="search" aria-label=${say('picture.find')} placeholder=${say('picture.find')} value=${view.search.value}

@@ -2,6 +2,7 @@
 import { useEffect } from 'preact/hooks';
 import { useSignal } from '@preact/signals';
 import { Button } from '../parts/Button.js';
+import { useFreshness } from '../parts/Freshness.js';
 import { html } from '../parts/html.js';
 import { language, say } from '../words.js';
 import { eventText } from './reasons.js';
@@ -20,6 +21,7 @@ const eventAt = (events, time) => events.findLast((event) => Date.parse(event.at
 export function TimeLine({ live, view }) {
     const now = useSignal(Date.now());
     const isPlaying = useSignal(false);
+    const fresh = useFreshness(live);
     const pictures = live.history.value;
     const events = live.events.value;
 
@@ -69,12 +71,12 @@ export function TimeLine({ live, view }) {
                 step="500"
                 value=${time ?? newest}
                 aria-label=${say('picture.time')}
-                aria-valuetext=${time === null ? say('picture.live') : clock(time)}
+                aria-valuetext=${time === null ? fresh.text : clock(time)}
                 onInput=${go}
             />
         </div>
-        <button type="button" class=${'time-now mark ' + (time === null ? 'good' : 'accent')} title=${say('picture.follow')} aria-pressed=${String(time === null)} onClick=${follow}>
-            ${time === null ? say('picture.live') : clock(time) + ' → ' + say('picture.live')}
+        <button type="button" class=${'time-now mark ' + (time === null ? fresh.kind : 'accent')} title=${time === null ? fresh.why : say('picture.follow')} aria-pressed=${String(time === null)} onClick=${follow}>
+            ${time === null ? fresh.text : clock(time) + ' → ' + say('picture.live')}
         </button>
         <p class="time-said soft clip" title=${said && eventText(said)}>${said && html`<time>${clock(said.at)}</time> ${eventText(said)}`}</p>
     </section>`;

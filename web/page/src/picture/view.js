@@ -1,5 +1,6 @@
 // What the reader looks at: a time, a way of drawing, and the thing that is chosen.
 import { computed, signal } from '@preact/signals';
+import { pictureAfter } from '../live.js';
 import { kept } from '../parts/kept.js';
 
 /** @typedef {ReturnType<typeof openView>} View */
@@ -8,8 +9,8 @@ import { kept } from '../parts/kept.js';
 /** How the cluster is shown; the browser remembers it. */
 export const drawing = kept('picture.drawing', /** @type {'machines' | 'networks' | 'table'} */ ('machines'));
 
-/** The newest of the pictures that is not younger. @param {Picture[]} pictures oldest first @param {number} time */
-export function pictureAt(pictures, time) {
+/** How many steps of a history are not younger, and at least one. @param {Changes[]} pictures @param {number} time */
+function stepsUntil(pictures, time) {
     let least = 0;
     let most = pictures.length - 1;
     while (least < most) {
@@ -17,7 +18,7 @@ export function pictureAt(pictures, time) {
         if (Date.parse(pictures[middle].at) <= time) least = middle;
         else most = middle - 1;
     }
-    return pictures[least];
+    return least + 1;
 }
 
 /** @param {import('../live.js').Live} live */
@@ -25,10 +26,8 @@ export function openView(live) {
     /** A time in the past, in milliseconds; null follows what happens. */
     const time = signal(/** @type {number | null} */ (null));
     const chosen = signal(/** @type {Chosen | null} */ (null));
-    const picture = computed(() => {
-        const pictures = live.history.value;
-        return time.value === null || !pictures.length ? live.picture.value : pictureAt(pictures, time.value);
-    });
+    const steps = computed(() => (time.value === null || !live.history.value.length ? 0 : stepsUntil(live.history.value, time.value)));
+    const picture = computed(() => (steps.value ? pictureAfter(live.history.value, steps.value) : live.picture.value));
     const search = signal('');
     /** The picture with only the services whose names contain what is searched for. */
     const found = computed(() => {

@@ -1,19 +1,16 @@
 package io.panal.web.cluster;
 
-import io.panal.cli.client.DaemonAddress;
-import java.io.IOException;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.node.JsonNodeFactory;
 import tools.jackson.databind.node.ObjectNode;
 
@@ -22,7 +19,8 @@ import tools.jackson.databind.node.ObjectNode;
 /// Without viewers it checks less often, so that the next viewer gets the last minutes' history. After these
 /// minutes it stops.
 public final class ClusterWatch implements AutoCloseable {
-    private static final Logger LOG = System.getLogger(ClusterWatch.class.getName());
+    /// Viewers hear of the picture's age at least this often.
+    private static final Duration TICK = Duration.ofSeconds(1);
 
     private final Managers managers;
     private final BlockingQueue<Letter> mailbox = new LinkedBlockingQueue<>();
@@ -30,18 +28,18 @@ public final class ClusterWatch implements AutoCloseable {
     // Only the watch's own thread uses these fields.
     private final Map<Object, Consumer<ObjectNode>> viewers = new LinkedHashMap<>();
     private final History history = new History();
-    private final ReadingPace pace = new ReadingPace();
+    private final ClusterReader reader;
     private Sighting last = Sighting.NONE;
     private Duration leftAt = now().minus(History.LENGTH);
     private boolean isClosed;
-    private @Nullable Lookout lookout;
+    private Duration nextTick = now();
 
     private sealed interface Letter {
         record Joined(Object key, Consumer<ObjectNode> viewer) implements Letter {}
 
         record Left(Object key) implements Letter {}
 
-        record Heard(String type) implements Letter {}
+        record Reported(ClusterReader.Report report) implements Letter {}
 
         record Told(Event event) implements Letter {}
 
@@ -51,10 +49,12 @@ public final class ClusterWatch implements AutoCloseable {
     /// @param managers of which any may answer; closed with this watch
     public ClusterWatch(Managers managers) {
         this.managers = managers;
+        this.reader = new ClusterReader(managers, report -> mailbox.add(new Letter.Reported(report)), now());
         Thread _ = Thread.ofVirtual().name("cluster watch").start(this::run);
     }
 
-    /// Sends a viewer `picture` and `history`, then `changes` and `event`, as described in docs/play-api.md.
+    /// Sends a viewer `picture` and `history`, then `changes`, `event` and `fresh`, as described in
+    /// docs/play-api.md.
     ///
     /// @param viewer is called on the watch's thread and must not block or change its argument
     /// @return ends this; a few more messages may follow
@@ -62,6 +62,11 @@ public final class ClusterWatch implements AutoCloseable {
         Object key = new Object();
         mailbox.add(new Letter.Joined(key, viewer));
         return () -> mailbox.add(new Letter.Left(key));
+    }
+
+    /// Begins to watch before the first viewer comes, who then need not wait for the cluster's lists.
+    public void prepare() {
+        subscribe(_ -> {}).run();
     }
 
     /// Adds an event to the time line that the cluster does not report, such as a fault caused by a user.
@@ -81,15 +86,17 @@ public final class ClusterWatch implements AutoCloseable {
     private void run() {
         try {
             while (!isClosed) {
-                await();
-                if (!isClosed && isAwake() && pace.next(isWatched()).compareTo(now()) <= 0) {
-                    look();
+                if (isAwake()) {
+                    step();
+                } else {
+                    reader.leave(now());
+                    accept(mailbox.take());
                 }
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         } finally {
-            leave();
+            reader.leave(now());
             managers.close();
         }
     }
@@ -102,20 +109,29 @@ public final class ClusterWatch implements AutoCloseable {
         return isWatched() || now().minus(leftAt).compareTo(History.LENGTH) < 0;
     }
 
-    /// Reads all events, and waits for more until the next check is due.
-    private void await() throws InterruptedException {
-        if (!isAwake()) {
-            leave();
-            accept(mailbox.take());
+    private void step() throws InterruptedException {
+        Duration until = reader.step(now(), isWatched())
+                .filter(next -> next.compareTo(nextTick) < 0)
+                .orElse(nextTick);
+        List<Letter> letters = new ArrayList<>();
+        Optional.ofNullable(mailbox.poll(until.minus(now()).toNanos(), TimeUnit.NANOSECONDS))
+                .ifPresent(letters::add);
+        mailbox.drainTo(letters);
+        Optional<Duration> trueAt = reader.trueAt();
+        letters.forEach(this::accept);
+        boolean isAnswered = letters.stream().anyMatch(ClusterWatch::isAnswer);
+        if (isAnswered || nextTick.compareTo(now()) <= 0) {
+            publish(reader.sighting(last, Instant.now()));
         }
-        while (!isClosed) {
-            long left = isAwake() ? pace.next(isWatched()).minus(now()).toNanos() : 0;
-            Letter letter = left > 0 ? mailbox.poll(left, TimeUnit.NANOSECONDS) : null;
-            if (letter == null) {
-                return;
-            }
-            accept(letter);
+        if (!trueAt.equals(reader.trueAt()) || nextTick.compareTo(now()) <= 0) {
+            tellAll(freshness());
+            nextTick = now().plus(TICK);
         }
+    }
+
+    private static boolean isAnswer(Letter letter) {
+        return letter instanceof Letter.Reported(ClusterReader.Report report)
+                && !(report instanceof ClusterReader.Report.From from && from.news() instanceof Lookout.News.Changed);
     }
 
     private void accept(Letter letter) {
@@ -125,75 +141,28 @@ public final class ClusterWatch implements AutoCloseable {
                 if (!last.equals(Sighting.NONE)) {
                     greet(viewer);
                 }
-                pace.hear("");
             }
             case Letter.Left(Object key) -> {
                 viewers.remove(key);
                 leftAt = now();
             }
-            case Letter.Heard(String type) -> pace.hear(type);
+            case Letter.Reported(ClusterReader.Report report) -> reader.accept(report, now());
             case Letter.Told(Event event) -> publish(event);
             case Letter.Closed() -> isClosed = true;
         }
     }
 
-    private void look() {
-        Duration began = now();
-        boolean wasConnected = lookout != null;
-        Sighting seen;
-        try {
-            seen = wasConnected ? askedAgain() : asked();
-        } catch (IOException unreachable) {
-            leave();
-            seen = last.unreachable(Objects.requireNonNullElse(unreachable.getMessage(), ""));
-        }
-        pace.end(began, now());
-        publish(seen);
-    }
-
-    /// If a manager has ended, another one may know more.
-    private Sighting askedAgain() throws IOException {
-        try {
-            return asked();
-        } catch (IOException gone) {
-            LOG.log(Level.DEBUG, () -> "manager gone reason=%s".formatted(gone.getMessage()));
-            leave();
-            return asked();
-        }
-    }
-
-    private Sighting asked() throws IOException {
-        Lookout current = connected();
-        Lookout.Range range = pace.begin(now());
-        return managers.patiently(() -> current.look(range, last.picture()));
-    }
-
-    private Lookout connected() throws IOException {
-        Lookout current = lookout;
-        if (current != null && !current.isDeaf()) {
-            return current;
-        }
-        leave();
-        DaemonAddress manager = managers.answering();
-        Lookout next = managers.patiently(() -> new Lookout(manager, type -> mailbox.add(new Letter.Heard(type))));
-        lookout = next;
-        pace.changeEngine();
-        return next;
-    }
-
-    private void leave() {
-        Lookout former = lookout;
-        lookout = null;
-        if (former != null) {
-            try {
-                former.close();
-            } catch (IOException unclosed) {
-                LOG.log(Level.DEBUG, () -> "connection not closed reason=%s".formatted(unclosed.getMessage()));
-            }
-        }
+    private ObjectNode freshness() {
+        Duration now = now();
+        ObjectNode fresh = JsonNodeFactory.instance.objectNode().putNull("age");
+        reader.trueAt().ifPresent(at -> fresh.put("age", now.minus(at).toMillis()));
+        return message("fresh", fresh.put("took", reader.took().toMillis()).put("clock", now.toMillis()));
     }
 
     private void publish(Sighting seen) {
+        if (seen.equals(last)) {
+            return;
+        }
         Instant at = Instant.now();
         Sighting before = last;
         last = seen;
@@ -222,6 +191,7 @@ public final class ClusterWatch implements AutoCloseable {
     }
 
     private void greet(Consumer<ObjectNode> viewer) {
+        viewer.accept(freshness());
         viewer.accept(message("picture", last.picture().whole(Instant.now())));
         viewer.accept(message("history", history.json()));
     }

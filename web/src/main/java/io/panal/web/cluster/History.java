@@ -12,7 +12,9 @@ final class History {
     /// The length of the history.
     static final Duration LENGTH = Duration.ofMinutes(10);
 
-    private static final long MOST_CHARACTERS = 4_000_000;
+    /// Each new viewer gets all changes, and newer messages wait behind them.
+    private static final long MOST_CHARACTERS = 1_000_000;
+
     private static final int MOST_EVENTS = 500;
 
     private final ArrayDeque<Step> steps = new ArrayDeque<>();

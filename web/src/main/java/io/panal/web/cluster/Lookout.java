@@ -3,24 +3,29 @@ package io.panal.web.cluster;
 import io.panal.cli.client.DaemonAddress;
 import io.panal.cli.client.EngineClient;
 import io.panal.cli.client.HttpConnection;
+import io.panal.cli.client.RefusedException;
 import io.panal.cli.client.RequestPath;
+import io.panal.cli.client.Response;
 import io.panal.cli.json.Json;
 import io.panal.cli.json.JsonObject;
 import java.io.IOException;
-import java.io.InputStream;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.time.Instant;
-import java.util.EnumMap;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Consumer;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.function.BiConsumer;
 import java.util.stream.Collectors;
-import tools.jackson.databind.node.ObjectNode;
+import java.util.stream.Stream;
 
-/// Reads a cluster's state from one manager's Engine API. Use it in one thread.
+/// The connections to one manager: one for its events, and one for each list. Use it in one thread; no method blocks.
+///
+/// Its requests name no version of the API, because asking for one would take another answer's time.
 final class Lookout implements AutoCloseable {
     private static final Logger LOG = System.getLogger(Lookout.class.getName());
 
@@ -29,97 +34,129 @@ final class Lookout implements AutoCloseable {
             .filters(Map.of("type", List.of("node", "service", "network", "task")))
             .toString();
 
-    private static final String NODES = "/nodes";
+    private final DaemonAddress manager;
+    private final BiConsumer<Lookout, News> told;
+    private final ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor();
+    private final Map<PicturePart, BlockingQueue<Question>> questions = Stream.of(PicturePart.values())
+            .collect(Collectors.toUnmodifiableMap(part -> part, _ -> new LinkedBlockingQueue<>()));
+    private Optional<Future<?>> listening = Optional.empty();
 
-    private final EngineClient engine;
-    private final Thread listening;
-    private Map<String, ObjectNode> networks = Map.of();
-    private List<JsonObject> services = List.of();
-    private Map<String, List<ListedTask>> tasks = Map.of();
-    private volatile boolean isDeaf;
+    sealed interface News {
+        /// No event is missed from now on.
+        record Listening(boolean isPanal) implements News {}
 
-    /// How much to read.
-    enum Range {
-        /// The leader, because no event reports its change.
-        NODES,
-        /// Everything that changes without an event in Docker.
-        NODES_AND_TASKS,
-        ALL
+        /// @param service the id of the service or of the task's service; otherwise empty
+        record Changed(PicturePart part, String service) implements News {}
+
+        record Answered(Question question, List<JsonObject> answer) implements News {}
+
+        /// One of the services has been removed.
+        record Missed(Question.OfServices question) implements News {}
+
+        /// @param failure with a message for the user
+        record Lost(IOException failure) implements News {}
     }
 
-    /// @param heard gets the type of each event on another thread, and an empty text after the last one
-    Lookout(DaemonAddress manager, Consumer<String> heard) throws IOException {
-        engine = new EngineClient(() -> new HttpConnection(manager), "");
-        engine.version();
-        listening = Thread.ofVirtual().name("cluster events").start(() -> listen(heard));
+    /// @param told is called on other threads, also shortly after [#close]
+    Lookout(DaemonAddress manager, BiConsumer<Lookout, News> told) {
+        this.manager = manager;
+        this.told = told;
+        questions.values().forEach(waiting -> threads.execute(() -> answer(waiting)));
     }
 
     /// Checks that a manager answers for its cluster.
     ///
     /// @throws IOException if it does not, with a message for the user
     static DaemonAddress probed(DaemonAddress manager) throws IOException {
-        try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
-            engine.list(NODES);
+        try (var connection = new HttpConnection(manager)) {
+            get(connection, new Question.ManagerNodes().path()).body().readAllBytes();
         }
         return manager;
     }
 
-    private void listen(Consumer<String> heard) {
-        try (InputStream stream = engine.stream(EVENTS);
-                Json.Sequence events = Json.sequence(stream)) {
+    private static Response get(HttpConnection connection, String path) throws IOException {
+        return EngineClient.checked(connection.send("GET", path, "", new byte[0]));
+    }
+
+    DaemonAddress manager() {
+        return manager;
+    }
+
+    void ask(Question question) {
+        Optional.ofNullable(questions.get(question.part())).orElseThrow().add(question);
+    }
+
+    /// Opens the stream of events. A former one ends when this one is open.
+    void listen() {
+        Optional<Future<?>> former = listening;
+        listening = Optional.of(threads.submit(() -> listen(former)));
+    }
+
+    private void listen(Optional<Future<?>> former) {
+        try (var connection = new HttpConnection(manager)) {
+            Response stream = get(connection, EVENTS);
+            told.accept(
+                    this,
+                    new News.Listening(
+                            stream.headers().getOrDefault("server", "").startsWith("Panal/")));
+            former.ifPresent(other -> other.cancel(true));
+            Json.Sequence events = Json.sequence(stream.body());
             for (Object event = events.next(); event != null; event = events.next()) {
-                heard.accept(JsonObject.of(event).text("Type"));
+                change(JsonObject.of(event)).ifPresent(change -> told.accept(this, change));
+            }
+            lose(new IOException("the manager has ended its events"));
+        } catch (IOException lost) {
+            lose(lost);
+        }
+    }
+
+    private static Optional<News> change(JsonObject event) {
+        boolean isAttachment = List.of("connect", "disconnect").contains(event.text("Action"));
+        return switch (event.text("Type")) {
+            case "node" -> Optional.of(new News.Changed(PicturePart.NODES, ""));
+            case "service" -> Optional.of(new News.Changed(PicturePart.SERVICES, event.text("Actor.ID")));
+            case "task" -> Optional.of(new News.Changed(PicturePart.TASKS, event.text("Actor.Attributes.service")));
+            case "network" -> isAttachment ? Optional.empty() : Optional.of(new News.Changed(PicturePart.NETWORKS, ""));
+            default -> Optional.empty();
+        };
+    }
+
+    private void answer(BlockingQueue<Question> waiting) {
+        try (var connection = new HttpConnection(manager)) {
+            while (true) {
+                told.accept(this, answer(connection, waiting.take()));
             }
         } catch (IOException lost) {
-            LOG.log(Level.DEBUG, () -> "events ended reason=%s".formatted(lost.getMessage()));
+            lose(lost);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
         }
-        isDeaf = true;
-        heard.accept("");
     }
 
-    /// Whether the events have ended: the manager has stopped, or this program was too slow.
-    boolean isDeaf() {
-        return isDeaf;
+    private static News answer(HttpConnection connection, Question question) throws IOException {
+        try {
+            return new News.Answered(
+                    question,
+                    JsonObject.list(
+                            Json.read(get(connection, question.path()).body().readAllBytes())));
+        } catch (RefusedException refused) {
+            if (refused.isNotFound() && question instanceof Question.OfServices some) {
+                return new News.Missed(some);
+            }
+            throw refused;
+        }
     }
 
-    /// @throws IOException if the manager does not answer, with a message for the user
-    Sighting look(Range range, Picture last) throws IOException {
-        Map<PicturePart, Map<String, ObjectNode>> parts = new EnumMap<>(PicturePart.class);
-        parts.putAll(last.parts());
-        parts.put(PicturePart.NODES, Drawing.nodes(engine.list(NODES)));
-        if (range != Range.NODES) {
-            tasks = engine.list("/tasks").stream()
-                    .map(ListedTask::of)
-                    .collect(Collectors.groupingBy(ListedTask::service));
+    private void lose(IOException failure) {
+        LOG.log(Level.DEBUG, () -> "connection to manager ended reason=%s".formatted(failure.getMessage()));
+        if (!Thread.currentThread().isInterrupted()) {
+            told.accept(this, new News.Lost(failure));
         }
-        if (range == Range.ALL) {
-            services = engine.list("/services");
-            networks = Drawing.networks(engine.list("/networks"));
-            parts.put(PicturePart.NETWORKS, networks);
-        }
-        DownNodes down =
-                DownNodes.of(parts.getOrDefault(PicturePart.NODES, Map.of()).values());
-        Map<String, ObjectNode> drawnServices = new LinkedHashMap<>();
-        Map<String, ObjectNode> drawnTasks = new LinkedHashMap<>();
-        Map<String, ObjectNode> failures = new LinkedHashMap<>();
-        for (JsonObject service : services) {
-            List<ListedTask> own = tasks.getOrDefault(service.text("ID"), List.of());
-            var health = new ServiceHealth(service, own, down, Instant.now());
-            drawnServices.put(service.text("ID"), Drawing.service(service, health, networks));
-            drawnTasks.putAll(Drawing.tasks(service, own, down));
-            own.stream()
-                    .filter(ListedTask::hasFailed)
-                    .forEach(task -> failures.put(task.id(), Drawing.task(task, down)));
-        }
-        parts.put(PicturePart.SERVICES, drawnServices);
-        parts.put(PicturePart.TASKS, drawnTasks);
-        return new Sighting(new Picture(parts, Optional.empty()), failures);
     }
 
     @Override
-    public void close() throws IOException {
+    public void close() {
         // Interrupting a read closes its connection.
-        listening.interrupt();
-        engine.close();
+        threads.shutdownNow();
     }
 }

@@ -5,20 +5,23 @@ import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /// A cluster's managers, of which any may answer.
 public final class Managers implements AutoCloseable {
-    /// A frozen or unreachable manager does not answer sooner.
-    private static final Duration PATIENCE = Duration.ofSeconds(4);
+    /// A manager that is slower than this counts as gone.
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     private final Places places;
     private final ExecutorService asking = Executors.newVirtualThreadPerTaskExecutor();
+    private volatile Optional<DaemonAddress> preferred = Optional.empty();
 
     /// The current addresses of a cluster's managers. There may be other nodes among them, which refuse.
     @FunctionalInterface
@@ -31,17 +34,29 @@ public final class Managers implements AutoCloseable {
         this.places = places;
     }
 
-    /// The first manager that answers.
+    /// @param manager one that is known to answer at present
+    void prefer(Optional<DaemonAddress> manager) {
+        preferred = manager;
+    }
+
+    /// A manager that answers, or the only one.
     ///
     /// @throws IOException if none answers, with an error of one of them; its message is empty if there are no
     /// managers
     public DaemonAddress answering() throws IOException {
+        Optional<DaemonAddress> good = preferred;
+        if (good.isPresent()) {
+            return good.get();
+        }
+        List<DaemonAddress> known = places.now();
+        return known.size() == 1 ? known.getFirst() : probed();
+    }
+
+    /// Asks all, and returns the first that answers.
+    DaemonAddress probed() throws IOException {
         List<DaemonAddress> known = places.now();
         if (known.isEmpty()) {
             throw new IOException("");
-        }
-        if (known.size() == 1) {
-            return known.getFirst();
         }
         List<Callable<DaemonAddress>> probes = known.stream()
                 .<Callable<DaemonAddress>>map(manager -> () -> Lookout.probed(manager))
@@ -52,25 +67,10 @@ public final class Managers implements AutoCloseable {
             throw failure(refused);
         } catch (TimeoutException _) {
             throw new IOException("no answer within %d seconds".formatted(PATIENCE.toSeconds()));
+        } catch (RejectedExecutionException closed) {
+            throw new IOException("the cluster is no longer watched", closed);
         } catch (InterruptedException _) {
             throw interrupted();
-        }
-    }
-
-    /// Runs a call with a time limit, after which its connection is closed.
-    <T> T patiently(Callable<T> question) throws IOException {
-        var answer = asking.submit(question);
-        try {
-            return answer.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException refused) {
-            throw failure(refused);
-        } catch (TimeoutException _) {
-            throw new IOException("no answer within %d seconds".formatted(PATIENCE.toSeconds()));
-        } catch (InterruptedException _) {
-            throw interrupted();
-        } finally {
-            // Interrupts a read, which closes its connection; has no effect if the answer is complete.
-            answer.cancel(true);
         }
     }
 

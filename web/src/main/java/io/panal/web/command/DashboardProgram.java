@@ -30,6 +30,7 @@ public final class DashboardProgram {
         var over = new CountDownLatch(1);
         Runtime.getRuntime().addShutdownHook(new Thread(over::countDown, "interrupted"));
         try (var server = new DashboardServer(cluster, entrance.guard(), pages)) {
+            server.prepare();
             int port = server.listen(address, entrance.tls()).getPort();
             greet(session, entrance, port, managers);
             over.await();

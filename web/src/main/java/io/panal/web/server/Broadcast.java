@@ -65,12 +65,16 @@ public final class Broadcast {
             for (String message : beginning.messages()) {
                 socket.send(message);
             }
+            long pingedNanos = System.nanoTime();
             while (listeners.contains(waiting) && socket.silentNanos() < PATIENCE.toNanos()) {
                 String next = waiting.poll(PING.toMillis(), TimeUnit.MILLISECONDS);
-                if (next == null) {
-                    socket.ping();
-                } else {
+                if (next != null) {
                     socket.send(next);
+                }
+                // A browser sends nothing but its answers to these, however much it gets.
+                if (System.nanoTime() - pingedNanos >= PING.toNanos()) {
+                    pingedNanos = System.nanoTime();
+                    socket.ping();
                 }
             }
         } catch (IOException gone) {

@@ -74,6 +74,11 @@ public final class DashboardServer implements Closeable {
         return tls.isPresent() ? server.listenTls(address, tls.orElseThrow()) : server.listenTcp(address);
     }
 
+    /// Reads the cluster before the first browser asks.
+    public void prepare() {
+        watch.prepare();
+    }
+
     private void answer(Exchange exchange) throws IOException {
         guard.check(exchange);
         if (exchange.path().startsWith("/api/")) {

@@ -6,7 +6,7 @@ import static io.panal.web.cluster.FakeEngine.task;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.cli.client.DaemonAddress;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -93,22 +93,57 @@ class ClusterWatchTest {
 
     /// If an engine has events for tasks, the watch does not poll it.
     @Test
-    void tasksAreAskedForWhenTheyAreToldOf() throws Exception {
+    void onlyTheServiceThatAnEventNamesIsRead() throws Exception {
         Runnable _ = watch.subscribe(told::add);
         next("picture", _ -> true);
         engine.set("tasks", List.of(task("1", 1, "a", "running")));
-        engine.tell("task");
+        engine.tell("task", "web");
         next("changes", changes -> changes.path("gone").has("tasks"));
-        engine.asked.clear();
-
         engine.set("nodes", List.of(node("a", "ready", false), node("b", "ready", true)));
         next("event", event -> event.path("kind").asString().equals("leader"));
-        List<String> quiet = new ArrayList<>(engine.asked);
-        engine.set("tasks", List.of());
-        engine.tell("task");
-        next("changes", changes -> changes.path("gone").has("tasks"));
+        engine.asked.clear();
 
-        assertThat(quiet).contains("nodes");
-        assertThat(quiet.stream().filter("tasks"::equals).count()).isLessThanOrEqualTo(1);
+        engine.set("services", List.of(service("web", 2), service("db", 1)));
+        engine.tell("service", "db");
+        next("changes", changes -> changes.has("services"));
+        engine.set("tasks", List.of());
+        engine.tell("task", "web");
+        next("changes", changes -> changes.path("gone").has("tasks"));
+        engine.set("services", List.of(service("db", 1)));
+        engine.tell("service", "web");
+
+        assertThat(next("changes", changes -> changes.has("gone")).path("gone").toString())
+                .isEqualTo("{\"services\":[\"id-web\"]}");
+        assertThat(engine.asked).doesNotContain("nodes", "services", "tasks", "networks");
+    }
+
+    @Test
+    void slowAnswersGiveAPictureAndItsAge() throws Exception {
+        engine.delay = Duration.ofMillis(1200);
+        Runnable _ = watch.subscribe(told::add);
+
+        JsonNode fresh = next("fresh", each -> each.hasNonNull("age"));
+        JsonNode picture = next("picture", _ -> true);
+
+        assertThat(fresh.path("age").asLong()).isGreaterThanOrEqualTo(1200);
+        assertThat(fresh.path("took").asLong()).isGreaterThanOrEqualTo(1200);
+        assertThat(picture.path("reachable").asBoolean()).isTrue();
+        assertThat(picture.path("tasks")).hasSize(2);
+    }
+
+    @Test
+    void aFrozenManagerAgesThePictureUntilAnotherAnswers() throws Exception {
+        Runnable _ = watch.subscribe(told::add);
+        next("picture", _ -> true);
+        engine.delay = Duration.ofHours(1);
+
+        next("fresh", fresh -> fresh.path("age").asLong() > 2000);
+        try (var other = new FakeEngine()) {
+            other.set("nodes", List.of(node("a", "down", false), node("b", "ready", true)));
+            managers.add(other.endpoint());
+
+            next("event", event -> event.path("text").path("en").asString().equals("b is the new leader"));
+            next("fresh", fresh -> fresh.path("age").asLong() < 2000);
+        }
     }
 }

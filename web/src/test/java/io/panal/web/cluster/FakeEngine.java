@@ -2,6 +2,7 @@ package io.panal.web.cluster;
 
 import io.panal.cli.client.DaemonAddress;
 import io.panal.cli.json.Json;
+import io.panal.cli.json.JsonObject;
 import io.panal.http.Call;
 import io.panal.http.ClientLimits;
 import io.panal.http.Exchange;
@@ -14,6 +15,7 @@ import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -28,7 +30,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 public final class FakeEngine implements Closeable {
     final Map<String, List<Map<String, Object>>> lists = new ConcurrentHashMap<>();
     final List<String> asked = new CopyOnWriteArrayList<>();
-    private final BlockingQueue<String> events = new LinkedBlockingQueue<>();
+    /// How long each list takes.
+    volatile Duration delay = Duration.ZERO;
+
+    private final List<BlockingQueue<String>> listeners = new CopyOnWriteArrayList<>();
     private final HttpServer server;
     private final DaemonAddress endpoint;
 
@@ -49,9 +54,22 @@ public final class FakeEngine implements Closeable {
     }
 
     private void list(Call call, String list) throws IOException {
-        asked.add(list);
-        byte[] json = Json.compact(lists.getOrDefault(list, List.of())).getBytes(StandardCharsets.UTF_8);
-        call.exchange().respondJson(200, json);
+        String filters = call.query().text("filters");
+        asked.add(list + filters);
+        JsonObject wanted = filters.isEmpty()
+                ? JsonObject.empty()
+                : JsonObject.of(Json.read(filters.getBytes(StandardCharsets.UTF_8)));
+        List<Map<String, Object>> found = lists.getOrDefault(list, List.of()).stream()
+                .filter(object -> !wanted.has("id") || filters.contains(object.get("ID") + "\""))
+                .filter(object -> !wanted.has("service") || filters.contains(object.get("ServiceID") + "\""))
+                .toList();
+        try {
+            Thread.sleep(delay);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException();
+        }
+        call.exchange().respondJson(200, Json.compact(found).getBytes(StandardCharsets.UTF_8));
     }
 
     private void answer(Call call) throws IOException {
@@ -60,7 +78,10 @@ public final class FakeEngine implements Closeable {
     }
 
     private void events(Call call) throws IOException {
+        var events = new LinkedBlockingQueue<String>();
+        listeners.add(events);
         try (OutputStream out = call.exchange().stream(200, Exchange.JSON)) {
+            out.flush();
             while (true) {
                 out.write(events.take().getBytes(StandardCharsets.UTF_8));
                 out.flush();
@@ -71,8 +92,11 @@ public final class FakeEngine implements Closeable {
         }
     }
 
-    void tell(String type) {
-        events.add("{\"Type\":\"" + type + "\",\"Action\":\"update\"}\n");
+    /// Sends an event about a service or one of its tasks.
+    void tell(String type, String service) {
+        var actor = Map.of("ID", "id-" + service, "Attributes", Map.of("service", "id-" + service));
+        String event = Json.compact(Map.of("Type", type, "Action", "update", "Actor", actor));
+        listeners.forEach(events -> events.add(event + "\n"));
     }
 
     static Map<String, Object> node(String name, String state, boolean leads) {

@@ -55,6 +55,6 @@ class HistoryTest {
             history.add(changes, BEGIN);
         }
 
-        assertThat(history.json().toString().length()).isBetween(3_000_000, 5_000_000);
+        assertThat(history.json().toString().length()).isBetween(800_000, 1_200_000);
     }
 }

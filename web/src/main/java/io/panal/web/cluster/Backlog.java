@@ -1,0 +1,89 @@
+package io.panal.web.cluster;
+
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/// What must be read again of one list. One question is under way at a time, so answers come in order.
+final class Backlog {
+    /// More ids make too long a request.
+    private static final int MOST_NAMED = 50;
+
+    private final PicturePart part;
+    private final Set<String> services = new HashSet<>();
+    private boolean isAll;
+    private Optional<Duration> dueSince = Optional.empty();
+    private Optional<Asked> open = Optional.empty();
+    private Optional<Duration> readAt = Optional.empty();
+    private Duration took = Duration.ZERO;
+
+    private record Asked(Duration at, Duration dueSince) {}
+
+    Backlog(PicturePart part) {
+        this.part = part;
+    }
+
+    void addAll(Duration now) {
+        isAll = true;
+        dueSince = Optional.of(dueSince.orElse(now));
+    }
+
+    void add(String service, Duration now) {
+        services.add(service);
+        dueSince = Optional.of(dueSince.orElse(now));
+    }
+
+    void forget(Predicate<String> isGone) {
+        services.removeIf(isGone);
+        dueSince = dueSince.filter(_ -> isAll || !services.isEmpty());
+    }
+
+    boolean isDue() {
+        return dueSince.isPresent();
+    }
+
+    /// What is due; of nodes at least the managers. Whatever is added from now on needs another question.
+    Question ask(Duration now) {
+        Question question;
+        if (isAll || services.size() > MOST_NAMED) {
+            question = new Question.All(part);
+        } else {
+            question =
+                    part == PicturePart.NODES ? new Question.ManagerNodes() : new Question.OfServices(part, services);
+        }
+        open = Optional.of(new Asked(now, dueSince.orElse(now)));
+        services.clear();
+        isAll = false;
+        dueSince = Optional.empty();
+        return question;
+    }
+
+    void answered(Duration now) {
+        Duration began = open.orElseThrow().at();
+        readAt = Optional.of(began);
+        took = now.minus(began);
+        open = Optional.empty();
+    }
+
+    /// When the question that is under way was asked.
+    Optional<Duration> askedAt() {
+        return open.map(Asked::at);
+    }
+
+    /// When the last question that has its answer was asked.
+    Optional<Duration> readAt() {
+        return readAt;
+    }
+
+    /// How long the last answer took.
+    Duration took() {
+        return took;
+    }
+
+    /// When the oldest change became known that no answer contains yet.
+    Optional<Duration> behindSince() {
+        return open.map(Asked::dueSince).or(() -> dueSince);
+    }
+}

@@ -1,0 +1,120 @@
+package io.panal.web.cluster;
+
+import io.panal.cli.json.JsonObject;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import tools.jackson.databind.node.ObjectNode;
+
+/// What a manager has answered so far, and its picture. Only the services that have changed are drawn again.
+final class ClusterCopy {
+    private final Map<String, JsonObject> services = new LinkedHashMap<>();
+    private final Map<String, List<ListedTask>> tasks = new HashMap<>();
+    private final Map<String, Drawn> drawn = new HashMap<>();
+    private Map<String, ObjectNode> nodes = Map.of();
+    private Map<String, ObjectNode> networks = Map.of();
+    private DownNodes down = DownNodes.NONE;
+
+    private record Drawn(ObjectNode service, Map<String, ObjectNode> tasks, Map<String, ObjectNode> failures) {}
+
+    boolean hasService(String id) {
+        return services.containsKey(id);
+    }
+
+    /// @return the services that were not known before
+    Set<String> accept(Question question, List<JsonObject> answer) {
+        switch (question.part()) {
+            case NODES -> acceptNodes(question, answer);
+            case NETWORKS -> {
+                networks = Drawing.networks(answer);
+                drawn.clear();
+            }
+            case TASKS -> acceptTasks(question, answer);
+            case SERVICES -> {
+                return acceptServices(question, answer);
+            }
+        }
+        return Set.of();
+    }
+
+    private void acceptNodes(Question question, List<JsonObject> answer) {
+        Map<String, ObjectNode> next = new LinkedHashMap<>(question instanceof Question.All ? Map.of() : nodes);
+        next.putAll(Drawing.nodes(answer));
+        nodes = next;
+        DownNodes before = down;
+        down = DownNodes.of(nodes.values());
+        if (!down.equals(before)) {
+            drawn.clear();
+        }
+    }
+
+    private void acceptTasks(Question question, List<JsonObject> answer) {
+        Map<String, List<ListedTask>> listed =
+                answer.stream().map(ListedTask::of).collect(Collectors.groupingBy(ListedTask::service));
+        Set<String> covered = covered(question, tasks.keySet());
+        covered.addAll(listed.keySet());
+        for (String service : covered) {
+            List<ListedTask> own = listed.getOrDefault(service, List.of());
+            if (!own.equals(own.isEmpty() ? tasks.remove(service) : tasks.put(service, own))) {
+                drawn.remove(service);
+            }
+        }
+    }
+
+    private Set<String> acceptServices(Question question, List<JsonObject> answer) {
+        Set<String> gone = covered(question, services.keySet());
+        Set<String> added = new HashSet<>();
+        for (JsonObject service : answer) {
+            String id = service.text("ID");
+            gone.remove(id);
+            drawn.remove(id);
+            if (services.put(id, service) == null) {
+                added.add(id);
+            }
+        }
+        services.keySet().removeAll(gone);
+        tasks.keySet().removeAll(gone);
+        drawn.keySet().removeAll(gone);
+        return added;
+    }
+
+    /// The services about which the answer tells everything.
+    private static Set<String> covered(Question question, Set<String> all) {
+        return new HashSet<>(question instanceof Question.OfServices some ? some.services() : all);
+    }
+
+    Sighting sighting(Instant now) {
+        // A crash loop ends, and a failure is forgotten, without an event.
+        drawn.values().removeIf(each -> each.service().hasNonNull("failures"));
+        Map<String, ObjectNode> allServices = new LinkedHashMap<>();
+        Map<String, ObjectNode> allTasks = new LinkedHashMap<>();
+        Map<String, ObjectNode> failures = new LinkedHashMap<>();
+        services.forEach((id, service) -> {
+            Drawn own = drawn.computeIfAbsent(id, _ -> draw(service, tasks.getOrDefault(id, List.of()), now));
+            allServices.put(id, own.service());
+            allTasks.putAll(own.tasks());
+            failures.putAll(own.failures());
+        });
+        var parts = Map.of(
+                PicturePart.NODES, nodes,
+                PicturePart.SERVICES, allServices,
+                PicturePart.TASKS, allTasks,
+                PicturePart.NETWORKS, networks);
+        return new Sighting(new Picture(parts, Optional.empty()), failures);
+    }
+
+    private Drawn draw(JsonObject service, List<ListedTask> own, Instant now) {
+        Map<String, ObjectNode> failures = new LinkedHashMap<>();
+        own.stream().filter(ListedTask::hasFailed).forEach(task -> failures.put(task.id(), Drawing.task(task, down)));
+        return new Drawn(
+                Drawing.service(service, new ServiceHealth(service, own, down, now), networks),
+                Drawing.tasks(service, own, down),
+                failures);
+    }
+}

@@ -1,0 +1,241 @@
+package io.panal.web.cluster;
+
+import io.panal.cli.client.DaemonAddress;
+import io.panal.cli.json.JsonObject;
+import io.panal.web.cluster.Lookout.News;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Keeps a copy of a cluster up to date, through whichever manager answers. Use it in one thread; no method blocks.
+///
+/// It does not give up an answer because it is late. It asks all managers meanwhile, and changes to one whose answer
+/// overtakes the late one. So a slow manager keeps the picture moving, and a frozen one is left within seconds.
+final class ClusterReader {
+    /// An answer is late after this time, and after twice the time of the last one.
+    private static final Duration LATE = Duration.ofSeconds(2);
+
+    private static final Duration SILENT = Duration.ofSeconds(8);
+    private static final Duration SEARCH_AGAIN = Duration.ofSeconds(3);
+    private static final Duration AFTER_REFUSAL = Duration.ofMillis(500);
+    /// A stream of events that a firewall has dropped looks like a quiet cluster, so it is opened anew after
+    /// this time.
+    private static final Duration RENEWAL = Duration.ofMinutes(2);
+
+    private final Managers managers;
+    private final Consumer<Report> reports;
+    private @Nullable Visit visit;
+    private Optional<Duration> searchingSince = Optional.empty();
+    private Duration nextSearch;
+    private Optional<String> trouble = Optional.empty();
+    private Optional<Duration> trueAt = Optional.empty();
+    private Duration took = Duration.ZERO;
+
+    /// What other threads tell the reader.
+    sealed interface Report {
+        record From(Lookout lookout, News news) implements Report {}
+
+        record Found(DaemonAddress manager, Duration began) implements Report {}
+
+        record NotFound(IOException failure, Duration began) implements Report {}
+    }
+
+    /// The time with one manager.
+    private static final class Visit {
+        final Lookout lookout;
+        final ReadingPlan plan = new ReadingPlan();
+        final ClusterCopy copy = new ClusterCopy();
+        Duration listenedAt;
+        boolean isListening;
+
+        Visit(Lookout lookout, Duration now) {
+            this.lookout = lookout;
+            this.listenedAt = now;
+        }
+    }
+
+    /// @param reports is called on other threads, and must hand each to [#accept]
+    ClusterReader(Managers managers, Consumer<Report> reports, Duration now) {
+        this.managers = managers;
+        this.reports = reports;
+        this.nextSearch = now;
+    }
+
+    /// Asks what is due.
+    ///
+    /// @return when to call this again at the latest, if a question waits for its time
+    Optional<Duration> step(Duration now, boolean isWatched) {
+        Visit current = visit;
+        boolean isLate = hasWaited(LATE, now);
+        managers.prefer(Optional.ofNullable(current)
+                .filter(each -> !isLate && each.plan.isComplete())
+                .map(each -> each.lookout.manager()));
+        if ((current == null || isLate) && nextSearch.compareTo(now) <= 0) {
+            search(now);
+        }
+        if (trouble.isEmpty() && hasWaited(SILENT, now)) {
+            trouble = Optional.of("no answer within %d seconds".formatted(SILENT.toSeconds()));
+        }
+        if (current == null) {
+            return Optional.of(nextSearch);
+        }
+        // A list that stays without an answer for so long has lost its connection.
+        boolean isRenewed = now.minus(current.listenedAt).compareTo(RENEWAL) > 0;
+        if (isRenewed && !current.plan.hasRead(current.listenedAt)) {
+            leave(now);
+            return Optional.of(now);
+        }
+        if (isRenewed) {
+            current.listenedAt = now;
+            current.lookout.listen();
+        }
+        current.plan.ask(now, isWatched, current.copy::hasService).forEach(current.lookout::ask);
+        return current.plan.next(now, isWatched);
+    }
+
+    private Optional<Duration> waitingSince() {
+        Visit current = visit;
+        if (current == null) {
+            return searchingSince;
+        }
+        return current.isListening ? current.plan.waitingSince() : Optional.of(current.listenedAt);
+    }
+
+    private boolean hasWaited(Duration time, Duration now) {
+        return waitingSince()
+                .filter(since -> since.plus(time).plus(took.multipliedBy(2)).compareTo(now) < 0)
+                .isPresent();
+    }
+
+    private void search(Duration now) {
+        boolean isInDoubt = visit != null || trouble.isPresent();
+        searchingSince = Optional.of(searchingSince.orElse(now));
+        nextSearch = now.plus(Collections.max(List.of(SEARCH_AGAIN, took)));
+        Thread _ = Thread.ofVirtual().name("manager search").start(() -> {
+            try {
+                reports.accept(new Report.Found(isInDoubt ? managers.probed() : managers.answering(), now));
+            } catch (IOException failure) {
+                reports.accept(new Report.NotFound(failure, now));
+            }
+        });
+    }
+
+    void accept(Report report, Duration now) {
+        Visit current = visit;
+        switch (report) {
+            case Report.From(Lookout lookout, News news) -> {
+                if (current != null && current.lookout.equals(lookout)) {
+                    accept(current, news, now);
+                }
+            }
+            case Report.Found(DaemonAddress manager, Duration began) -> {
+                if (isAwaited(began)) {
+                    leave(now);
+                    took = now.minus(began);
+                    var lookout = new Lookout(manager, (from, news) -> reports.accept(new Report.From(from, news)));
+                    visit = new Visit(lookout, now);
+                    lookout.listen();
+                }
+            }
+            case Report.NotFound(IOException failure, Duration began) -> {
+                if (isAwaited(began)) {
+                    fail(failure);
+                    // After a long wait, other searches are under way.
+                    nextSearch = now.minus(began).compareTo(SEARCH_AGAIN) < 0 ? now.plus(AFTER_REFUSAL) : nextSearch;
+                }
+            }
+        }
+    }
+
+    /// Whether nothing has answered since a search began.
+    private boolean isAwaited(Duration began) {
+        return waitingSince().filter(since -> since.compareTo(began) <= 0).isPresent();
+    }
+
+    private void accept(Visit current, News news, Duration now) {
+        switch (news) {
+            case News.Listening(boolean isPanal) -> {
+                took = now.minus(current.listenedAt);
+                current.isListening = true;
+                current.plan.begin(isPanal, now);
+            }
+            case News.Changed(PicturePart part, String service) -> current.plan.hear(part, service, now);
+            case News.Answered(Question question, List<JsonObject> answer) -> accept(current, question, answer, now);
+            case News.Missed(Question.OfServices question) -> {
+                current.plan.answered(question, now);
+                for (String service : question.services()) {
+                    current.plan.add(PicturePart.SERVICES, service, now);
+                    current.plan.add(PicturePart.TASKS, service, now);
+                }
+            }
+            case News.Lost(IOException failure) -> {
+                leave(now);
+                // If a manager that served well has ended, another one may take over unnoticed.
+                if (!current.plan.isComplete() || now.minus(current.listenedAt).compareTo(AFTER_REFUSAL) < 0) {
+                    nextSearch = now.plus(AFTER_REFUSAL);
+                }
+                if (!current.plan.isComplete()) {
+                    fail(failure);
+                }
+            }
+        }
+    }
+
+    private void accept(Visit current, Question question, List<JsonObject> answer, Duration now) {
+        boolean isFirst = !current.plan.isComplete();
+        current.plan.answered(question, now);
+        Set<String> added = current.copy.accept(question, answer);
+        if (!isFirst) {
+            added.forEach(service -> current.plan.add(PicturePart.TASKS, service, now));
+        }
+        if (current.plan.isComplete()) {
+            trueAt = Optional.of(current.plan.trueAt());
+            took = current.plan.took();
+            trouble = trouble.filter(_ -> !isFirst && question.part() != PicturePart.NODES);
+        }
+    }
+
+    private void fail(IOException failure) {
+        trouble = Optional.of(Objects.requireNonNullElse(failure.getMessage(), ""));
+    }
+
+    /// Closes the connections. The next step opens others.
+    void leave(Duration now) {
+        Visit former = visit;
+        visit = null;
+        searchingSince = Optional.empty();
+        nextSearch = now;
+        managers.prefer(Optional.empty());
+        if (former != null) {
+            former.lookout.close();
+        }
+    }
+
+    /// The cluster as far as it is known.
+    ///
+    /// @param last stays while there is nothing better
+    Sighting sighting(Sighting last, Instant now) {
+        Visit current = visit;
+        if (trouble.isPresent()) {
+            return last.unreachable(trouble.get());
+        }
+        return current != null && current.plan.isComplete() ? current.copy.sighting(now) : last;
+    }
+
+    /// The sighting contains all that happened before this time; empty before the first one.
+    Optional<Duration> trueAt() {
+        return trueAt;
+    }
+
+    /// How long an answer takes.
+    Duration took() {
+        return took;
+    }
+}

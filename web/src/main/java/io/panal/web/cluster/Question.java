@@ -1,0 +1,41 @@
+package io.panal.web.cluster;
+
+import io.panal.cli.client.RequestPath;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// A request for a list of the Engine API, or for a part of it.
+sealed interface Question {
+    PicturePart part();
+
+    record All(PicturePart part) implements Question {}
+
+    /// Some services, or their tasks. The tasks of a service are read together, so that an ended one is never seen
+    /// without its replacement.
+    record OfServices(PicturePart part, Set<String> services) implements Question {
+        public OfServices {
+            services = Set.copyOf(services);
+        }
+    }
+
+    /// No event reports a new leader or a lost quorum. An answer also proves that the manager is up to date.
+    record ManagerNodes() implements Question {
+        @Override
+        public PicturePart part() {
+            return PicturePart.NODES;
+        }
+    }
+
+    default String path() {
+        RequestPath list = RequestPath.of("/" + part().key());
+        return switch (this) {
+            case All _ -> list.toString();
+            case OfServices(PicturePart part, Set<String> services) ->
+                list.filters(Map.of(part == PicturePart.TASKS ? "service" : "id", services))
+                        .toString();
+            case ManagerNodes _ ->
+                list.filters(Map.of("role", List.of("manager"))).toString();
+        };
+    }
+}
