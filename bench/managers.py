@@ -1,5 +1,5 @@
 """Three managers of Panal or dockerd, each in a network namespace of its own, for the benchmarks beside this file."""
-import http.client, json, os, shutil, signal, socket, subprocess, sys, tempfile, time
+import contextlib, http.client, json, os, shutil, signal, socket, subprocess, sys, tempfile, threading, time
 
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 PROGRAM = os.environ.get("PANAL_PROGRAM", f"{ROOT}/program/target/panal")
@@ -120,17 +120,77 @@ class Swarm:
         until("three managers, one of them leading", lambda: self.leader())
         time.sleep(3)
 
+    def drain(self):
+        first = self.managers[0]
+        for node in call(first.socket, "GET", "/nodes"):
+            call(first.socket, "POST", f"/nodes/{node['ID']}/update?version={node['Version']['Index']}", {**node["Spec"], "Availability": "drain"})
+
+    def kill_all(self):
+        """Kills the processes in the swarm's own namespaces, and returns how many there were."""
+        names = [self.name, *(manager.netns for manager in self.managers)]
+        ids = [int(each) for name in names for each in subprocess.run(["ip", "netns", "pids", name], capture_output=True).stdout.split()]
+        for each in ids:
+            with contextlib.suppress(ProcessLookupError):
+                os.kill(each, signal.SIGKILL)
+        return len(ids)
+
     def close(self):
-        for manager in self.managers:
-            manager.process.kill()
-        subprocess.run(["pkill", "-9", "-f", self.work])
-        until("the end of all processes", lambda: subprocess.run(["pgrep", "-f", self.work], capture_output=True).returncode)
+        until("the end of all processes", lambda: self.kill_all() == 0)
         for line in reversed(open("/proc/mounts").read().splitlines()):
             if self.work in line:
                 subprocess.run(["umount", "-l", line.split()[1]])
         for name in [self.name, *(manager.netns for manager in self.managers)]:
             subprocess.run(["ip", "netns", "del", name])
         shutil.rmtree(self.work, ignore_errors=True)
+
+
+class Nodes:
+    """The process with the simulated nodes."""
+
+    def __init__(self, swarm, count, java_options):
+        self.count = count
+        jdk = open(f"{PROGRAM}/jdk").read().strip() + "/bin"
+        self.connected = self.ended = 0
+        inside = ["nsenter", f"--net=/run/netns/{swarm.name}"]
+        run(*inside, "ip", "link", "set", "lo", "up")
+        run(*inside, "ip", "addr", "add", "192.168.78.254/24", "dev", "switch")
+        run(*inside, "ip", "route", "add", "local", "192.168.128.0/17", "dev", "lo")
+        # Managers limit the handshakes of each address, so connections come from as many addresses as there are nodes.
+        sources = ", ".join(f"{i} : 192.168.{128 + i // 250}.{1 + i % 250}" for i in range(count))
+        subprocess.run([*inside, "nft", "-f", "-"], check=True, text=True, input=f"""table ip nodes {{
+            chain out {{ type nat hook postrouting priority 100
+                ip saddr 192.168.78.254 tcp dport 2377 snat to numgen inc mod {count} map {{ {sources} }}
+            }}
+        }}\n""")
+        sources = f"{ROOT}/bench/java/src/main/java"
+        run(f"{jdk}/javac", "-proc:none", "-d", swarm.work, "-cp", f"{PROGRAM}/lib/*", "-sourcepath", sources, f"{sources}/io/panal/bench/SimulatedNodes.java")
+        token = call(swarm.managers[0].socket, "GET", "/swarm")["JoinTokens"]["Worker"]
+        self.process = subprocess.Popen([
+            *inside, f"{jdk}/java", "-XX:+UseSerialGC", *java_options, "-XX:+UseCompactObjectHeaders",
+            "-cp", f"{swarm.work}:{PROGRAM}/lib/*", "io.panal.bench.SimulatedNodes", str(count), token,
+            *(f"{manager.address}:2377" for manager in swarm.managers)],
+            stdout=subprocess.PIPE, stderr=open(f"{swarm.logs or swarm.work}/nodes.log", "w"), text=True, start_new_session=True)
+        # Daemons raise their priority; nodes that get no processor beside them would miss their heartbeats.
+        if os.path.exists(group := f"/proc/{self.process.pid}/autogroup"):
+            with open(group, "w") as priority:
+                priority.write("-10")
+        threading.Thread(target=self.follow, daemon=True).start()
+
+    def follow(self):
+        for line in self.process.stdout:
+            self.connected, self.ended = map(int, line.split())
+
+    def await_all(self, patience):
+        return until("all nodes are connected", lambda: self.connected == self.count, patience)
+
+
+def processor_seconds(process):
+    fields = open(f"/proc/{process.pid}/stat").read().rsplit(")", 1)[1].split()
+    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+
+
+def running(manager):
+    return sum(each["ServiceStatus"]["RunningTasks"] for each in call(manager.socket, "GET", "/services?status=true"))
 
 
 def dockerd(manager):

@@ -14,10 +14,10 @@ After all tasks run, these steps follow:
 Needs root, a built tree, nft, a JDK 25 and, for the defaults, 22 GB of memory. Everything runs in network namespaces of its own.
 Ends with 1 if a step fails or takes longer than --patience.
 """
-import argparse, glob, http.client, itertools, os, statistics, subprocess, sys, threading, time
+import argparse, glob, http.client, itertools, os, statistics, sys, time
 from concurrent.futures import ThreadPoolExecutor
 
-from managers import API, PROGRAM, ROOT, Manager, Swarm, Unix, call, panal, run, until
+from managers import API, Manager, Nodes, Swarm, Unix, call, panal, processor_seconds, running, until
 
 options = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
 options.add_argument("--nodes", type=int, default=6100)
@@ -28,7 +28,6 @@ options.add_argument("--steps", default="lists,snapshot,leader,join")
 options.add_argument("--patience", type=int, default=900, help="seconds for each step")
 options.add_argument("--keep-log", default="", metavar="DIRECTORY")
 chosen = options.parse_args()
-JDK = open(f"{PROGRAM}/jdk").read().strip() + "/bin"
 numbers = itertools.count()
 
 
@@ -40,11 +39,6 @@ def timed(work):
     begin = time.monotonic()
     work()
     return time.monotonic() - begin
-
-
-def processor_seconds(process):
-    fields = open(f"/proc/{process.pid}/stat").read().rsplit(")", 1)[1].split()
-    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
 
 
 def download(manager, target):
@@ -64,48 +58,6 @@ def create(manager, name, replicas):
 
 def write(manager):
     return call(manager.socket, "POST", "/configs/create", {"Name": f"write-{next(numbers)}", "Data": "eA=="})
-
-
-def running(manager):
-    return sum(each["ServiceStatus"]["RunningTasks"] for each in call(manager.socket, "GET", "/services?status=true"))
-
-
-class Nodes:
-    """The process with the simulated nodes."""
-
-    def __init__(self, swarm):
-        self.connected = self.ended = 0
-        inside = ["nsenter", f"--net=/run/netns/{swarm.name}"]
-        run(*inside, "ip", "link", "set", "lo", "up")
-        run(*inside, "ip", "addr", "add", "192.168.78.254/24", "dev", "switch")
-        run(*inside, "ip", "route", "add", "local", "192.168.128.0/17", "dev", "lo")
-        # Managers limit the handshakes of each address, so connections come from as many addresses as there are nodes.
-        sources = ", ".join(f"{i} : 192.168.{128 + i // 250}.{1 + i % 250}" for i in range(chosen.nodes))
-        subprocess.run([*inside, "nft", "-f", "-"], check=True, text=True, input=f"""table ip nodes {{
-            chain out {{ type nat hook postrouting priority 100
-                ip saddr 192.168.78.254 tcp dport 2377 snat to numgen inc mod {chosen.nodes} map {{ {sources} }}
-            }}
-        }}\n""")
-        sources = f"{ROOT}/bench/java/src/main/java"
-        run(f"{JDK}/javac", "-proc:none", "-d", swarm.work, "-cp", f"{PROGRAM}/lib/*", "-sourcepath", sources, f"{sources}/io/panal/bench/SimulatedNodes.java")
-        token = call(swarm.managers[0].socket, "GET", "/swarm")["JoinTokens"]["Worker"]
-        self.process = subprocess.Popen([
-            *inside, f"{JDK}/java", "-XX:+UseSerialGC", "-Xms3g", "-Xmx3g", "-Xmn400m", "-XX:+UseTransparentHugePages", "-XX:+UseCompactObjectHeaders",
-            "-cp", f"{swarm.work}:{PROGRAM}/lib/*", "io.panal.bench.SimulatedNodes", str(chosen.nodes), token,
-            *(f"{manager.address}:2377" for manager in swarm.managers)],
-            stdout=subprocess.PIPE, stderr=open(f"{chosen.keep_log or swarm.work}/nodes.log", "w"), text=True, start_new_session=True)
-        # Daemons raise their priority; nodes that get no processor beside them would miss their heartbeats.
-        if os.path.exists(group := f"/proc/{self.process.pid}/autogroup"):
-            with open(group, "w") as priority:
-                priority.write("-10")
-        threading.Thread(target=self.follow, daemon=True).start()
-
-    def follow(self):
-        for line in self.process.stdout:
-            self.connected, self.ended = map(int, line.split())
-
-    def await_all(self):
-        return until("all nodes are connected", lambda: self.connected == chosen.nodes, chosen.patience)
 
 
 def start_tasks(swarm, nodes):
@@ -173,7 +125,7 @@ def leader(swarm, nodes):
     until("a write", lambda: write(other), chosen.patience)
     say(f"leader killed: a write succeeds after {time.monotonic() - begin:.1f} s")
     until("the nodes notice it", lambda: nodes.ended >= ended + chosen.nodes)
-    nodes.await_all()
+    nodes.await_all(chosen.patience)
     say(f"all nodes are back after {time.monotonic() - begin:.0f} s; {nodes.ended - ended - chosen.nodes} further sessions ended")
     if download(other, '/tasks?filters={"desired-state":["shutdown"]}') > len("[]\n"):
         raise RuntimeError("tasks were replaced")
@@ -215,11 +167,9 @@ def main():
     swarm = Swarm("panal-million", panal, chosen.keep_log)
     try:
         swarm.form()
-        first = swarm.managers[0]
-        for node in call(first.socket, "GET", "/nodes"):
-            call(first.socket, "POST", f"/nodes/{node['ID']}/update?version={node['Version']['Index']}", {**node["Spec"], "Availability": "drain"})
-        nodes = Nodes(swarm)
-        say(f"{chosen.nodes:,} nodes joined in {nodes.await_all():.0f} s")
+        swarm.drain()
+        nodes = Nodes(swarm, chosen.nodes, ["-Xms3g", "-Xmx3g", "-Xmn400m", "-XX:+UseTransparentHugePages"])
+        say(f"{chosen.nodes:,} nodes joined in {nodes.await_all(chosen.patience):.0f} s")
         for step in (start_tasks, *wanted):
             step(swarm, nodes)
     except (OSError, RuntimeError, http.client.HTTPException) as failure:

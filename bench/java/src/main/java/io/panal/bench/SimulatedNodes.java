@@ -37,7 +37,8 @@ import io.panal.consensus.identity.JoinToken;
 import io.panal.consensus.identity.Identity;
 
 /// Workers that run no containers. Each joins with the token, has its own certificate and TLS connection, sends
-/// heartbeats, and reports a task as running as soon as it is ordered.
+/// heartbeats, and reports a task as running as soon as it is ordered. The tasks of a service called
+/// `crashing` fail a second later.
 ///
 /// `NODES TOKEN MANAGER...`; prints the numbers of connected nodes and of ended sessions every second.
 public final class SimulatedNodes {
@@ -169,9 +170,20 @@ public final class SimulatedNodes {
                     news.add(new Report(order.task(), TaskStatus.of(Instant.now(), state, "started")
                             .inContainer(new TaskStatus.ContainerStatus(HexFormat.of().formatHex(container), 4711, 0))));
                     reported.put(order.task(), news.getLast());
+                    if (state == TaskState.RUNNING && order.service().name().equals("crashing")) {
+                        Report started = news.getLast();
+                        Thread.startVirtualThread(() -> uninterrupted(() -> crash(started)));
+                    }
                 }
             }
             report(news);
+        }
+
+        private void crash(Report started) throws InterruptedException {
+            Thread.sleep(Duration.ofSeconds(1));
+            TaskStatus failed = TaskStatus.of(Instant.now(), TaskState.FAILED, "started").because("task: non-zero exit (1)");
+            String container = started.status().containerStatus().orElseThrow().containerId();
+            report(List.of(new Report(started.task(), failed.inContainer(new TaskStatus.ContainerStatus(container, 0, 1)))));
         }
 
         private void report(List<Report> reports) {
