@@ -6,7 +6,7 @@ import { keysAfter, sceneOf, tagOf } from '../src/picture/scene.js';
 
 /** @param {string} id @param {number} slot @param {string} node @returns {ClusterTask} */
 const task = (id, slot, node) => ({
-    id, slot, node, service: 'web', state: 'running', wanted: 'running', image: 'nginx:1', health: '', since: '', message: '', error: '',
+    id, slot, node, service: 'web', state: 'running', wanted: 'running', image: 'nginx:1', health: '', since: '', message: '', error: '', exit: null, createdAt: '', stranded: false,
 });
 
 /** @param {ClusterTask[]} tasks @param {number} machines @returns {Picture} */
