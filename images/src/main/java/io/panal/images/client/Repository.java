@@ -12,6 +12,7 @@ import java.io.InputStream;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.List;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongConsumer;
@@ -26,10 +27,23 @@ public final class Repository {
 
     private final RegistrySession session;
     private final Reference name;
+    private final Map<String, String> manifestHeaders;
 
     Repository(RegistrySession session, Reference name) {
+        this(session, name, ANY_MANIFEST);
+    }
+
+    private Repository(RegistrySession session, Reference name, Map<String, String> manifestHeaders) {
         this.session = session;
         this.name = name;
+        this.manifestHeaders = manifestHeaders;
+    }
+
+    /// Asks a mirror to answer within seconds if it is still fetching an image, so that a pull can say why it waits.
+    Repository asMirror() {
+        var headers = new HashMap<>(ANY_MANIFEST);
+        headers.put("Prefer", "wait=3");
+        return new Repository(session, name, headers);
     }
 
     /// The repository's name.
@@ -60,7 +74,7 @@ public final class Repository {
     /// The manifest or index for a tag or digest.
     public Manifest manifest(String selector) throws IOException {
         HttpResponse<InputStream> response =
-                RegistrySession.expect(session.send(new Call("GET", manifestPath(selector), ANY_MANIFEST)), 200);
+                RegistrySession.expect(session.send(new Call("GET", manifestPath(selector), manifestHeaders)), 200);
         byte[] bytes;
         try (InputStream body = response.body()) {
             bytes = body.readNBytes(Manifest.LARGEST_BYTES + 1);

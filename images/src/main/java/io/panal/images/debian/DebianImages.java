@@ -12,12 +12,10 @@ import io.panal.images.reference.Reference;
 import io.panal.images.transfer.Pusher;
 import io.panal.kernel.system.FileTrees;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -25,7 +23,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 
@@ -33,11 +30,8 @@ import java.util.regex.Pattern;
 /// they come from.
 ///
 /// Needs apt-get, dpkg-deb and tar on the host, and runs no containers. Each image is built once and kept in the
-/// given directory. Two programs may build at the same time.
+/// given directory. Two programs may build at the same time, and no image waits for another to be packed.
 public final class DebianImages {
-    /// A file lock excludes other programs, but a second one within this program throws an exception.
-    private static final ReentrantLock HERE = new ReentrantLock();
-
     private static final String VERSION = "org.opencontainers.image.version";
 
     private DebianImages() {}
@@ -96,23 +90,22 @@ public final class DebianImages {
         String fingerprint =
                 Digest.of(recipe.text().getBytes(StandardCharsets.UTF_8)).brief();
         Path made = cache.resolve(recipe.name() + "-" + fingerprint);
-        Files.createDirectories(cache);
-        HERE.lock();
-        try (FileChannel file =
-                FileChannel.open(cache.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
-            // The lock ends with the channel.
-            file.lock();
-            if (!Files.exists(made.resolve("index.json"))) {
-                make(recipe, cache, made, progress);
+        // An image appears at once and never changes, so it is read without a lock.
+        if (!Files.exists(made.resolve("index.json"))) {
+            try (var _ = CacheLock.take(cache, recipe.name(), () -> progress.accept("another pull is making it"))) {
+                if (!Files.exists(made.resolve("index.json"))) {
+                    make(recipe, cache, made, progress);
+                }
             }
-            return OciLayout.open(made);
-        } finally {
-            HERE.unlock();
         }
+        return OciLayout.open(made);
     }
 
     private static void make(Recipe recipe, Path cache, Path made, Consumer<String> progress) throws IOException {
-        List<Archive> archives = new Packages(cache.resolve("packages")).fetch(recipe, progress);
+        List<Archive> archives;
+        try (var _ = CacheLock.take(cache, "packages", () -> progress.accept("apt is fetching for another image"))) {
+            archives = new Packages(cache.resolve("packages")).fetch(recipe, progress);
+        }
         Path draft = cache.resolve("draft-" + UUID.randomUUID());
         try {
             progress.accept("unpacking %d packages".formatted(archives.size()));

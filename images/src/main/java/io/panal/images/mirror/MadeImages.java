@@ -7,6 +7,7 @@ import io.panal.images.transfer.Substitutes;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 /// Images built from Debian's packages, with the names of the public registry.
 ///
@@ -15,11 +16,11 @@ public record MadeImages(Path cache) implements Substitutes {
     private static final String DESCRIPTION = "org.opencontainers.image.description";
 
     @Override
-    public Optional<Substitute> find(Reference name) throws IOException {
+    public Optional<Substitute> find(Reference name, Consumer<String> progress) throws IOException {
         if (!name.domain().equals(Reference.DEFAULT_DOMAIN)) {
             return Optional.empty();
         }
-        Optional<OciLayout> image = DebianImages.find(name.path(), name.tag().orElse("latest"), cache, _ -> {});
+        Optional<OciLayout> image = DebianImages.find(name.path(), name.tag().orElse("latest"), cache, progress);
         return image.isEmpty() ? Optional.empty() : Optional.of(substitute(image.get()));
     }
 

@@ -49,8 +49,9 @@ final class Arrivals implements AutoCloseable {
 
     /// Waits until the tag is up to date with the upstream, if possible.
     ///
+    /// @param preference the request's header `Prefer`, which may ask for a shorter wait (RFC 7240, section 4.3)
     /// @throws RegistryFailure if this takes too long; the client should ask again
-    void await(String path, String tag) throws IOException, RegistryFailure {
+    void await(String path, String tag, String preference) throws IOException, RegistryFailure {
         if (upstream.equals(Upstream.NONE)) {
             return;
         }
@@ -61,8 +62,11 @@ final class Arrivals implements AutoCloseable {
                     "%d images are being fetched: try again".formatted(MOST_AT_ONCE));
         }
         Future<?> arrival = coming.computeIfAbsent(key, _ -> threads.submit(() -> bringInTime(path, tag)));
+        long seconds = preference.matches("wait=\\d")
+                ? Long.parseLong(preference.substring("wait=".length()))
+                : PATIENCE.toSeconds();
         try {
-            arrival.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            arrival.get(seconds, TimeUnit.SECONDS);
         } catch (TimeoutException _) {
             throw new RegistryFailure(RegistryFailure.Code.TOOMANYREQUESTS, key + " is being fetched: try again");
         } catch (ExecutionException failed) {

@@ -136,7 +136,7 @@ final class RegistryRoutes implements Handler {
         switch (exchange.method()) {
             case "GET", "HEAD" -> {
                 if (Reference.isTag(selector)) {
-                    arrivals.await(name, selector);
+                    arrivals.await(name, selector, exchange.header("Prefer"));
                 }
                 Manifest manifest = storage.manifest(name, selector);
                 String digest = selector.contains(":")

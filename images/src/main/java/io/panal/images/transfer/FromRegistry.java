@@ -1,6 +1,5 @@
 package io.panal.images.transfer;
 
-import io.panal.images.client.RegistryClient;
 import io.panal.images.client.RegistryException;
 import io.panal.images.client.Repository;
 import io.panal.images.manifest.Descriptor;
@@ -17,14 +16,12 @@ final class FromRegistry implements Origin {
     private static final int ATTEMPTS = 5;
     private static final Duration FIRST_PAUSE = Duration.ofMillis(500);
 
-    private final RegistryClient client;
-    private final Puller.Order order;
+    private final ImageSources sources;
     private final ReentrantLock asking = new ReentrantLock();
     private @Nullable Repository known;
 
-    FromRegistry(RegistryClient client, Puller.Order order) {
-        this.client = client;
-        this.order = order;
+    FromRegistry(ImageSources sources) {
+        this.sources = sources;
     }
 
     private Repository repository() throws IOException {
@@ -32,7 +29,7 @@ final class FromRegistry implements Origin {
         try {
             Repository repository = known;
             if (repository == null) {
-                repository = new ImageSources(client, order).chosen();
+                repository = sources.chosen();
                 known = repository;
             }
             return repository;

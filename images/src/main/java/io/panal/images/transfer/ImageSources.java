@@ -9,13 +9,24 @@ import io.panal.images.manifest.Manifest;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.function.Consumer;
 
 /// The places that may have an image: first the mirrors of its registry, then the registry.
-record ImageSources(RegistryClient client, Puller.Order order) {
+///
+/// @param progress gets a line whenever a mirror answers that it is still fetching the image
+record ImageSources(RegistryClient client, Puller.Order order, Consumer<PullProgress> progress) {
     private static final System.Logger LOG = System.getLogger(ImageSources.class.getName());
-    /// A mirror that is still downloading an image answers within this time, before clients give up.
+    /// A mirror that is fetching an image holds each request for longer than this; one that limits its rate does not.
+    private static final Duration HELD = Duration.ofSeconds(2);
+    /// How long to wait for a mirror that is fetching.
+    private static final Duration LONGEST = Duration.ofMinutes(15);
+    /// How often to ask a mirror that refuses at once.
     private static final int ASKED_AGAIN = 15;
     private static final Duration PAUSE = Duration.ofMillis(500);
+
+    ImageSources(RegistryClient client, Puller.Order order) {
+        this(client, order, _ -> {});
+    }
 
     /// The work to do with the repository.
     interface Use<T> {
@@ -55,13 +66,23 @@ record ImageSources(RegistryClient client, Puller.Order order) {
                         .formatted(order.name(), mirror.name().domain(), why.getMessage()));
     }
 
-    private static <T> T patiently(Repository mirror, Use<T> use) throws IOException {
-        for (int asked = 1; ; asked++) {
+    private <T> T patiently(Repository mirror, Use<T> use) throws IOException {
+        long began = System.nanoTime();
+        for (int refusals = 0; ; ) {
+            long asked = System.nanoTime();
             try {
                 return use.of(mirror);
             } catch (RegistryException busy) {
-                if (!busy.isTooMany() || asked == ASKED_AGAIN) {
+                boolean isFetching = System.nanoTime() - asked > HELD.toNanos();
+                var waited = Duration.ofNanos(System.nanoTime() - began);
+                refusals += isFetching ? 0 : 1;
+                if (!busy.isTooMany() || refusals == ASKED_AGAIN || waited.compareTo(LONGEST) > 0) {
                     throw busy;
+                }
+                if (isFetching) {
+                    progress.accept(PullProgress.step(
+                            order.name().selector(),
+                            "Waiting for the mirror to fetch or make this image (%d s)".formatted(waited.toSeconds())));
                 }
             }
             Pauses.sleep(PAUSE);

@@ -70,7 +70,7 @@ public final class Puller {
         try {
             return new ImageSources(client, order).first(repository -> resolve(order, repository));
         } catch (RegistryException failure) {
-            return substitute(order, failure)
+            return substitute(order, failure, _ -> {})
                     .map(found -> new Resolved(found.manifest(), List.of(Platform.here())))
                     .orElseThrow(() -> failure);
         }
@@ -94,14 +94,14 @@ public final class Puller {
         return new ImageSources(client, order).first(Repository::tags);
     }
 
-    private Optional<Substitutes.Substitute> substitute(Order order, RegistryException failure) throws IOException {
+    private Optional<Substitutes.Substitute> substitute(Order order, RegistryException failure, Consumer<PullProgress> progress) throws IOException {
         // A substitute would hide the message that says how to get the real image.
         if (failure.kind() != RegistryException.Kind.UNREACHABLE || failure.isOfSettings() || !order.isForHere()) {
             return Optional.empty();
         }
         Optional<Digest> wanted = order.name.digest();
         return substitutes
-                .find(order.name)
+                .find(order.name, step -> progress.accept(PullProgress.line("Making the image from packages: " + step)))
                 .filter(found ->
                         wanted.isEmpty() || wanted.get().equals(found.manifest().digest()));
     }
@@ -135,12 +135,17 @@ public final class Puller {
     ///
     /// @throws RegistryException with docker's message and status if the registry refuses or does not answer
     public PulledImage pull(Order order, Consumer<PullProgress> progress) throws IOException {
-        return pull(order, registry(order), progress);
+        return pull(order, registry(order, progress), progress);
     }
 
     /// The registry in an image's name; does not connect yet.
     public Origin registry(Order order) {
-        return new FromRegistry(client, order);
+        return registry(order, _ -> {});
+    }
+
+    /// The same; `progress` gets a line every few seconds while a mirror is fetching the image.
+    public Origin registry(Order order, Consumer<PullProgress> progress) {
+        return new FromRegistry(new ImageSources(client, order, progress));
     }
 
     /// Pulls as [#pull(Order, Consumer)] does, from another origin.
@@ -149,7 +154,7 @@ public final class Puller {
         try {
             return new Pull(order, origin, one).run();
         } catch (RegistryException failure) {
-            Optional<Substitutes.Substitute> found = substitute(order, failure);
+            Optional<Substitutes.Substitute> found = substitute(order, failure, one);
             if (found.isPresent()) {
                 return take(order, found.get(), one);
             }

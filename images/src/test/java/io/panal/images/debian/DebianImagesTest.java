@@ -19,6 +19,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -66,6 +68,21 @@ class DebianImagesTest {
                 .contains("uid=33(www-data)")
                 .contains("awk works")
                 .contains("ended with 0");
+    }
+
+    @Test
+    void aStoredImageDoesNotWaitForOneThatIsBeingMade() throws Exception {
+        List<OciLayout> found = new ArrayList<>();
+        try (var other = Executors.newVirtualThreadPerTaskExecutor()) {
+            // The first step stops the making, after another thread has asked for the stored image.
+            assertThatThrownBy(() -> DebianImages.find("library/postgres", "latest", cache, _ -> {
+                        assertThat(other.submit(() -> found.add(DebianImages.nginx(cache, _ -> {}))))
+                                .succeedsWithin(30, TimeUnit.SECONDS);
+                        throw new CancellationException();
+                    }))
+                    .isInstanceOf(CancellationException.class);
+        }
+        assertThat(found.getFirst().manifest()).isEqualTo(nginx.manifest());
     }
 
     /// Replaces the site's file, as users of the public image do.

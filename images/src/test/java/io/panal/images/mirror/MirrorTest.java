@@ -25,7 +25,9 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -73,6 +75,32 @@ class MirrorTest {
             }
         }
         assertThat(pushes).hasValue(1);
+    }
+
+    @Test
+    void aPullThatWaitsForItsMirrorSaysSo() throws Exception {
+        MemoryContent there = new MemoryContent();
+        Manifest.Image image = SampleImage.in(there, 1, MediaType.OCI_LAYER_GZIP, 1_000, 10);
+        Semaphore told = new Semaphore(0);
+        try (RegistryClient plain = new RegistryClient("panal-test");
+                RegistryServer mirror = RegistryServer.start(ANYWHERE, directory, (registry, path, tag, isHere) -> {
+                    if (!isHere) {
+                        told.acquireUninterruptibly();
+                        Reference name = name(registry + "/" + path + ":" + tag);
+                        var order = new Pusher.Order(name, image.descriptor(), RegistryCredentials.anonymous());
+                        new Pusher(plain, there).push(order, _ -> {});
+                    }
+                });
+                RegistryClient client = clientOf(mirror)) {
+            List<String> lines = new ArrayList<>();
+            new Puller(client, new MemoryContent())
+                    .pull(new Puller.Order(name("slow"), RegistryCredentials.anonymous()), line -> {
+                        lines.add(line.status());
+                        told.release();
+                    });
+            assertThat(lines.getFirst()).startsWith("Waiting for the mirror");
+            assertThat(lines.getLast()).startsWith("Status: Downloaded newer image");
+        }
     }
 
     /// A failed download is tried again, and the client gets an answer in the meantime.

@@ -29,8 +29,8 @@ class ArrivalsTest {
         };
         RegistryStorage storage = RegistryStorage.open(directory, new ContentFiles(directory.resolve("blobs")));
         try (Arrivals arrivals = new Arrivals(storage, endless, Duration.ofMillis(50))) {
-            arrivals.await("library/thing", "1");
-            arrivals.await("library/thing", "1");
+            arrivals.await("library/thing", "1", "");
+            arrivals.await("library/thing", "1", "");
             givenUp.await();
         }
         assertThat(givenUp.getCount()).isZero();

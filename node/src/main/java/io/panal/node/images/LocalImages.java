@@ -95,7 +95,7 @@ public final class LocalImages implements TaskWork.ImageSource {
 
     /// Also pulls images for other platforms.
     public PulledImage pull(Puller.Order order, Consumer<PullProgress> progress) throws IOException {
-        PulledImage pulled = pull(order, puller.registry(order), progress);
+        PulledImage pulled = pull(order, puller.registry(order, progress), progress);
         // What a user has asked for stays until a user removes it.
         store.cached().release(pulled.target().digest().toString());
         return pulled;
