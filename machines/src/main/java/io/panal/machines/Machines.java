@@ -8,7 +8,6 @@ import io.panal.machines.model.Driver;
 import io.panal.machines.model.Fault;
 import io.panal.machines.model.Machine;
 import io.panal.machines.model.MachineFailure;
-import io.panal.machines.model.MachineLimits;
 import io.panal.machines.model.MachineListing;
 import io.panal.machines.model.MachineName;
 import io.panal.machines.model.MachinePlan;
@@ -290,13 +289,6 @@ public final class Machines {
     /// @throws MachineFailure if the machine is not running
     public MachineUsage usage(MachineName name) throws IOException {
         return runningHost(name).usage();
-    }
-
-    /// Limits all machines of this storage together, existing and future ones.
-    ///
-    /// @param limits of processors and memory; zero is no limit
-    public void share(MachineLimits limits) throws IOException {
-        LocalHost.share(site, limits);
     }
 
     /// Causes a fault in a running machine. It lasts until it is undone or the machine stops.

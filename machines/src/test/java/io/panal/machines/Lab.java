@@ -6,6 +6,7 @@ import io.panal.machines.model.MachineName;
 import io.panal.machines.model.MachinePlan;
 import io.panal.machines.model.MachineSite;
 import io.panal.machines.model.MachineSubnet;
+import io.panal.machines.model.SiteLimits;
 import io.panal.machines.model.StepProgress;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -33,12 +34,20 @@ final class Lab implements AutoCloseable {
     }
 
     static Lab in(String network, List<String> daemon) throws IOException {
+        return in(network, daemon, SiteLimits.none());
+    }
+
+    static Lab in(String network, SiteLimits limits) throws IOException {
+        return in(network, daemon(), limits);
+    }
+
+    private static Lab in(String network, List<String> daemon, SiteLimits limits) throws IOException {
         var storage = directory();
         var site = new MachineSite(
                 storage,
                 daemon,
                 List.of(Path.of(System.getProperty("java.home")), classes()),
-                Map.of("JAVA_HOME", System.getProperty("java.home")));
+                Map.of("JAVA_HOME", System.getProperty("java.home")), limits);
         return new Lab(storage, site, Machines.at(site), MachineSubnet.parse(network));
     }
 

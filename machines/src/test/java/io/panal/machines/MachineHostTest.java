@@ -6,7 +6,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.panal.machines.model.MachineLimits;
 import io.panal.machines.model.MachineName;
 import io.panal.machines.model.MachinePlan;
+import io.panal.machines.model.SiteLimits;
 import io.panal.machines.model.StepProgress;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -28,6 +33,25 @@ class MachineHostTest {
             assertThat(lab.shell(name, "echo still here")).isEqualTo("still here");
         }
         Traces.none("10.231.15.0");
+    }
+
+    @Test
+    void aStoragesLimitsHoldAlsoAfterAllItsMachinesHaveStopped() throws Exception {
+        try (var lab = Lab.in("10.231.41.1/24", new SiteLimits(MachineLimits.parse("1", "700m", ""), 100))) {
+            var name = lab.create("node1");
+            lab.machines.restart(name, StepProgress.silent());
+            assertThat(setting(lab, "memory", "memory.max", "memory.limit_in_bytes")).isEqualTo("734003200");
+            assertThat(setting(lab, "cpu", "cpu.max", "cpu.cfs_quota_us")).startsWith("100000");
+            assertThat(setting(lab, "pids", "pids.max", "pids.max")).isEqualTo("200");
+            assertThat(lab.shell(name, "for i in $(seq 120); do sleep 9 >/dev/null 2>&1 & done"))
+                    .contains("Cannot fork");
+        }
+    }
+
+    private static String setting(Lab lab, String controller, String unified, String former) throws IOException {
+        var file = Path.of("/sys/fs/cgroup", lab.site.key(), unified);
+        return Files.readString(Files.exists(file) ? file : Path.of("/sys/fs/cgroup", controller, lab.site.key(), former))
+                .strip();
     }
 
     @Test
@@ -68,7 +92,10 @@ class MachineHostTest {
     }
 
     @Test
-    void aMachineSeesNoSecretsOfItsHost() throws Exception {
+    void aMachineSeesNoSecretsOfItsHostAndChangesNotItsKernel() throws Exception {
+        var secret = Files.createTempFile(Path.of("/etc"), "panal-test-", " key");
+        var folder = Files.createTempDirectory(Path.of("/var/lib"), "panal-test-");
+        var data = Files.writeString(folder.resolve("data"), "marker");
         try (var lab = Lab.in("10.231.19.1/24")) {
             var name = lab.create("node1");
             // Files that a machine gets from its host, such as its program, are separate mounts.
@@ -80,6 +107,23 @@ class MachineHostTest {
             assertThat(lab.shell(name, "ls /root/.ssh /root/.m2 " + lab.storage))
                     .contains("No such file");
             assertThat(lab.shell(name, "ls -d /dev/vda /dev/sda /dev/nvme0")).contains("No such file");
+            assertThat(lab.shell(name, "ls '%s'".formatted(secret))).contains("No such file");
+            assertThat(lab.shell(name, "ls -A " + folder)).isEmpty();
+            assertThat(lab.shell(name, "cut -d : -f 2 /etc/shadow /etc/gshadow | sort -u")).isEqualTo("*");
+            assertThat(lab.shell(name, "useradd ana && su ana -c 'id -un'")).isEqualTo("ana");
+            assertThat(lab.shell(name, "setpriv --dump | grep bounding"))
+                    .contains("sys_admin")
+                    .doesNotContain("sys_time", "sys_module", "sys_rawio", "sys_boot");
+            // Opens the files, and writes nothing.
+            assertThat(lab.shell(
+                            name,
+                            "cd /proc/sys; for f in vm/swappiness kernel/core_pattern fs/file-max net/ipv4/ip_forward;"
+                                    + " do (: >>$f) 2>/dev/null && echo $f; done"))
+                    .isEqualTo("net/ipv4/ip_forward");
+        } finally {
+            for (var path : List.of(secret, data, folder)) {
+                Files.delete(path);
+            }
         }
     }
 }

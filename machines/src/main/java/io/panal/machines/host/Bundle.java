@@ -27,6 +27,13 @@ final class Bundle {
     private static final String CERTIFICATES = "/run/panal-tls";
     private static final long PERIOD_MICROSECONDS = 100_000;
     private static final long FEWEST_MICROSECONDS = 1_000;
+    /// No namespace confines these: they set the host's clock, and change or replace its kernel.
+    private static final List<String> WITHHELD =
+            List.of("CAP_SYS_TIME", "CAP_SYS_MODULE", "CAP_SYS_RAWIO", "CAP_SYS_BOOT");
+    /// Settings of the host's kernel and hardware beside those in `/proc/sys`.
+    private static final List<String> HOST_SETTINGS = List.of(
+            "/proc/sysrq-trigger", "/proc/acpi", "/proc/bus", "/proc/fs", "/proc/irq", "/proc/scsi", "/sys/bus",
+            "/sys/devices/system", "/sys/firmware", "/sys/kernel", "/sys/module", "/sys/power");
 
     private final MachineSite site;
     private final Machine machine;
@@ -50,7 +57,7 @@ final class Bundle {
     }
 
     private Map<String, Object> configuration() throws IOException {
-        var capabilities = OwnCapabilities.own();
+        var capabilities = OwnCapabilities.own().stream().filter(name -> !WITHHELD.contains(name)).toList();
         return object(
                 "ociVersion", "1.0.2",
                 "hostname", machine.name().text(),
@@ -77,7 +84,16 @@ final class Bundle {
                                                 .map(type -> object("type", type))
                                                 .toList(),
                                 "resources", resources(machine.plan().limits()),
+                                "readonlyPaths", readOnly(),
                                 "devices", devices()));
+    }
+
+    /// The settings in `/proc/sys/net` belong to the machine's network namespace, and its daemon changes them.
+    private static List<String> readOnly() throws IOException {
+        try (var groups = Files.list(Path.of("/proc/sys"))) {
+            var ofHost = groups.filter(group -> !group.endsWith("net")).map(Path::toString);
+            return Stream.concat(ofHost, HOST_SETTINGS.stream()).toList();
+        }
     }
 
     private List<String> command() {
@@ -154,7 +170,7 @@ final class Bundle {
         return object("destination", destination, "type", type, "source", source, "options", options);
     }
 
-    private static Map<String, Object> resources(MachineLimits limits) {
+    private Map<String, Object> resources(MachineLimits limits) throws IOException {
         var resources = object("devices", List.of(object("allow", true, "access", "rwm")));
         if (limits.memoryBytes() > 0) {
             resources.put("memory", object("limit", limits.memoryBytes()));
@@ -162,6 +178,9 @@ final class Bundle {
         if (limits.nanoCpus() > 0) {
             var quota = Math.max(limits.nanoCpus() / (1_000_000_000 / PERIOD_MICROSECONDS), FEWEST_MICROSECONDS);
             resources.put("cpu", object("quota", quota, "period", PERIOD_MICROSECONDS));
+        }
+        if (site.limits().machineProcesses() > 0 && CgroupPaths.hasController("pids")) {
+            resources.put("pids", object("limit", site.limits().machineProcesses()));
         }
         return resources;
     }

@@ -3,6 +3,7 @@ package io.panal.machines.host;
 import io.panal.machines.model.MachineFailure;
 import io.panal.machines.model.MachineLimits;
 import io.panal.machines.model.MachineUsage;
+import io.panal.machines.model.SiteLimits;
 import java.io.IOException;
 import java.nio.file.DirectoryNotEmptyException;
 import java.nio.file.FileSystemException;
@@ -143,28 +144,25 @@ public final class CgroupPaths {
                 .orElse(0);
     }
 
-    /// Creates a group that limits everything in it to a share of the host; zero is no limit.
-    static void share(String group, MachineLimits limits) throws IOException {
-        require(limits);
-        var name = group.substring(1);
-        var quota = Math.max(1000, limits.nanoCpus() / 10_000);
-        if (limits.memoryBytes() > 0) {
-            var directory = Files.createDirectories(
-                    MOUNT.resolve(isUnified() ? "" : "memory").resolve(name));
-            Files.writeString(
-                    directory.resolve(isUnified() ? "memory.max" : "memory.limit_in_bytes"),
-                    Long.toString(limits.memoryBytes()));
+    /// Limits everything in a group that exists.
+    static void share(String group, SiteLimits limits) throws IOException {
+        var together = limits.together();
+        if (together.memoryBytes() > 0) {
+            set(group, isUnified() ? "memory.max" : "memory.limit_in_bytes", Long.toString(together.memoryBytes()));
         }
-        if (limits.nanoCpus() > 0) {
-            var directory = Files.createDirectories(
-                    MOUNT.resolve(isUnified() ? "" : "cpu").resolve(name));
-            if (isUnified()) {
-                Files.writeString(directory.resolve("cpu.max"), quota + " 100000");
-            } else {
-                Files.writeString(directory.resolve("cpu.cfs_period_us"), "100000");
-                Files.writeString(directory.resolve("cpu.cfs_quota_us"), Long.toString(quota));
-            }
+        if (together.nanoCpus() > 0) {
+            var quota = Long.toString(Math.max(1000, together.nanoCpus() / 10_000));
+            // The kernel's default period is 100,000 microseconds.
+            set(group, isUnified() ? "cpu.max" : "cpu.cfs_quota_us", quota);
         }
+        if (limits.processes() > 0 && hasController("pids")) {
+            set(group, "pids.max", Integer.toString(limits.processes()));
+        }
+    }
+
+    private static void set(String group, String setting, String value) throws IOException {
+        var hierarchy = isUnified() ? MOUNT : MOUNT.resolve(setting.substring(0, setting.indexOf('.')));
+        Files.writeString(hierarchy.resolve(group.substring(1)).resolve(setting), value);
     }
 
     /// Removes a group and all groups in it, and its parent if that is then empty.

@@ -66,6 +66,7 @@ final class InitScript {
                 rm -f /usr/local/bin/panal.new
                 printf '#!/bin/sh\\nexec "%s" "$@"\\n' "$1" >/usr/local/bin/panal.new &&
                     chmod 755 /usr/local/bin/panal.new && mv -fT /usr/local/bin/panal.new /usr/local/bin/panal
+                [ ! -e "${PANAL_TOOLS:-}/whole" ] || cp -RP --remove-destination "$PANAL_TOOLS/machine/." /
                 [ -e /var/run ] || ln -s /run /var/run
                 [ -e /root/.profile ] || cp -R /etc/skel/. /root/ 2>/dev/null
 

@@ -2,7 +2,6 @@ package io.panal.machines.host;
 
 import io.panal.machines.model.CommandResult;
 import io.panal.machines.model.Machine;
-import io.panal.machines.model.MachineLimits;
 import io.panal.machines.model.MachineName;
 import io.panal.machines.model.MachineSite;
 import io.panal.machines.model.MachineSubnet;
@@ -57,6 +56,7 @@ public final class LocalHost {
 
     /// Creates bundle and namespaces and starts the first process. Removes first what a crash left behind.
     public void start(Machine machine) throws IOException {
+        CgroupPaths.require(site.limits().together());
         clear();
         unplug(machine);
         for (var directory : List.of(folder.root(), folder.disk(), StartScript.runDirectory(site, name))) {
@@ -72,6 +72,8 @@ public final class LocalHost {
                     "machine \"%s\" cannot be started".formatted(name),
                     List.of("unshare", "--mount", "--propagation", "private", "/bin/sh", "-e"),
                     new StartScript(site, machine, folder).text());
+            // Only now: the kernel forgets the limits of the storage's group whenever no machine is left in it.
+            CgroupPaths.share("/" + site.key(), site.limits());
         } catch (IOException failure) {
             clear();
             throw failure;
@@ -147,11 +149,6 @@ public final class LocalHost {
     /// Processor time and memory that the machine uses.
     public MachineUsage usage() throws IOException {
         return CgroupPaths.usage(group());
-    }
-
-    /// Limits all machines of a storage together; zero is no limit.
-    public static void share(MachineSite site, MachineLimits limits) throws IOException {
-        CgroupPaths.share("/" + site.key(), limits);
     }
 
     /// The shell script of a killed command may still be starting the machine.

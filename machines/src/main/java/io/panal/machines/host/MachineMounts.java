@@ -3,6 +3,7 @@ package io.panal.machines.host;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
@@ -68,14 +69,26 @@ final class MachineMounts {
     }
 
     /// Directories that are empty in a new machine, relative to the root.
-    static Set<String> hidden(Path storage) {
+    static Set<String> hidden(Path storage) throws IOException {
         var hidden = new TreeSet<>(HIDDEN);
         var isHidden = HIDDEN.stream().map(ROOT::resolve).anyMatch(storage::startsWith)
                 || FRESH.stream().anyMatch(storage::startsWith);
         if (!isHidden) {
-            hidden.add(ROOT.relativize(storage).toString());
+            hidden.add(ROOT.relativize(outermostPrivate(storage)).toString());
         }
         return hidden;
+    }
+
+    /// A private directory around a storage may hold other storages, and keys to them.
+    private static Path outermostPrivate(Path storage) throws IOException {
+        var path = ROOT;
+        for (var name : storage) {
+            path = path.resolve(name);
+            if (Files.exists(path) && !Files.getPosixFilePermissions(path).contains(PosixFilePermission.OTHERS_READ)) {
+                break;
+            }
+        }
+        return path;
     }
 
     /// Host paths to mount read-only at the same place: wanted paths that the overlay does not show, and system
@@ -98,7 +111,7 @@ final class MachineMounts {
                 .toList();
     }
 
-    private boolean isShown(Path path, Path storage) {
+    private boolean isShown(Path path, Path storage) throws IOException {
         var hides = Stream.concat(hidden(storage).stream().map(ROOT::resolve), FRESH.stream());
         return point(path).equals(ROOT) && hides.noneMatch(path::startsWith);
     }

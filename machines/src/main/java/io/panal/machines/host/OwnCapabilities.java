@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/// The capabilities of this process. A machine's root gets all of them, and cannot have more.
+/// The capabilities of this process. A machine's root cannot have more.
 final class OwnCapabilities {
     /// In the order of the kernel's numbers (include/uapi/linux/capability.h).
     private static final List<String> NAMES = List.of(

@@ -26,6 +26,7 @@ public final class Requirements {
             "nsenter", "util-linux",
             "flock", "util-linux",
             "mknod", "coreutils",
+            "find", "findutils",
             "mount", "mount"));
 
     private Requirements() {}

@@ -6,8 +6,10 @@ import io.panal.machines.model.Machine;
 import io.panal.machines.model.MachineName;
 import io.panal.machines.model.MachineSite;
 import io.panal.machines.store.Folder;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -44,7 +46,7 @@ final class StartScript {
         return runDirectory(site, name).resolve("starting");
     }
 
-    String text() {
+    String text() throws IOException {
         return """
                 # The lock outlives a caller that was killed: nobody clears a machine that is still being made.
                 exec 9>%s
@@ -72,18 +74,23 @@ final class StartScript {
     /// A directory created over a whiteout in the overlay is opaque: files of the host never appear in it.
     ///
     /// Only the first start changes files in the machine, because later its user's links would lead to this host's.
-    private String root() {
-        var hidden = MachineMounts.hidden(site.storage()).stream()
-                .map(HostCommand::word)
-                .collect(Collectors.joining(" "));
+    private String root() throws IOException {
+        var directories = MachineMounts.hidden(site.storage());
+        var hidden = directories.stream().map(HostCommand::word).collect(Collectors.joining(" "));
+        var needed = new ArrayList<Path>();
+        for (var path : site.visible()) {
+            needed.add(Files.exists(path) ? path.toRealPath() : path);
+        }
         return """
                 upper=%1$s
                 root=%2$s
                 if [ ! -e "$upper.made" ]; then
                     for path in %3$s; do
-                        mkdir -p "$(dirname "$upper/$path")"
-                        [ -e "$upper/$path" ] || mknod "$upper/$path" c 0 0
+                        path=$upper/$path
+                        [ -d "${path%%/*}" ] || mkdir -p "${path%%/*}"
+                        [ -e "$path" ] || mknod "$path" c 0 0
                     done
+                    %6$s
                 fi
                 mount -t overlay panal -o "lowerdir=/,upperdir=$upper,workdir=%4$s" "$root"
                 if [ ! -e "$upper.made" ]; then
@@ -92,10 +99,11 @@ final class StartScript {
                     done
                     chmod 700 "$root/root"
                     chmod 1777 "$root/var/tmp"
+                    %7$s
                     %5$s
                     : >"$upper.made"
                 fi
-                """.formatted(word(folder.upper()), word(folder.root()), hidden, folder.work(), docker());
+                """.formatted(word(folder.upper()), word(folder.root()), hidden, folder.work(), docker(), HostSecrets.cover(directories, needed), HostSecrets.replace());
     }
 
     /// `docker` is the host's client, or the one that the launcher took from Debian's package, or `panal`.

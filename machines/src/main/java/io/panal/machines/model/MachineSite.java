@@ -2,8 +2,10 @@ package io.panal.machines.model;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import java.util.zip.CRC32;
 
 /// Where machines are stored, and which daemon runs in them.
@@ -12,7 +14,7 @@ import java.util.zip.CRC32;
 /// @param daemon      the command that each machine's first process keeps running; the engine's flags are appended
 /// @param visible     host paths that the daemon needs; each machine can read them at the same place
 /// @param environment added to the daemon's environment
-public record MachineSite(Path storage, List<String> daemon, List<Path> visible, Map<String, String> environment) {
+public record MachineSite(Path storage, List<String> daemon, List<Path> visible, Map<String, String> environment, SiteLimits limits) {
     /// The default storage, without MACHINE_STORAGE_PATH and `--storage-path`.
     public static final Path DEFAULT_STORAGE = Path.of("/var/lib/panal-machines");
 
@@ -26,6 +28,11 @@ public record MachineSite(Path storage, List<String> daemon, List<Path> visible,
         }
     }
 
+    /// Machines without common limits.
+    public MachineSite(Path storage, List<String> daemon, List<Path> visible, Map<String, String> environment) {
+        this(storage, daemon, visible, environment, SiteLimits.none());
+    }
+
     /// Machines that run the daemon of this installation of Panal, with the Java of this process.
     ///
     /// @param home the installation's directory with the launcher `panal`, which the launcher passes as PANAL_HOME
@@ -36,6 +43,21 @@ public record MachineSite(Path storage, List<String> daemon, List<Path> visible,
                 List.of(home.resolve("panal").toString(), "daemon", "--ip-forward-no-drop"),
                 List.of(home, java),
                 Map.of("JAVA_HOME", java.toString()));
+    }
+
+    /// The same machines with limits, which apply from each machine's next start.
+    public MachineSite within(SiteLimits wanted) {
+        return new MachineSite(storage, daemon, visible, environment, wanted);
+    }
+
+    /// The same machines with more programs, if the directory exists when they start.
+    ///
+    /// @param tools as `panal_machine_tools` of `setup/host.sh` fills it
+    public MachineSite withTools(Path tools) {
+        var variables = new HashMap<>(environment);
+        variables.put("PANAL_TOOLS", tools.toString());
+        var paths = Stream.concat(visible.stream(), Stream.of(tools)).toList();
+        return new MachineSite(storage, daemon, paths, variables, limits);
     }
 
     /// A prefix for this storage's kernel objects, different for each storage on a host.

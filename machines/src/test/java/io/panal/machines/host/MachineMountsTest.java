@@ -41,7 +41,7 @@ class MachineMountsTest {
     }
 
     @Test
-    void theStorageIsHiddenWhereverItLies() {
+    void theStorageIsHiddenWhereverItLies() throws Exception {
         assertThat(MachineMounts.hidden(Path.of("/srv2/machines"))).contains("srv2/machines");
         assertThat(MachineMounts.hidden(Path.of("/var/tmp/x")))
                 .contains("var/tmp")

@@ -80,7 +80,6 @@ final class Formation {
                         .filter(each -> each.role().equals("manager"))
                         .map(SessionTemplate.Member::name)
                         .findFirst();
-        machines.share(allowance.session());
         try (var joins = Executors.newVirtualThreadPerTaskExecutor()) {
             try {
                 machines.create(plans, (name, step) -> {

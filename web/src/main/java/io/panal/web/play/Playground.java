@@ -5,6 +5,7 @@ import io.panal.machines.Machines;
 import io.panal.machines.model.MachineFailure;
 import io.panal.machines.model.MachineSite;
 import io.panal.machines.model.MachineSubnet;
+import io.panal.machines.model.SiteLimits;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.lang.System.Logger;
@@ -26,6 +27,11 @@ import java.util.function.Consumer;
 public final class Playground {
     /// The default directory for sessions.
     public static final Path DIRECTORY = Path.of("/var/lib/panal-play");
+
+    /// Where `setup/host.sh` puts the programs that lessons use.
+    private static final Path TOOLS = Path.of("/var/cache/panal/machine-tools");
+    /// Enough for a daemon with two hundred small containers.
+    private static final int MACHINE_PROCESSES = 4096;
 
     private static final int LONGEST_NAME = 200;
     private static final Logger LOG = System.getLogger(Playground.class.getName());
@@ -95,7 +101,7 @@ public final class Playground {
             return there;
         }
         var machines = Machines.at(
-                MachineSite.installed(sessions.folder(record.number()).resolve(SessionStore.MACHINES), home));
+                MachineSite.installed(sessions.folder(record.number()).resolve(SessionStore.MACHINES), home).withTools(TOOLS).within(new SiteLimits(allowance.session(), MACHINE_PROCESSES)));
         var session = new PlaySession(sessions, record, machines, allowance, subnet -> networks.accept(subnet));
         open.put(record.key(), session);
         return session;
