@@ -7,6 +7,8 @@ PANAL_NEEDS='containerd:containerd runc:runc nft:nftables ip:iproute2 iptables:i
 PANAL_TEST_NEEDS='git:git bzip2:bzip2 xz:xz-utils zstd:zstd skopeo:skopeo docker-registry:docker-registry htpasswd:apache2-utils busybox:busybox-static python3:python3 curl:curl openssl:openssl wrk:wrk npm:npm chromium:chromium buildah:buildah debootstrap:debootstrap zip:zip strip:binutils ssh:openssh-client dropbear:dropbear-bin cfssl:golang-cfssl btrfs:btrfs-progs'
 
 PANAL_JDK=openjdk-25-jdk-headless
+# The playground looks here.
+PANAL_MACHINE_TOOLS=/var/cache/panal/machine-tools
 
 # Java names files in the locale's letters, and has plain ASCII where the one that is named was never generated, as after
 # ssh from elsewhere: names such as año.txt need UTF-8.
@@ -115,11 +117,78 @@ panal_unpack_newer() (
     for package in ./*.deb; do dpkg -x "$package" "$dir" || exit 1; done
 )
 
+# panal_unpack DIR PACKAGE...: unpacks packages of this host's release under DIR; installs nothing.
+panal_unpack() (
+    cd "$1" || exit 1
+    shift
+    apt-get download -qq -o APT::Sandbox::User=root "$@" >&2 || exit 1
+    for package in ./*.deb; do dpkg -x "$package" . && rm "$package" || exit 1; done
+)
+
+# The programs that lessons use in the playground's machines, whatever the host has. Each machine copies the directory `machine`
+# over its root when it starts. Without them the playground still works, so a failure is only reported.
+panal_machine_tools() (
+    tools=$PANAL_MACHINE_TOOLS
+    [ ! -e "$tools/whole" ] && command -v apt-get >/dev/null 2>&1 || exit 0
+    # Machines also see the host's own programs.
+    (cd /usr/bin && ls docker docker-compose nano ping ../libexec/docker/cli-plugins/docker-compose ../libexec/docker/cli-plugins/docker-buildx) \
+        >/dev/null 2>&1 && exit 0
+    umask 022
+    mkdir -p "${tools%/*}" && exec 8>"$tools.lock" && flock 8 || exit 0
+    [ ! -e "$tools/whole" ] || exit 0
+    panal_say "taking docker, compose, buildx, nano and ping for the machines out of Debian's packages"
+    rm -rf "$tools"
+    if panal_fetch_tools "$tools" && panal_link_tools "$tools"; then
+        : >"$tools/whole"
+    else
+        rm -rf "$tools"
+        panal_say "could not get these packages, so machines have only this host's programs; the next start tries again"
+    fi
+)
+
+panal_fetch_tools() {
+    mkdir -p "$1" || return 1
+    apt-get download --print-uris nano >/dev/null 2>&1 || apt-get update -q >/dev/null 2>&1
+    # With the libraries that this host lacks.
+    small="nano iputils-ping $(apt-get install -s --no-install-recommends nano iputils-ping 2>/dev/null | sed -n 's/^Inst \(lib[^ ]*\) (.*/\1/p')"
+    # shellcheck disable=SC2086 # one word a package
+    panal_unpack "$1" $small || { apt-get update -q >/dev/null 2>&1 && panal_unpack "$1" $small; } || return 1
+    if grep -qs '^12\.' /etc/debian_version; then
+        panal_unpack_newer "$1" docker-cli docker-compose docker-buildx
+    elif grep -qs '^ID.*ubuntu' /etc/os-release; then
+        panal_unpack "$1" docker.io docker-compose-v2 docker-buildx
+    else
+        panal_unpack "$1" docker-cli docker-compose docker-buildx
+    fi
+}
+
+panal_link_tools() {
+    bin=$1/machine/usr/local/bin
+    plugins=$1/usr/libexec/docker/cli-plugins
+    mkdir -p "$bin" "$1/machine/usr/local/lib/docker/cli-plugins" "$1/machine/etc" &&
+        [ -x "$1/usr/bin/docker" ] && [ -x "$plugins/docker-compose" ] && [ -x "$plugins/docker-buildx" ] &&
+        ln -s "$1/usr/bin/docker" "$plugins/docker-compose" "$bin" &&
+        ln -s "$plugins/docker-compose" "$plugins/docker-buildx" "$1/machine/usr/local/lib/docker/cli-plugins" || return 1
+    # Colours, and in YAML the tab key types spaces.
+    printf 'include "%s/usr/share/nano/*.nanorc"\n' "$1" >"$1/machine/etc/nanorc"
+    libraries=lib/$(uname -m)-linux-gnu
+    for name in nano ping; do
+        file=$1/usr/bin/$name
+        [ -x "$file" ] || file=$1/bin/$name
+        [ -x "$file" ] || return 1
+        printf '#!/bin/sh\nLD_LIBRARY_PATH=%s exec %s "$@"\n' "$1/usr/$libraries:$1/$libraries" "$file" >"$bin/$name" && chmod 755 "$bin/$name" || return 1
+    done
+}
+
 # panal_docker_client [recent]: the stock docker client: the one on the path, else the one inside Debian's package, whose daemon is
 # neither installed nor started. Prints where it is. Lessons and tests need a recent one: Debian 12's is 20.10.
 panal_docker_client() {
     if command -v docker >/dev/null 2>&1; then
         command -v docker
+        return
+    fi
+    if [ "${1:-}" = recent ] && [ -e "$PANAL_MACHINE_TOOLS/whole" ]; then
+        printf '%s\n' "$PANAL_MACHINE_TOOLS/usr/bin/docker"
         return
     fi
     cache=${PANAL_CACHE:-/var/cache/panal}/docker-client

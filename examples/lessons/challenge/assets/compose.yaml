@@ -1,9 +1,8 @@
-# The application's three services: `docker stack deploy` runs them in the swarm.
-version: "3.8"
-
+# The application's three services. `docker compose build` and `push` make the images, `docker stack deploy` runs them in the swarm.
 services:
   frontend:
     image: 127.0.0.1:5000/frontend:1
+    build: frontend
     ports:
       - "8080:80"
     networks: [outside]
@@ -12,6 +11,7 @@ services:
 
   backend:
     image: 127.0.0.1:5000/backend:1
+    build: backend
     secrets: [database-password]
     networks: [outside, inside]
     deploy:
