@@ -47,7 +47,8 @@ final class Lab implements AutoCloseable {
                 storage,
                 daemon,
                 List.of(Path.of(System.getProperty("java.home")), classes()),
-                Map.of("JAVA_HOME", System.getProperty("java.home")), limits);
+                Map.of("JAVA_HOME", System.getProperty("java.home")),
+                limits);
         return new Lab(storage, site, Machines.at(site), MachineSubnet.parse(network));
     }
 

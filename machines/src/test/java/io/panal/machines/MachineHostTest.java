@@ -40,7 +40,8 @@ class MachineHostTest {
         try (var lab = Lab.in("10.231.41.1/24", new SiteLimits(MachineLimits.parse("1", "700m", ""), 100))) {
             var name = lab.create("node1");
             lab.machines.restart(name, StepProgress.silent());
-            assertThat(setting(lab, "memory", "memory.max", "memory.limit_in_bytes")).isEqualTo("734003200");
+            assertThat(setting(lab, "memory", "memory.max", "memory.limit_in_bytes"))
+                    .isEqualTo("734003200");
             assertThat(setting(lab, "cpu", "cpu.max", "cpu.cfs_quota_us")).startsWith("100000");
             assertThat(setting(lab, "pids", "pids.max", "pids.max")).isEqualTo("200");
             assertThat(lab.shell(name, "for i in $(seq 120); do sleep 9 >/dev/null 2>&1 & done"))
@@ -50,7 +51,8 @@ class MachineHostTest {
 
     private static String setting(Lab lab, String controller, String unified, String former) throws IOException {
         var file = Path.of("/sys/fs/cgroup", lab.site.key(), unified);
-        return Files.readString(Files.exists(file) ? file : Path.of("/sys/fs/cgroup", controller, lab.site.key(), former))
+        return Files.readString(
+                        Files.exists(file) ? file : Path.of("/sys/fs/cgroup", controller, lab.site.key(), former))
                 .strip();
     }
 
@@ -109,7 +111,8 @@ class MachineHostTest {
             assertThat(lab.shell(name, "ls -d /dev/vda /dev/sda /dev/nvme0")).contains("No such file");
             assertThat(lab.shell(name, "ls '%s'".formatted(secret))).contains("No such file");
             assertThat(lab.shell(name, "ls -A " + folder)).isEmpty();
-            assertThat(lab.shell(name, "cut -d : -f 2 /etc/shadow /etc/gshadow | sort -u")).isEqualTo("*");
+            assertThat(lab.shell(name, "cut -d : -f 2 /etc/shadow /etc/gshadow | sort -u"))
+                    .isEqualTo("*");
             assertThat(lab.shell(name, "useradd ana && su ana -c 'id -un'")).isEqualTo("ana");
             assertThat(lab.shell(name, "setpriv --dump | grep bounding"))
                     .contains("sys_admin")

@@ -80,7 +80,8 @@ public final class RegistryClient implements AutoCloseable {
         if (name.domain().equals(Reference.DEFAULT_DOMAIN)) {
             for (String host : mirrors) {
                 Reference there = new Reference(host, name.path(), Optional.empty(), Optional.empty());
-                found.add(repository(there, RegistryCredentials.anonymous(), Access.PULL).asMirror());
+                found.add(repository(there, RegistryCredentials.anonymous(), Access.PULL)
+                        .asMirror());
             }
         }
         return found;

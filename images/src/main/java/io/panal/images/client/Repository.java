@@ -11,8 +11,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.net.http.HttpResponse;
 import java.time.Duration;
-import java.util.List;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.LongConsumer;
@@ -39,7 +39,8 @@ public final class Repository {
         this.manifestHeaders = manifestHeaders;
     }
 
-    /// Asks a mirror to answer within seconds if it is still fetching an image, so that a pull can say why it waits.
+    /// Asks a mirror to answer within seconds if it is still fetching an image, so that a pull can say why it
+    /// waits.
     Repository asMirror() {
         var headers = new HashMap<>(ANY_MANIFEST);
         headers.put("Prefer", "wait=3");

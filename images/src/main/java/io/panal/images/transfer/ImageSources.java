@@ -16,7 +16,8 @@ import java.util.function.Consumer;
 /// @param progress gets a line whenever a mirror answers that it is still fetching the image
 record ImageSources(RegistryClient client, Puller.Order order, Consumer<PullProgress> progress) {
     private static final System.Logger LOG = System.getLogger(ImageSources.class.getName());
-    /// A mirror that is fetching an image holds each request for longer than this; one that limits its rate does not.
+    /// A mirror that is fetching an image holds each request for longer than this; one that limits its rate
+    /// does not.
     private static final Duration HELD = Duration.ofSeconds(2);
     /// How long to wait for a mirror that is fetching.
     private static final Duration LONGEST = Duration.ofMinutes(15);

@@ -94,7 +94,8 @@ public final class Puller {
         return new ImageSources(client, order).first(Repository::tags);
     }
 
-    private Optional<Substitutes.Substitute> substitute(Order order, RegistryException failure, Consumer<PullProgress> progress) throws IOException {
+    private Optional<Substitutes.Substitute> substitute(
+            Order order, RegistryException failure, Consumer<PullProgress> progress) throws IOException {
         // A substitute would hide the message that says how to get the real image.
         if (failure.kind() != RegistryException.Kind.UNREACHABLE || failure.isOfSettings() || !order.isForHere()) {
             return Optional.empty();

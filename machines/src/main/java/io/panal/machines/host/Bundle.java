@@ -32,8 +32,18 @@ final class Bundle {
             List.of("CAP_SYS_TIME", "CAP_SYS_MODULE", "CAP_SYS_RAWIO", "CAP_SYS_BOOT");
     /// Settings of the host's kernel and hardware beside those in `/proc/sys`.
     private static final List<String> HOST_SETTINGS = List.of(
-            "/proc/sysrq-trigger", "/proc/acpi", "/proc/bus", "/proc/fs", "/proc/irq", "/proc/scsi", "/sys/bus",
-            "/sys/devices/system", "/sys/firmware", "/sys/kernel", "/sys/module", "/sys/power");
+            "/proc/sysrq-trigger",
+            "/proc/acpi",
+            "/proc/bus",
+            "/proc/fs",
+            "/proc/irq",
+            "/proc/scsi",
+            "/sys/bus",
+            "/sys/devices/system",
+            "/sys/firmware",
+            "/sys/kernel",
+            "/sys/module",
+            "/sys/power");
 
     private final MachineSite site;
     private final Machine machine;
@@ -57,7 +67,9 @@ final class Bundle {
     }
 
     private Map<String, Object> configuration() throws IOException {
-        var capabilities = OwnCapabilities.own().stream().filter(name -> !WITHHELD.contains(name)).toList();
+        var capabilities = OwnCapabilities.own().stream()
+                .filter(name -> !WITHHELD.contains(name))
+                .toList();
         return object(
                 "ociVersion", "1.0.2",
                 "hostname", machine.name().text(),

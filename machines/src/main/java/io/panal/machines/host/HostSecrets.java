@@ -47,7 +47,8 @@ final class HostSecrets {
                 """.formatted(anyOf(skipped), anyOf(above));
     }
 
-    /// Shell commands for the mounted overlay `$root`: private directories are empty, and no account has a password.
+    /// Shell commands for the mounted overlay `$root`: private directories are empty, and no account has a
+    /// password.
     ///
     /// `su`, `sudo` and the installation of packages need these files.
     static String replace() {

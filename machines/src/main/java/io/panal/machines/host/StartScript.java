@@ -103,7 +103,14 @@ final class StartScript {
                     %5$s
                     : >"$upper.made"
                 fi
-                """.formatted(word(folder.upper()), word(folder.root()), hidden, folder.work(), docker(), HostSecrets.cover(directories, needed), HostSecrets.replace());
+                """.formatted(
+                        word(folder.upper()),
+                        word(folder.root()),
+                        hidden,
+                        folder.work(),
+                        docker(),
+                        HostSecrets.cover(directories, needed),
+                        HostSecrets.replace());
     }
 
     /// `docker` is the host's client, or the one that the launcher took from Debian's package, or `panal`.

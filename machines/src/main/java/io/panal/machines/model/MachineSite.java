@@ -14,7 +14,8 @@ import java.util.zip.CRC32;
 /// @param daemon      the command that each machine's first process keeps running; the engine's flags are appended
 /// @param visible     host paths that the daemon needs; each machine can read them at the same place
 /// @param environment added to the daemon's environment
-public record MachineSite(Path storage, List<String> daemon, List<Path> visible, Map<String, String> environment, SiteLimits limits) {
+public record MachineSite(
+        Path storage, List<String> daemon, List<Path> visible, Map<String, String> environment, SiteLimits limits) {
     /// The default storage, without MACHINE_STORAGE_PATH and `--storage-path`.
     public static final Path DEFAULT_STORAGE = Path.of("/var/lib/panal-machines");
 

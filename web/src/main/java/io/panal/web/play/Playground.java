@@ -101,7 +101,9 @@ public final class Playground {
             return there;
         }
         var machines = Machines.at(
-                MachineSite.installed(sessions.folder(record.number()).resolve(SessionStore.MACHINES), home).withTools(TOOLS).within(new SiteLimits(allowance.session(), MACHINE_PROCESSES)));
+                MachineSite.installed(sessions.folder(record.number()).resolve(SessionStore.MACHINES), home)
+                        .withTools(TOOLS)
+                        .within(new SiteLimits(allowance.session(), MACHINE_PROCESSES)));
         var session = new PlaySession(sessions, record, machines, allowance, subnet -> networks.accept(subnet));
         open.put(record.key(), session);
         return session;
