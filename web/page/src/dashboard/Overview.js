@@ -7,6 +7,7 @@ import { standingOf } from '../picture/Column.js';
 import { eventText } from '../picture/reasons.js';
 import { conditionOf } from '../picture/states.js';
 import { say } from '../words.js';
+import { useVolumeTroubles } from '../volumes/troubles.js';
 import { Ago } from './formats.js';
 import { Missing, Page, Section } from './Page.js';
 import { byName } from './Table.js';
@@ -38,7 +39,8 @@ function cardOf(cluster, trouble, at) {
 function Troubles({ cluster }) {
     const isWhole = useSignal(false);
     const { picture, live } = cluster;
-    const cards = troublesOf(picture).map((trouble, at) => cardOf(cluster, trouble, at));
+    const ofVolumes = useVolumeTroubles(cluster).map(({ text, ...card }) => html`<${TroubleCard} ...${card}><p>${text}</p><//>`);
+    const cards = [...troublesOf(picture).map((trouble, at) => cardOf(cluster, trouble, at)), ...ofVolumes];
     if (cards.length) {
         const hidden = isWhole.value ? 0 : cards.length - FIRST_TROUBLES;
         return html`<${Section} title=${say('dashboard.needsYou')} note=${cards.length}>

@@ -1,6 +1,9 @@
 // The dashboard's sections, in the order of its menu.
 import { html } from '../parts/html.js';
 import { Picture } from '../picture/Picture.js';
+import { pagesOf } from '../secrets/pages.js';
+import { VolumePage } from '../volumes/VolumePage.js';
+import { Volumes } from '../volumes/Volumes.js';
 import { NodePage, Nodes } from './Nodes.js';
 import { Overview } from './Overview.js';
 import { ServicePage } from './ServicePage.js';
@@ -18,5 +21,8 @@ export const SECTIONS = [
     { key: '', icon: 'pulse', All: Overview },
     { key: 'services', icon: 'box', All: Services, One: ServicePage },
     { key: 'nodes', icon: 'server', All: Nodes, One: NodePage },
+    { key: 'volumes', icon: 'disk', All: Volumes, One: VolumePage },
+    { key: 'secrets', icon: 'lock', ...pagesOf('secrets'), needsRights: true },
+    { key: 'configs', icon: 'file', ...pagesOf('configs'), needsRights: true },
     { key: 'map', icon: 'grid', All: MapPage },
 ];

@@ -1,4 +1,5 @@
 // A whole range of logs as a file.
+import { save } from '../parts/save.js';
 import { say } from '../words.js';
 import { plain } from './escapes.js';
 import { byTime, openLines } from './lines.js';
@@ -39,10 +40,6 @@ export async function download(wanted, name, whose, signal) {
         parts.push(new Blob([texts.join('')]));
         await new Promise((wake) => setTimeout(wake));
     }
-    const link = document.createElement('a');
-    link.href = URL.createObjectURL(new Blob(parts, { type: 'text/plain' }));
-    link.download = `${name}${why ? '.incomplete' : ''}.log`;
-    link.click();
-    setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
+    save(new Blob(parts), `${name}${why ? '.incomplete' : ''}.log`);
     return why;
 }

@@ -30,6 +30,9 @@ async function change(scope, path, change, more = '') {
     }
 }
 
+/** @param {string} scope @param {string} id @param {(spec: any) => void} how */
+export const changeService = (scope, id, how) => change(scope, '/services/' + id, how);
+
 /** @param {string} scope @param {string} id @param {number} replicas */
 export const scale = (scope, id, replicas) =>
     change(scope, '/services/' + id, (spec) => {

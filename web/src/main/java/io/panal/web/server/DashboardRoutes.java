@@ -4,6 +4,7 @@ import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
 import io.panal.web.cluster.EngineProxy;
+import io.panal.web.cluster.PinnedVolumes;
 import io.panal.web.cluster.ServiceDetails;
 import io.panal.web.http.JsonRecords;
 import io.panal.web.logs.MergedLogs;
@@ -19,10 +20,15 @@ record DashboardRoutes(ClusterAccess access) implements RouteGroup {
         router.on("GET", access.path() + "/logs", call -> MergedLogs.answer(call.exchange(), access.manager(call)));
         router.on("GET", access.path() + "/services/{id}/tasks", this::tasks);
         router.on("GET", access.path() + "/services/{id}/why", this::why);
+        router.on("GET", access.path() + "/volumes", this::volumes);
     }
 
     private void tasks(Call call) throws IOException {
         JsonRecords.respond(call.exchange(), 200, ServiceDetails.tasks(access.manager(call), service(call)));
+    }
+
+    private void volumes(Call call) throws IOException {
+        JsonRecords.respond(call.exchange(), 200, PinnedVolumes.read(access.manager(call), access.isReader(call)));
     }
 
     private void why(Call call) throws IOException {

@@ -1,0 +1,10 @@
+// Hands a file that the page has made to the browser's downloads.
+
+/** @param {Blob} content @param {string} name */
+export function save(content, name) {
+    const link = document.createElement('a');
+    link.href = URL.createObjectURL(content.slice(0, content.size, 'application/octet-stream'));
+    link.download = name;
+    link.click();
+    setTimeout(() => URL.revokeObjectURL(link.href), 60_000);
+}

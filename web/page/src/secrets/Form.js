@@ -1,0 +1,90 @@
+// Takes the content of a new secret or config, or of a new version.
+import { useSignal } from '@preact/signals';
+import { useEffect } from 'preact/hooks';
+import { size } from '../dashboard/formats.js';
+import { Button } from '../parts/Button.js';
+import { html } from '../parts/html.js';
+import { useUnsaved } from '../parts/unsaved.js';
+import { engineOf } from '../picture/engine.js';
+import { go } from '../route.js';
+import { ask } from '../server.js';
+import { say } from '../words.js';
+import { decoded, encoded, LIMITS, textOf } from './content.js';
+import { handOut } from './store.js';
+import { nextVersion, plainName, stackOf, usersOf, versionsOf } from './versions.js';
+
+/** @typedef {{ cluster: import('../dashboard/Dashboard.js').Cluster, kind: import('./versions.js').Kind }} Given */
+/** @typedef {{ stored: import('./versions.js').Stored, store: import('./store.js').Store }} Former */
+
+/** What a rotation does, now and at the next deployment. @param {Given & Former} given */
+function Consequences({ kind, stored, store: { all, services } }) {
+    const users = usersOf(kind, versionsOf(stored, all), services, all);
+    const names = (/** @type {typeof users} */ some) => some.map((user) => user.name).sort().join(', ');
+    const jobs = users.filter((user) => user.isJob);
+    const next = nextVersion(stored, all).Name;
+    const outside = [...new Set(users.map((user) => user.stack))].filter((stack) => stack && stack !== stackOf(stored));
+    const warnings = [
+        jobs.length > 0 && say('secrets.jobsRun', { names: names(jobs) }),
+        stackOf(stored) && say('secrets.ownStack', { stack: stackOf(stored), name: plainName(stored) }),
+        ...outside.map((stack) => say('secrets.otherStack', { stack, name: next })),
+        users.some((user) => user.uses.some((use) => use.volume)) && say('secrets.ofRepository'),
+    ];
+    return html`<p>${users.length ? say('secrets.rotateWhat', { name: next, names: names(users) }) : say('secrets.rotateUnused', { name: next })}</p>
+        ${warnings.filter(Boolean).map((text) => html`<p class="notice warn">${text}</p>`)}`;
+}
+
+/** @param {Given & { former?: Former }} given `former`: what is rotated */
+export function Form({ cluster, kind, former }) {
+    const first = textOf(decoded(former?.stored.Spec.Data)) ?? '';
+    const name = useSignal('');
+    const text = useSignal(first);
+    const file = useSignal(/** @type {File | null} */ (null));
+    const isBusy = useSignal(false);
+    const failure = useSignal('');
+    const made = useSignal('');
+    useUnsaved(!made.value && text.value !== first ? former?.stored.Spec.Name || name.value || say(kind + '.new') : '');
+    useEffect(() => void (made.value && go(cluster.link(kind, made.value))), [made.value]);
+
+    async function create() {
+        // A text area forgets the form of line ends.
+        const content = file.value ?? new Blob([first.includes('\r\n') ? text.value.replace(/\r?\n/g, '\r\n') : text.value]);
+        if (!content.size || content.size >= LIMITS[kind]) throw new Error(say('secrets.wrongSize', { size: size(content.size), limit: size(LIMITS[kind]) }));
+        const spec = former ? nextVersion(former.stored, former.store.all) : { Name: name.value };
+        const { ID } = await ask('POST', `${engineOf(cluster.scope)}/${kind}/create`, { ...spec, Data: encoded(new Uint8Array(await content.arrayBuffer())) });
+        if (former) await handOut(cluster.scope, kind, { ID, CreatedAt: '', Spec: spec }, former.store);
+        made.value = spec.Name;
+    }
+    /** @param {Event} event */
+    function submit(event) {
+        event.preventDefault();
+        isBusy.value = true;
+        create().catch((refusal) => {
+            failure.value = refusal.status === 0 ? say('parts.unreachable') : refusal.status === 409 ? say('secrets.taken') : refusal.message;
+            isBusy.value = false;
+        });
+    }
+    return html`<form class="secret-form card" onSubmit=${submit}>
+        ${former
+            ? html`<${Consequences} kind=${kind} ...${former} />`
+            : html`<label class="field">
+                  <span>${say('picture.name')}</span>
+                  <input class="input" required autocomplete="off" maxlength="64" pattern=${'[A-Za-z0-9]([\\w.\\-]*[A-Za-z0-9])?'} title=${say('secrets.nameRule')} value=${name.value} onInput=${(/** @type {any} */ event) => (name.value = event.currentTarget.value)} />
+              </label>`}
+        <label class="field" hidden=${Boolean(file.value)}>
+            <span>${say('secrets.content')}</span>
+            <textarea class="input mono" rows=${kind === 'secrets' ? 4 : 14} required=${!file.value} autocomplete="off" autocapitalize="off" spellcheck=${false} value=${text.value} onInput=${(/** @type {any} */ event) => (text.value = event.currentTarget.value)} />
+        </label>
+        <div class="row">
+            <label class="button secret-file">
+                ${say('secrets.chooseFile')}
+                <input class="unseen" type="file" key=${Boolean(file.value)} onChange=${(/** @type {any} */ event) => (file.value = event.currentTarget.files[0] ?? null)} />
+            </label>
+            ${file.value &&
+            html`<span class="clip">${file.value.name} <span class="soft">${size(file.value.size)}</span></span>
+                <${Button} small bare kind="quiet" icon="close" label=${say('secrets.dropFile')} onClick=${() => (file.value = null)} />`}
+        </div>
+        <p class="soft">${say(kind + '.contentHint')}</p>
+        ${failure.value && html`<p class="notice bad" role="alert">${failure.value}</p>`}
+        <footer class="row"><${Button} type="submit" kind="main" busy=${isBusy.value} label=${say(former ? 'secrets.rotate' : 'secrets.create')} /></footer>
+    </form>`;
+}

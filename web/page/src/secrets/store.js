@@ -1,0 +1,48 @@
+// Reads and changes the swarm's secrets or configs.
+import './words.js';
+import { useAnswer } from '../dashboard/answers.js';
+import { attempt } from '../parts/toasts.js';
+import { changeService, engineOf } from '../picture/engine.js';
+import { usersOf, usesIn, versionsOf } from './versions.js';
+
+/** @typedef {import('../dashboard/Dashboard.js').Cluster} Cluster */
+/** @typedef {import('./versions.js').Kind} Kind */
+/** @typedef {import('./versions.js').Stored} Stored */
+/** @typedef {{ all: Stored[], services: any[] }} Store */
+
+/** The file of a stack is kept as a config, but shown with its stack. @param {Stored} stored */
+const isOwn = (stored) => !('io.panal.stack-file' in (stored.Spec.Labels ?? {}));
+
+/** @param {Cluster} cluster @param {Kind} kind @returns {import('../dashboard/answers.js').Answer<Store>} */
+export function useStore({ scope, picture }, kind) {
+    const changed = [...picture.services.values()].map((service) => service.updatedAt + service[kind]).join();
+    const all = useAnswer(`${engineOf(scope)}/${kind}`, [changed], 10_000);
+    const services = useAnswer(engineOf(scope) + '/services', [changed], 60_000);
+    return {
+        value: all.value && services.value && { all: all.value.filter(isOwn), services: services.value },
+        failure: all.failure || services.failure,
+        again: () => [all, services].forEach((answer) => answer.again()),
+    };
+}
+
+/**
+ * Gives a version to every service that has another one, as the same file. A service that refuses is told, and holds up
+ * no other.
+ *
+ * @param {string} scope
+ * @param {Kind} kind
+ * @param {Stored} version
+ * @param {Store} store
+ */
+export async function handOut(scope, kind, version, { all, services }) {
+    const others = versionsOf(version, all).filter((each) => each.ID !== version.ID);
+    /** @param {any} spec */
+    function change(spec) {
+        for (const use of usesIn(kind, spec.TaskTemplate, all)) {
+            if (others.some((each) => each.Spec.Name === use.name)) use.change(version);
+        }
+    }
+    for (const user of usersOf(kind, others, services, all)) {
+        await attempt(() => changeService(scope, user.id, change).catch((failure) => Promise.reject(Object.assign(failure, { message: `${user.name}: ${failure.message}` }))));
+    }
+}

@@ -1,0 +1,54 @@
+// The backups of a volume: when they are made, how the last one went, and the snapshots that the repository has.
+import { useAnswer } from '../dashboard/answers.js';
+import { Ago, size } from '../dashboard/formats.js';
+import { Answered, Facts, Section } from '../dashboard/Page.js';
+import { Table } from '../dashboard/Table.js';
+import { html } from '../parts/html.js';
+import { engineOf } from '../picture/engine.js';
+import { reasonOf } from '../picture/reasons.js';
+import { say } from '../words.js';
+
+/** @typedef {{ cluster: import('../dashboard/Dashboard.js').Cluster, volume: import('./states.js').Volume }} Given */
+/** @typedef {{ ID: string, Time: string, Hostname: string, Method: string, SizeBytes?: number }} Snapshot */
+
+/** @param {import('./states.js').Outcome | null} outcome */
+export const outcomeOf = (outcome) => outcome && html`<${Ago} at=${outcome.at} />, ${say('volumes.result.' + outcome.result)}`;
+
+/** Each question runs restic, so it is asked only after a backup. @param {Given} given */
+function Snapshots({ cluster, volume }) {
+    const answer = useAnswer(`${engineOf(cluster.scope)}/panal/volumes/${volume.name}/snapshots`, [volume.backups.last?.at, volume.node]);
+    /** @type {import('../dashboard/Table.js').Column<Snapshot>[]} */
+    const columns = [
+        { label: say('volumes.snapshot'), value: (each) => each.ID, cell: (each) => html`<code>${each.ID.slice(0, 8)}</code>` },
+        { label: say('volumes.made'), value: (each) => Date.parse(each.Time), cell: (each) => html`<${Ago} at=${each.Time} />` },
+        { label: say('volumes.node'), isMinor: true, value: (each) => each.Hostname },
+        { label: say('volumes.method'), isMinor: true, value: (each) => each.Method, cell: (each) => html`<code>${each.Method}</code>` },
+        { label: say('volumes.size'), isNumber: true, value: (each) => each.SizeBytes ?? 0, cell: (each) => (each.SizeBytes === undefined ? '–' : size(each.SizeBytes)) },
+    ];
+    /** @param {{ Snapshots: Snapshot[] }} found */
+    const table = ({ Snapshots: all }) => html`
+        <${Table} label=${say('volumes.snapshots')} rows=${all.toSorted((one, other) => Date.parse(other.Time) - Date.parse(one.Time))} columns=${columns} keyOf=${(/** @type {Snapshot} */ each) => each.ID} empty=${say('volumes.noSnapshots')} />
+        ${all.length > 0 && html`<p class="soft">${say('volumes.toRestore')} <code>panal volume restore ${volume.name} SNAPSHOT</code></p>`}`;
+    return html`<${Section} title=${say('volumes.snapshots')}><${Answered} answer=${answer}>${table}<//><//>`;
+}
+
+/** @param {Given} given */
+export function Backups({ cluster, volume }) {
+    const { repository, schedule, keep, nextAt, last, lastGood } = volume.backups;
+    if (!repository && !schedule && !last) {
+        return html`<${Section} title=${say('volumes.backups')}><p class="page-empty card soft">${say(cluster.rights.change ? 'volumes.noRepository' : 'volumes.noBackups')}</p><//>`;
+    }
+    const facts = [
+        [say('volumes.lastGood'), lastGood ? html`<${Ago} at=${lastGood.at} />` : say('volumes.never')],
+        [say('volumes.lastTry'), last?.result !== 'good' && outcomeOf(last)],
+        [say('volumes.schedule'), schedule ? html`<code>${schedule}</code>` : say('volumes.byHand')],
+        [say('volumes.next'), nextAt && html`<${Ago} at=${nextAt} />`],
+        [say('volumes.keep'), keep ? html`<code>${keep}</code>` : say('volumes.keepAll')],
+        [say('volumes.repository'), repository],
+    ];
+    return html`<${Section} title=${say('volumes.backups')}>
+            ${last?.result === 'good' && last.text && html`<p class="notice warn">${reasonOf(last.text)}</p>`}
+            <${Facts} of=${facts} />
+        <//>
+        ${repository && lastGood && html`<${Snapshots} cluster=${cluster} volume=${volume} />`}`;
+}

@@ -1,0 +1,78 @@
+// One volume: where it is, who uses it, its moves and its backups.
+import { Ago, size } from '../dashboard/formats.js';
+import { Answered, Facts, Missing, Page } from '../dashboard/Page.js';
+import { byName } from '../dashboard/Table.js';
+import { Button } from '../parts/Button.js';
+import { question } from '../parts/dialogs.js';
+import { html } from '../parts/html.js';
+import { attempt } from '../parts/toasts.js';
+import { engineOf } from '../picture/engine.js';
+import { reasonOf } from '../picture/reasons.js';
+import { ask } from '../server.js';
+import { say } from '../words.js';
+import { Backups, outcomeOf } from './Backups.js';
+import { toldTroubles, useVolumes } from './troubles.js';
+import { instancesOf, mounting, nodeLink, serviceLinks, VolumeMark, VolumeTable } from './Volumes.js';
+
+/** @typedef {import('../dashboard/Dashboard.js').Cluster} Cluster */
+/** @typedef {import('./states.js').Volume} Volume */
+
+/** @param {{ cluster: Cluster, volume: Volume, onBegun: () => void }} given */
+function VolumeActions({ cluster, volume, onBegun }) {
+    const { name, moves, backups } = volume;
+    const request = (/** @type {string} */ what) => attempt(() => ask('POST', `${engineOf(cluster.scope)}/panal/volumes/${name}/${what}`)).then(onBegun);
+    const targets = [...cluster.picture.nodes.values()].filter((node) => node.id !== volume.node && node.state === 'ready' && node.availability === 'active').sort(byName);
+    async function move() {
+        /** @type {[string, string][]} */
+        const options = targets.map((node) => [node.id, node.name]);
+        const given = await question({ title: say('volumes.moveTitle', { name }), text: say('volumes.moveWhat'), action: say('volumes.move'), fields: [{ name: 'node', label: say('volumes.node'), options }] });
+        if (given) await request('move?node=' + given.node);
+    }
+    if (moves.current || backups.isRunning) return html`<${Button} label=${say('volumes.cancel.' + (moves.current?.kind ?? 'backup'))} onClick=${() => request('cancel')} />`;
+    if (volume.state !== 'ready') return null;
+    return html`${backups.repository && html`<${Button} icon="save" label=${say('volumes.backUp')} onClick=${() => request('backup')} />`}
+    ${targets.length > 0 && html`<${Button} icon="right" label=${say('volumes.move')} onClick=${move} />`}`;
+}
+
+/** @param {{ cluster: Cluster, volume: Volume }} given */
+function Pinned({ cluster, volume }) {
+    const { current, last, atDrain } = volume.moves;
+    const facts = [
+        [say('volumes.node'), nodeLink(cluster, volume)],
+        [say('volumes.size'), volume.size > 0 && size(volume.size)],
+        [say('volumes.usedBy'), serviceLinks(cluster, volume.services)],
+        [say('volumes.made'), html`<${Ago} at=${volume.createdAt} />`],
+        [say('volumes.atDrain'), say(atDrain ? 'volumes.drainMoves' : 'volumes.drainStays')],
+        [say('volumes.lastMove'), outcomeOf(last)],
+    ];
+    const phase = current && say('volumes.phase.' + (['copying', 'stopping'].includes(current.phase) ? current.phase : 'finishing'));
+    const amount = current?.total ? ' ' + say('dashboard.someOf', { some: size(Math.min(current.done, current.total)), all: size(current.total) }) : '';
+    return html`${toldTroubles(cluster, volume).map(({ key, kind, text }) => html`<p key=${key} class=${'notice ' + kind}>${text}</p>`)}
+        ${volume.notice && html`<p class="notice warn">${reasonOf(volume.notice)}</p>`}
+        ${current && html`<p class="notice busy" role="status">${say('volumes.under.' + current.kind, { node: current.hostname })} ${phase}${amount}</p>`}
+        <${Facts} of=${facts} />
+        <${Backups} cluster=${cluster} volume=${volume} />`;
+}
+
+/** @param {{ cluster: Cluster, name: string }} given */
+export function VolumePage({ cluster, name }) {
+    const answer = useVolumes(cluster, 2000);
+    const volume = answer.value?.volumes.find((each) => each.name === name);
+    /** @param {{ volumes: Volume[] }} known */
+    function content({ volumes }) {
+        if (volume) return html`<${Pinned} cluster=${cluster} volume=${volume} />`;
+        const instances = instancesOf(cluster.picture, name, volumes);
+        if (instances.length) return html`<${VolumeTable} cluster=${cluster} volumes=${instances} />`;
+        const users = mounting(cluster.picture, name).map((service) => service.name);
+        if (!users.length) return html`<${Missing} text=${say('volumes.unknown', { name })} />`;
+        return html`<p class="notice">${say('volumes.notPinned')}</p><${Facts} of=${[[say('volumes.usedBy'), serviceLinks(cluster, users)]]} />`;
+    }
+    return html`<${Page}
+        title=${name}
+        above=${[[say('dashboard.section.volumes'), cluster.link('volumes')]]}
+        mark=${volume && html`<${VolumeMark} volume=${volume} />`}
+        actions=${volume && cluster.rights.change && html`<${VolumeActions} cluster=${cluster} volume=${volume} onBegun=${answer.again} />`}
+    >
+        ${cluster.picture.nodes.size ? html`<${Answered} answer=${answer}>${content}<//>` : html`<${Missing} text=${say('picture.none')} />`}
+    <//>`;
+}

@@ -1,0 +1,86 @@
+// All volumes that are pinned to a node, and the others that services mount.
+import { Ago, size } from '../dashboard/formats.js';
+import { Answered, Missing, Page, Section } from '../dashboard/Page.js';
+import { byName, Table } from '../dashboard/Table.js';
+import { html } from '../parts/html.js';
+import { say } from '../words.js';
+import { stateOf, troublesOf } from './states.js';
+import { useVolumes } from './troubles.js';
+
+/** @typedef {import('../dashboard/Dashboard.js').Cluster} Cluster */
+/** @typedef {import('./states.js').Volume} Volume */
+
+/** @param {{ volume: Volume }} given */
+export function VolumeMark({ volume }) {
+    const [kind, key] = stateOf(volume);
+    return html`<span class=${'mark ' + kind}>${say('volumes.state.' + key)}</span>`;
+}
+
+/** @param {Cluster} cluster @param {string[]} names */
+export const serviceLinks = (cluster, names) =>
+    names.length ? html`<span class="several">${names.map((name) => html`<a href=${cluster.link('services', name)}>${name}</a>`)}</span>` : html`<span class="soft">${say('volumes.unused')}</span>`;
+
+/** @param {Cluster} cluster @param {Volume} volume */
+export const nodeLink = (cluster, { node, hostname }) => (cluster.picture.nodes.has(node) ? html`<a href=${cluster.link('nodes', node)}>${hostname}</a>` : hostname);
+
+/** @param {Cluster} cluster @param {string} name */
+const volumeLink = (cluster, name) => html`<a class="name" href=${cluster.link('volumes', name)}>${name}</a>`;
+
+/** @param {Picture} picture @param {string} name as the services write it */
+export const mounting = (picture, name) => [...picture.services.values()].filter((service) => service.volumes.includes(name));
+
+/** The pinned volumes that a name with placeholders stands for. @param {Picture} picture @param {string} name @param {Volume[]} volumes */
+export function instancesOf(picture, name, volumes) {
+    if (!name.includes('{{')) return volumes.filter((volume) => volume.name === name);
+    const users = mounting(picture, name).map((service) => service.name);
+    return volumes.filter((volume) => volume.name.startsWith(name.split('{{')[0]) && volume.services.some((user) => users.includes(user)));
+}
+
+/** @param {{ cluster: Cluster, volumes: Volume[], searchable?: boolean }} given */
+export function VolumeTable({ cluster, volumes, searchable }) {
+    const troubles = (/** @type {Volume} */ volume) => troublesOf(volume, cluster.picture, Date.now());
+    /** @param {Volume} volume */
+    function backup(volume) {
+        const { lastGood } = volume.backups;
+        const trouble = troubles(volume).find(({ what }) => what.startsWith('backup'));
+        return html`<span class="several">
+            ${lastGood ? html`<${Ago} at=${lastGood.at} />` : !trouble && html`<span class="soft">${say('volumes.never')}</span>`}
+            ${trouble && html`<span class=${'mark ' + trouble.kind}>${say('volumes.' + trouble.what)}</span>`}
+        </span>`;
+    }
+    /** @type {import('../dashboard/Table.js').Column<Volume>[]} */
+    const columns = [
+        { label: say('picture.name'), value: (volume) => volume.name, cell: (volume) => volumeLink(cluster, volume.name) },
+        { label: say('picture.state'), value: (volume) => say('volumes.state.' + stateOf(volume)[1]), cell: (volume) => html`<${VolumeMark} volume=${volume} />` },
+        { label: say('volumes.node'), isMinor: true, value: (volume) => volume.hostname, cell: (volume) => nodeLink(cluster, volume) },
+        { label: say('volumes.size'), isMinor: true, isNumber: true, value: (volume) => volume.size, cell: (volume) => (volume.size ? size(volume.size) : '–') },
+        { label: say('volumes.usedBy'), isMinor: true, value: (volume) => volume.services.join(' '), cell: (volume) => serviceLinks(cluster, volume.services) },
+        { label: say('volumes.lastGood'), value: (volume) => Date.parse(volume.backups.lastGood?.at ?? '') || 0, cell: backup },
+    ];
+    const rows = volumes.toSorted((one, other) => troubles(other).length - troubles(one).length || byName(one, other));
+    return html`<${Table} label=${say('dashboard.section.volumes')} rows=${rows} columns=${columns} keyOf=${(/** @type {Volume} */ volume) => volume.name} empty=${say('volumes.none')} searchable=${searchable} />`;
+}
+
+/** @param {{ cluster: Cluster }} given */
+export function Volumes({ cluster }) {
+    const { picture } = cluster;
+    const answer = useVolumes(cluster, 5000);
+    /** @param {{ pins: boolean, volumes: Volume[] }} known */
+    function lists({ pins, volumes }) {
+        const named = new Set([...picture.services.values()].flatMap((service) => service.volumes));
+        const others = [...named].filter((name) => name && !instancesOf(picture, name, volumes).length).sort();
+        const users = (/** @type {string} */ name) => mounting(picture, name).map((service) => service.name);
+        /** @type {import('../dashboard/Table.js').Column<string>[]} */
+        const columns = [
+            { label: say('picture.name'), value: (name) => name, cell: (name) => volumeLink(cluster, name) },
+            { label: say('volumes.usedBy'), value: (name) => users(name).join(' '), cell: (name) => serviceLinks(cluster, users(name)) },
+        ];
+        const table = html`<${Table} label=${say('volumes.others')} rows=${others} columns=${columns} keyOf=${String} empty=${say('volumes.none')} searchable=${!pins} />`;
+        if (!pins || (!volumes.length && others.length)) return table;
+        return html`<${VolumeTable} cluster=${cluster} volumes=${volumes} searchable />
+            ${others.length > 0 && html`<${Section} title=${say('volumes.others')} note=${say('volumes.notPinned')}>${table}<//>`}`;
+    }
+    return html`<${Page} title=${say('dashboard.section.volumes')}>
+        ${picture.nodes.size ? html`<${Answered} answer=${answer}>${lists}<//>` : html`<${Missing} text=${say('picture.none')} />`}
+    <//>`;
+}

@@ -1,0 +1,37 @@
+// What a pinned volume's state means. The keys are those of words.js.
+
+/** @typedef {{ at: string, result: 'good' | 'failed' | 'cancelled', text: string }} Outcome */
+/**
+ * @typedef {{
+ *   name: string, stack: string, node: string, hostname: string, state: string, notice: string, size: number, createdAt: string, services: string[],
+ *   moves: { atDrain: boolean, current: { kind: string, hostname: string, phase: string, done: number, total: number } | null, last: Outcome | null },
+ *   backups: { repository: string, schedule: string, keep: string, isRunning: boolean, nextAt: string, dueAt: string, last: Outcome | null, lastGood: Outcome | null },
+ * }} Volume
+ */
+/** @typedef {{ what: string, kind: 'bad' | 'warn', reason: string }} Trouble */
+
+/** As in `panal doctor`: a backup may take an hour, and a failed move is told for a day. */
+const BACKUP_PATIENCE_MS = 3_600_000;
+const REMEMBERED_MS = 86_400_000;
+
+const LOST = ['down', 'node removed', 'missing'];
+
+/** @param {Volume} volume @returns {[kind: string, key: string]} */
+export function stateOf({ state, moves, backups }) {
+    if (moves.current) return ['busy', moves.current.kind];
+    if (state === 'ready') return backups.isRunning ? ['busy', 'saving'] : ['good', state];
+    return [LOST.includes(state) ? 'bad' : state === 'not ready' ? 'warn' : 'busy', state];
+}
+
+/** @param {Volume} volume @param {Picture} picture @param {number} now @returns {Trouble[]} the worst first */
+export function troublesOf({ state, node, moves, backups }, picture, now) {
+    /** @type {[holds: unknown, what: string, kind: Trouble['kind'], reason?: string][]} */
+    const all = [
+        [LOST.includes(state), state, 'bad'],
+        [backups.last?.result === 'failed', 'backupFailed', 'bad', backups.last?.text],
+        [backups.last?.result !== 'failed' && Date.parse(backups.dueAt) + BACKUP_PATIENCE_MS < now, 'backupLate', 'warn'],
+        [state === 'ready' && !moves.current && picture.nodes.get(node)?.availability === 'drain', 'drained', 'warn'],
+        [!moves.current && moves.last?.result === 'failed' && Date.parse(moves.last.at) + REMEMBERED_MS > now, 'moveFailed', 'warn', moves.last?.text],
+    ];
+    return all.filter(([holds]) => holds).map(([, what, kind, reason = '']) => ({ what, kind, reason }));
+}

@@ -1,0 +1,67 @@
+// A pinned volume: its backups, good and bad, and a move.
+import { strict as assert } from 'node:assert';
+import { after, before, describe, test } from 'node:test';
+import { click, confirm, follow, open, page, run, until } from '../shared.mjs';
+
+/** @param {string} text */
+const sees = (text) => page.locator('main').getByText(text).first().waitFor();
+/** @param {string} command what the next backup runs */
+const dumpWith = (command) => run(`docker exec $(docker ps -qf name=volumes-db) sh -c 'echo "${command}" >/data/dump'`, home);
+/** @param {{ volumes: import('../../src/volumes/states.js').Volume[] }} known */
+const own = (known) => known.volumes.find((volume) => volume.name === 'volumes-data');
+
+let home = '';
+
+describe('volumes', () => {
+    before(async () => {
+        await run('printf "RESTIC_REPOSITORY=/var/backups/volumes\\nRESTIC_PASSWORD=a password\\n" | docker secret create volumes-backups -');
+        const labels = 'volume-label=io.panal.backup.to=volumes-backups,volume-label=io.panal.backup.dump=sh /data/dump';
+        await run(`docker service create -d --name volumes-db --stop-signal KILL --mount 'src=volumes-data,dst=/data,${labels}' busybox sleep 900`);
+        await until('/services/volumes-db/tasks', (tasks) => tasks[0]?.state === 'running');
+        home = own(await until('/volumes', (known) => own(known)?.state === 'ready'))?.hostname ?? '';
+    });
+    after(async () => {
+        await run('docker service rm volumes-db');
+        await run('until docker volume rm -f volumes-data; do sleep 0.2; done', 'manager1');
+        await run('until docker volume rm -f volumes-data; do sleep 0.2; done', 'worker1');
+        await run('docker secret rm volumes-backups');
+    });
+
+    test('the list leads to a volume, its node and its service', async () => {
+        await open('volumes');
+        for (const [name, address] of [[home, '**/nodes/*'], ['volumes-db', '**/services/volumes-db']]) {
+            await follow(name);
+            await page.waitForURL(address);
+            await page.goBack();
+        }
+        await follow('volumes-data');
+        await sees('only by hand');
+    });
+
+    test('a failed backup is told, also in the overview', async () => {
+        await dumpWith('echo no database >&2; exit 3');
+        await click('Back up now');
+        await sees('no database');
+        await follow('Overview');
+        await sees('The last backup of the volume failed.');
+        await follow('volumes-data');
+    });
+
+    test('a backup can be cancelled, and a good one shows its snapshot', async () => {
+        await dumpWith('sleep 900');
+        await click('Back up now');
+        await click('Cancel the backup');
+        await sees('cancelled');
+        await dumpWith('echo rows');
+        await click('Back up now');
+        await sees('panal volume restore volumes-data');
+        assert.equal(await page.getByRole('group', { name: 'Snapshots' }).locator('tbody tr').count(), 1);
+    });
+
+    test('a volume moves to another node', async () => {
+        await click('Move');
+        await confirm('Move');
+        await sees('succeeded');
+        assert.notEqual(own(await until('/volumes', own))?.hostname, home);
+    });
+});

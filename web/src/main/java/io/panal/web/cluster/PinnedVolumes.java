@@ -1,0 +1,120 @@
+package io.panal.web.cluster;
+
+import io.panal.cli.client.DaemonAddress;
+import io.panal.cli.client.EngineClient;
+import io.panal.cli.client.HttpConnection;
+import io.panal.cli.deploy.SwarmVolumes;
+import io.panal.cli.json.JsonObject;
+import io.panal.core.model.Volume;
+import io.panal.core.volume.VolumeSettings;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/// The swarm's pinned volumes, as the page shows them.
+///
+/// A reader gets neither the repository, nor commands, nor what programs have said: all may contain credentials.
+///
+/// @param pins false for Docker, which pins no volumes
+public record PinnedVolumes(boolean pins, List<Shown> volumes) {
+    /// @param notice what its node waits for; a reader only learns that it is not ready
+    public record Shown(
+            String name,
+            String stack,
+            String node,
+            String hostname,
+            String state,
+            String notice,
+            long size,
+            String createdAt,
+            List<String> services,
+            Moves moves,
+            Backups backups) {}
+
+    /// @param current a move or a restore
+    public record Moves(boolean atDrain, @Nullable Transfer current, @Nullable Outcome last) {}
+
+    public record Transfer(String kind, String hostname, String phase, long done, long total) {}
+
+    /// @param dueAt the first scheduled time that no good backup has followed
+    public record Backups(
+            String repository,
+            String schedule,
+            String keep,
+            boolean isRunning,
+            String nextAt,
+            String dueAt,
+            @Nullable Outcome last,
+            @Nullable Outcome lastGood) {}
+
+    /// @param result `good`, `failed` or `cancelled`
+    /// @param text the error or a warning
+    public record Outcome(String at, String result, String text) {}
+
+    public static PinnedVolumes read(DaemonAddress manager, boolean isReader) throws IOException {
+        try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
+            Optional<List<JsonObject>> all = SwarmVolumes.list(engine);
+            return new PinnedVolumes(
+                    all.isPresent(),
+                    all.orElse(List.of()).stream()
+                            .map(volume -> shown(volume, isReader))
+                            .toList());
+        }
+    }
+
+    static Shown shown(JsonObject volume, boolean isReader) {
+        Map<String, String> labels = volume.strings("Labels");
+        String notice = volume.text("Notice");
+        return new Shown(
+                volume.text("Name"),
+                labels.getOrDefault("com.docker.stack.namespace", ""),
+                volume.text("NodeID"),
+                volume.text("Hostname"),
+                volume.text("State").equals("ready") && !notice.isEmpty() ? "not ready" : volume.text("State"),
+                isReader ? "" : notice,
+                volume.number("SizeBytes"),
+                volume.text("CreatedAt"),
+                volume.texts("Services"),
+                new Moves(
+                        labels.getOrDefault(VolumeSettings.MOVE, "").equals("drain"),
+                        volume.has("Transfer") ? transfer(volume.tree("Transfer")) : null,
+                        outcome(volume.tree("LastTransfer"), isReader)),
+                backups(volume, isReader));
+    }
+
+    private static Transfer transfer(JsonObject transfer) {
+        return new Transfer(
+                transfer.text("Kind"),
+                transfer.text("Hostname"),
+                transfer.text("Phase"),
+                transfer.number("DoneBytes"),
+                transfer.number("TotalBytes"));
+    }
+
+    private static Backups backups(JsonObject volume, boolean isReader) {
+        Map<String, String> labels = volume.strings("Labels");
+        String schedule = labels.getOrDefault(VolumeSettings.BACKUP + "schedule", "");
+        String zone = labels.getOrDefault(VolumeSettings.BACKUP + "timezone", "UTC");
+        return new Backups(
+                isReader ? "" : labels.getOrDefault(VolumeSettings.REPOSITORY, "").strip(),
+                schedule.isEmpty() ? "" : "%s (%s)".formatted(schedule, zone),
+                labels.getOrDefault(VolumeSettings.BACKUP + "keep", ""),
+                volume.has("Backup"),
+                volume.text("NextBackupAt"),
+                volume.text("BackupDueAt"),
+                outcome(volume.tree("LastBackup"), isReader),
+                outcome(volume.tree("LastGoodBackup"), isReader));
+    }
+
+    private static @Nullable Outcome outcome(JsonObject outcome, boolean isReader) {
+        if (!outcome.has("At")) {
+            return null;
+        }
+        String error = outcome.text("Error");
+        String result = error.isEmpty() ? "good" : error.equals(Volume.Outcome.CANCELLED) ? "cancelled" : "failed";
+        String text = error.isEmpty() ? outcome.text("Warning") : error;
+        return new Outcome(outcome.text("At"), result, isReader ? "" : text);
+    }
+}
