@@ -1,7 +1,7 @@
 // A pinned volume: its backups, good and bad, and a move.
 import { strict as assert } from 'node:assert';
 import { after, before, describe, test } from 'node:test';
-import { click, confirm, follow, open, page, run, until } from '../shared.mjs';
+import { browser, click, confirm, follow, open, page, run, until } from '../shared.mjs';
 
 /** @param {string} text */
 const sees = (text) => page.locator('main').getByText(text).first().waitFor();
@@ -58,10 +58,12 @@ describe('volumes', () => {
         assert.equal(await page.getByRole('group', { name: 'Snapshots' }).locator('tbody tr').count(), 1);
     });
 
-    test('a volume moves to another node', async () => {
+    test('a volume moves to another node, and a repository that is a directory stays behind', async () => {
+        browser.expects(/500.*snapshots/);
         await click('Move');
         await confirm('Move');
         await sees('succeeded');
         assert.notEqual(own(await until('/volumes', own))?.hostname, home);
+        await page.locator('.page-section', { hasText: 'Snapshots' }).getByRole('alert').waitFor();
     });
 });

@@ -34,7 +34,10 @@ public record PinnedVolumes(boolean pins, List<Shown> volumes) {
             Backups backups) {}
 
     /// @param current a move or a restore
-    public record Moves(boolean atDrain, @Nullable Transfer current, @Nullable Outcome last) {}
+    public record Moves(
+            boolean atDrain,
+            @Nullable Transfer current,
+            @Nullable Outcome last) {}
 
     public record Transfer(String kind, String hostname, String phase, long done, long total) {}
 
@@ -98,7 +101,9 @@ public record PinnedVolumes(boolean pins, List<Shown> volumes) {
         String schedule = labels.getOrDefault(VolumeSettings.BACKUP + "schedule", "");
         String zone = labels.getOrDefault(VolumeSettings.BACKUP + "timezone", "UTC");
         return new Backups(
-                isReader ? "" : labels.getOrDefault(VolumeSettings.REPOSITORY, "").strip(),
+                isReader
+                        ? ""
+                        : labels.getOrDefault(VolumeSettings.REPOSITORY, "").strip(),
                 schedule.isEmpty() ? "" : "%s (%s)".formatted(schedule, zone),
                 labels.getOrDefault(VolumeSettings.BACKUP + "keep", ""),
                 volume.has("Backup"),
