@@ -10,10 +10,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import tools.jackson.databind.node.ObjectNode;
 
 /// What a manager has answered so far, and its picture. Only the services that have changed are drawn again.
 final class ClusterCopy {
+    /// Of one slot; more are told as "at least".
+    private static final int MOST_CRASHES = 100;
+
     private final Map<String, JsonObject> services = new LinkedHashMap<>();
     private final Map<String, List<ListedTask>> tasks = new HashMap<>();
     private final Map<String, Drawn> drawn = new HashMap<>();
@@ -60,11 +64,28 @@ final class ClusterCopy {
         Set<String> covered = covered(question, tasks.keySet());
         covered.addAll(listed.keySet());
         for (String service : covered) {
-            List<ListedTask> own = listed.getOrDefault(service, List.of());
+            List<ListedTask> own = withForgottenCrashes(service, listed.getOrDefault(service, List.of()));
             if (!own.equals(own.isEmpty() ? tasks.remove(service) : tasks.put(service, own))) {
                 drawn.remove(service);
             }
         }
+    }
+
+    /// Docker does not count a loop's crashes, and keeps only the last few, so the copy keeps those that it has
+    /// seen.
+    private List<ListedTask> withForgottenCrashes(String service, List<ListedTask> listed) {
+        Set<String> ids = listed.stream().map(ListedTask::id).collect(Collectors.toSet());
+        Stream<ListedTask> forgotten = tasks.getOrDefault(service, List.of()).stream()
+                .filter(task -> !task.isWanted() && !ids.contains(task.id()));
+        List<ListedTask> known = Stream.concat(listed.stream(), forgotten).toList();
+        if (known.size() == listed.size()) {
+            return listed;
+        }
+        Stream<ListedTask> kept = TaskSlot.of(services.getOrDefault(service, JsonObject.empty()), known).stream()
+                .filter(slot -> slot.head().isWanted() && !slot.isCounted())
+                .flatMap(slot -> slot.crashed().stream().limit(MOST_CRASHES))
+                .filter(task -> !ids.contains(task.id()));
+        return Stream.concat(listed.stream(), kept).toList();
     }
 
     private Set<String> acceptServices(Question question, List<JsonObject> answer) {

@@ -86,6 +86,24 @@ class ServiceHealthTest {
                 .contains("healthy");
     }
 
+    @Test
+    void crashesThatDockerHasForgottenStillCount() {
+        var copy = new ClusterCopy();
+        copy.accept(new Question.All(PicturePart.SERVICES), List.of(service("1")));
+        for (int at = 3600; at > 3500; at -= 10) {
+            copy.accept(
+                    new Question.All(PicturePart.TASKS),
+                    List.of(
+                            task("1@a ready/ready %d %d".formatted(at - 10, at - 10))
+                                    .json(),
+                            task("1@a failed/shutdown %d %d".formatted(at, at - 10))
+                                    .json()));
+        }
+
+        assertThat(copy.sighting(NOW).picture().part(PicturePart.SERVICES).toString())
+                .contains("crashing", "\"count\":10,\"atLeast\":false");
+    }
+
     private static JsonObject service(String kind) {
         String[] words = (kind + " ").split(" ", -1);
         JsonObject service = JsonObject.empty().put("ID", "web").put("CreatedAt", ago("3600"));
