@@ -49,6 +49,8 @@ import io.panal.node.swarm.SwarmEngines;
 import io.panal.node.swarm.SwarmLogs;
 import io.panal.node.swarm.SwarmNetworks;
 import io.panal.node.swarm.SwarmNode;
+import io.panal.node.swarm.SwarmUsages;
+import io.panal.node.usage.UsageRecorder;
 import io.panal.node.volumes.VolumeCopies;
 import io.panal.node.volumes.VolumeKeeper;
 import io.panal.node.work.TaskWork;
@@ -223,6 +225,7 @@ public final class Daemon {
             var backups = new VolumeBackups(opened.containers(), volumes.root().resolve(".backups"), restic);
             backups.recover();
             var keeping = new VolumeKeeper.Parts(volumes, containers, shared, images::ensure, backups);
+            var usage = new UsageRecorder(opened.containers());
             SwarmNode node = new SwarmNode(new SwarmNode.Host(
                     options.directories().data(),
                     options.directories().run(),
@@ -235,7 +238,7 @@ public final class Daemon {
                             new VolumeKeeper(keeping, here.node()),
                             here,
                             agent),
-                    new NodeStreams(opened.containers(), opened.dataplane(), tasksSocket(), restic),
+                    new NodeStreams(opened.containers(), opened.dataplane(), tasksSocket(), restic, usage),
                     attachments,
                     shared,
                     opened.dataplane().listeners(),
@@ -247,7 +250,8 @@ public final class Daemon {
                     },
                     this::stopAfterFailure));
             swarm.set(Optional.of(node));
-            try (SwarmRegistry registry = new SwarmRegistry(
+            try (usage;
+                    SwarmRegistry registry = new SwarmRegistry(
                             shared,
                             opened.containers(),
                             options.directories().data().resolve("registry"));
@@ -266,6 +270,7 @@ public final class Daemon {
                                     new SwarmLogs(node, opened.containers()),
                                     new SwarmNetworks(node),
                                     new SwarmEngines(node, tasksSocket()),
+                                    new SwarmUsages(node, usage),
                                     events,
                                     registries),
                             new Engine.Host(containers, images, volumes, registry, restic));
@@ -286,6 +291,7 @@ public final class Daemon {
                 systemd.watch(() -> Listeners.isAnswering(options.sockets()));
                 node.restore();
                 collector.start();
+                usage.start();
                 MemoryRelease.watch();
                 Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(this::stop));
                 end.await();

@@ -555,6 +555,11 @@ public final class Containers implements AutoCloseable {
         return Statistics.of(containerd, id, settings.cgroup(tracked.running(id).plan()));
     }
 
+    /// Its control group, as an absolute path below the root.
+    public String cgroup(Container container) {
+        return settings.cgroup(container.plan());
+    }
+
     /// Stops managing the containers. They continue to run.
     @Override
     public void close() {

@@ -1,5 +1,6 @@
 package io.panal.machines.host;
 
+import io.panal.kernel.system.CgroupMeter;
 import io.panal.machines.model.MachineFailure;
 import io.panal.machines.model.MachineLimits;
 import io.panal.machines.model.MachineUsage;
@@ -113,35 +114,12 @@ public final class CgroupPaths {
     ///
     /// The kernel's cache of files does not count as held memory.
     static MachineUsage usage(String group) throws IOException {
-        var name = group.substring(1);
-        if (isUnified()) {
-            var memory = MOUNT.resolve(name);
-            return new MachineUsage(
-                    1000 * statistic(memory.resolve("cpu.stat"), "usage_usec"),
-                    number(memory.resolve("memory.current"))
-                            - statistic(memory.resolve("memory.stat"), "inactive_file"));
-        }
-        var memory = MOUNT.resolve("memory").resolve(name);
-        return new MachineUsage(
-                number(MOUNT.resolve("cpuacct").resolve(name).resolve("cpuacct.usage")),
-                number(memory.resolve("memory.usage_in_bytes"))
-                        - statistic(memory.resolve("memory.stat"), "total_inactive_file"));
+        CgroupMeter.Reading reading = new CgroupMeter().of(group);
+        return new MachineUsage(reading.cpuNanos(), reading.memoryBytes());
     }
 
     private static boolean isUnified() {
         return Files.exists(MOUNT.resolve("cgroup.controllers"));
-    }
-
-    private static long number(Path file) throws IOException {
-        return Long.parseLong(Files.readString(file).strip());
-    }
-
-    private static long statistic(Path file, String name) throws IOException {
-        return Files.readAllLines(file).stream()
-                .filter(line -> line.startsWith(name + " "))
-                .mapToLong(line -> Long.parseLong(line.substring(name.length() + 1)))
-                .findFirst()
-                .orElse(0);
     }
 
     /// Limits everything in a group that exists.

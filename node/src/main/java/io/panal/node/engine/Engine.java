@@ -24,6 +24,7 @@ import io.panal.node.engine.cluster.MovedTags;
 import io.panal.node.engine.cluster.RemoteTasks;
 import io.panal.node.engine.cluster.ServiceLogCalls;
 import io.panal.node.engine.cluster.SwarmRegistryCalls;
+import io.panal.node.engine.cluster.UsageCalls;
 import io.panal.node.engine.containers.ArchiveCalls;
 import io.panal.node.engine.containers.AttachCalls;
 import io.panal.node.engine.containers.ContainerCalls;
@@ -65,6 +66,8 @@ import io.panal.node.swarm.NodeEngines;
 import io.panal.node.swarm.NodeNetworks;
 import io.panal.node.swarm.Swarm;
 import io.panal.node.swarm.TaskLogs;
+import io.panal.node.usage.NodeUsages;
+import io.panal.node.usage.SwarmUsage;
 import java.io.IOException;
 import java.time.Clock;
 import java.util.Map;
@@ -80,6 +83,7 @@ public final class Engine implements Handler, AutoCloseable {
             TaskLogs logs,
             NodeNetworks networks,
             NodeEngines engines,
+            NodeUsages usages,
             EventFeed events,
             RegistryClient registries) {}
 
@@ -113,6 +117,7 @@ public final class Engine implements Handler, AutoCloseable {
         new MembershipCalls(parts.swarm(), new FormerSwarmNetworks(shared.containers(), shared.networks()))
                 .routes(router);
         new ServiceLogCalls(parts.swarm(), parts.logs()).routes(router);
+        new UsageCalls(parts.swarm(), new SwarmUsage(parts.usages())).routes(router);
         new EventCalls(parts.events(), Clock.systemUTC()).routes(router);
         registries.routes(router);
         new SwarmRegistryCalls(host.registry(), parts.swarm()).routes(router);

@@ -4,13 +4,15 @@ import io.panal.consensus.link.ByteStream;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.network.dataplane.Dataplane;
 import io.panal.node.backup.Restic;
+import io.panal.node.usage.UsageRecorder;
 import java.io.IOException;
 import java.nio.file.Path;
 
 /// Answers the streams that managers open to this host, by their kind.
 ///
 /// @param engine socket on which the daemon answers requests about tasks
-public record NodeStreams(Containers containers, Dataplane dataplane, Path engine, Restic.Setup restic)
+public record NodeStreams(
+        Containers containers, Dataplane dataplane, Path engine, Restic.Setup restic, UsageRecorder usage)
         implements WorkerRole.Streams {
     @Override
     public void opened(String kind, byte[] request, ByteStream stream) throws IOException, InterruptedException {
@@ -19,6 +21,7 @@ public record NodeStreams(Containers containers, Dataplane dataplane, Path engin
             case SwarmNetworks.KIND -> SwarmNetworks.answer(dataplane, request, stream);
             case SwarmEngines.KIND -> SwarmEngines.answer(engine, stream);
             case NodeSnapshots.KIND -> NodeSnapshots.answer(restic, request, stream);
+            case SwarmUsages.KIND -> SwarmUsages.answer(usage, request, stream);
             default -> throw new IOException("this node does not know streams of kind " + kind);
         }
     }

@@ -89,7 +89,17 @@ final class EngineHost implements AutoCloseable {
         var networks = ContainerNetworks.none(LocalNetworks.withoutDataplane(directory.resolve("networks")));
         services = ContainerServices.of(containers, watch, networks, volumes, directory.resolve("data"));
         engine = new Engine(
-                new Engine.Parts(facts, swarm, logs, EngineHost::unreached, engines, events, registries),
+                new Engine.Parts(
+                        facts,
+                        swarm,
+                        logs,
+                        EngineHost::unreached,
+                        engines,
+                        (_, _) -> {
+                            throw new IOException("this host does not measure");
+                        },
+                        events,
+                        registries),
                 new Engine.Host(
                         services,
                         new LocalImages(containers.images(), registries),

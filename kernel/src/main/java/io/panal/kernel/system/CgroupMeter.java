@@ -1,0 +1,112 @@
+package io.panal.kernel.system;
+
+import java.io.File;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+
+/// Reads the processor time and memory that control groups use, in both versions. For one thread.
+///
+/// It reads all files into one buffer, so that measuring hundreds of groups leaves little garbage.
+public final class CgroupMeter {
+    private static final long NANOS_PER_TICK = 10_000_000;
+
+    private final String mount;
+    private final String proc;
+    private final boolean isUnified;
+    private final byte[] text = new byte[4096];
+    private int length;
+
+    /// @param cpuNanos on all cores, since the group was made
+    /// @param memoryBytes without cached files that the kernel drops first, as `docker stats` counts
+    public record Reading(long cpuNanos, long memoryBytes) {}
+
+    public CgroupMeter() {
+        this("/sys/fs/cgroup", "/proc");
+    }
+
+    CgroupMeter(String mount, String proc) {
+        this.mount = mount;
+        this.proc = proc;
+        this.isUnified = new File(mount, "cgroup.controllers").exists();
+    }
+
+    /// What the processes of a group, and of all groups in it, use.
+    ///
+    /// @param group absolute path below the root
+    /// @throws IOException if the group does not exist
+    public Reading of(String group) throws IOException {
+        if (isUnified) {
+            return new Reading(
+                    1000 * number(mount + group + "/cpu.stat", "usage_usec "),
+                    Math.max(
+                            0,
+                            number(mount + group + "/memory.current", "")
+                                    - number(mount + group + "/memory.stat", "inactive_file ")));
+        }
+        return new Reading(
+                number(mount + "/cpuacct" + group + "/cpuacct.usage", ""),
+                Math.max(
+                        0,
+                        number(mount + "/memory" + group + "/memory.usage_in_bytes", "")
+                                - number(mount + "/memory" + group + "/memory.stat", "total_inactive_file ")));
+    }
+
+    /// What this host uses. If it is a container itself, `/proc` describes the host around it, and its root
+    /// group counts.
+    public Reading ofHost() throws IOException {
+        // Only the kernel's own root lacks the first file, and only it has the second.
+        boolean isContainer = isUnified
+                ? new File(mount, "memory.current").exists()
+                : new File(mount, "memory/memory.stat").exists() && !new File(mount, "memory/release_agent").exists();
+        if (isContainer) {
+            return of("");
+        }
+        long kibibytes = number(proc + "/meminfo", "MemTotal:") - number(proc + "/meminfo", "MemAvailable:");
+        read(proc + "/stat");
+        long ticks = 0;
+        // proc_stat(5): user, nice, system, idle, iowait, irq, softirq.
+        for (int column : new int[] {0, 1, 2, 5, 6}) {
+            ticks += numberAfter("cpu ", column);
+        }
+        return new Reading(ticks * NANOS_PER_TICK, kibibytes << 10);
+    }
+
+    private long number(String file, String name) throws IOException {
+        read(file);
+        return numberAfter(name, 0);
+    }
+
+    private void read(String file) throws IOException {
+        try (InputStream in = new FileInputStream(file)) {
+            length = in.readNBytes(text, 0, text.length);
+        }
+    }
+
+    /// A number of the line that begins with the name; zero if there is no such line.
+    private long numberAfter(String name, int column) {
+        int at = 0;
+        while (at < length && !beginsLine(name, at)) {
+            at++;
+        }
+        at += name.length();
+        long number = 0;
+        for (int passed = 0; passed <= column; passed++) {
+            while (at < length && text[at] == ' ') {
+                at++;
+            }
+            for (number = 0; at < length && text[at] >= '0' && text[at] <= '9'; at++) {
+                number = number * 10 + text[at] - '0';
+            }
+        }
+        return number;
+    }
+
+    private boolean beginsLine(String name, int at) {
+        boolean isEqual = (at == 0 || text[at - 1] == '\n') && at + name.length() <= length;
+        for (int i = 0; isEqual && i < name.length(); i++) {
+            isEqual = text[at + i] == name.charAt(i);
+        }
+        return isEqual;
+    }
+}

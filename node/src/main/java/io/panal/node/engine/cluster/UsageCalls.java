@@ -1,0 +1,42 @@
+package io.panal.node.engine.cluster;
+
+import io.panal.core.api.Lookup;
+import io.panal.core.store.View;
+import io.panal.http.Call;
+import io.panal.http.HttpRefusal;
+import io.panal.http.Router;
+import io.panal.node.swarm.Swarm;
+import io.panal.node.usage.SwarmUsage;
+import io.panal.node.usage.UsageReport;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.util.Optional;
+
+/// `/panal/usage`: processor and memory of the swarm, or of one `node`, `service` or `stack`, over the last hour.
+public record UsageCalls(Swarm swarm, SwarmUsage usage) {
+    public void routes(Router router) {
+        router.on("GET", "/panal/usage", this::answer);
+    }
+
+    private void answer(Call call) throws IOException {
+        View state = swarm.copy()
+                .orElseThrow(() -> new HttpRefusal(503, "only a manager knows what the swarm uses: ask a manager"));
+        var subject = new SwarmUsage.Subject(
+                named(call, "node").map(name -> Lookup.node(state, name).id()),
+                new UsageReport.Question(
+                        named(call, "service")
+                                .map(name -> Lookup.service(state, name).id().value())
+                                .orElse(""),
+                        call.query().text("stack")));
+        try {
+            call.exchange().respondJson(200, usage.of(state, subject));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the client has left");
+        }
+    }
+
+    private static Optional<String> named(Call call, String kind) {
+        return call.query().first(kind).filter(name -> !name.isEmpty());
+    }
+}

@@ -1,0 +1,35 @@
+package io.panal.node.swarm;
+
+import io.panal.consensus.link.ByteStream;
+import io.panal.core.codec.Codec;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.node.usage.NodeUsages;
+import io.panal.node.usage.UsageRecorder;
+import io.panal.node.usage.UsageReport;
+import java.io.IOException;
+
+/// Asks nodes for their use of processor and memory: one question and one answer over a link.
+public record SwarmUsages(SwarmNode swarm, UsageRecorder own) implements NodeUsages {
+    static final String KIND = "usage";
+
+    @Override
+    public UsageReport ask(Id<Node> node, UsageReport.Question question) throws IOException, InterruptedException {
+        if (swarm.nodeId().filter(node::equals).isPresent()) {
+            return own.report(question);
+        }
+        try (ByteStream stream = swarm.open(node, KIND, Codec.BINARY.write(question))) {
+            UsageReport report = NodeAnswers.receive(stream, UsageReport.class);
+            // Closing the stream before the node's end would abort it, and a relaying leader would log that.
+            var _ = stream.receive();
+            return report;
+        }
+    }
+
+    /// Serves a manager.
+    static void answer(UsageRecorder recorder, byte[] request, ByteStream stream)
+            throws IOException, InterruptedException {
+        stream.send(Codec.BINARY.write(recorder.report(Codec.BINARY.read(request, UsageReport.Question.class))));
+        stream.end();
+    }
+}

@@ -1,0 +1,12 @@
+package io.panal.node.usage;
+
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import java.io.IOException;
+
+/// Lets a manager ask the swarm's nodes what they have measured.
+@FunctionalInterface
+public interface NodeUsages {
+    /// @throws IOException if the node does not answer, or its version does not measure
+    UsageReport ask(Id<Node> node, UsageReport.Question question) throws IOException, InterruptedException;
+}

@@ -1,0 +1,169 @@
+package io.panal.node.usage;
+
+import io.panal.core.codec.Codec;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.Service;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskSpec;
+import io.panal.core.store.View;
+import io.panal.node.usage.UsageReport.Question;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.SequencedMap;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/// A manager's answers about the use of processor and memory.
+///
+/// It keeps each answer for a while, and the longer the more nodes it has asked: so neither the number of nodes nor
+/// that of clients decides what a chart costs.
+public final class SwarmUsage {
+    private static final Duration PATIENCE = Duration.ofSeconds(3);
+    private static final Duration PATIENCE_PER_NODE = Duration.ofMillis(5);
+    private static final Duration KEPT = Duration.ofSeconds(5);
+    private static final Duration KEPT_PER_NODE = Duration.ofMillis(250);
+    private static final int MOST_KEPT = 32;
+
+    /// In a larger swarm, only nodes with a listed task are asked about a service.
+    private static final int FEW_NODES = 50;
+
+    private final NodeUsages usages;
+    private final SequencedMap<Subject, Kept> kept = new LinkedHashMap<>();
+
+    /// @param node empty for all nodes
+    public record Subject(Optional<Id<Node>> node, Question question) {}
+
+    private static final class Kept {
+        final ReentrantLock turn = new ReentrantLock();
+        byte[] json = new byte[0];
+        long untilNanos = System.nanoTime();
+    }
+
+    public SwarmUsage(NodeUsages usages) {
+        this.usages = usages;
+    }
+
+    /// @return JSON, as docs/dashboard.md describes it
+    public byte[] of(View state, Subject subject) throws InterruptedException {
+        Kept answer = kept(subject);
+        answer.turn.lockInterruptibly();
+        try {
+            if (System.nanoTime() - answer.untilNanos >= 0) {
+                List<Service> services = services(state, subject.question());
+                List<Node> nodes = nodes(state, subject, services);
+                ObjectNode json = collect(nodes, services, subject.question());
+                if (!subject.question().equals(Question.HOST)) {
+                    json.put("CpuLimit", limit(state, services, TaskSpec.Limit::nanoCpus) / 1e9);
+                    json.put("MemoryLimit", limit(state, services, TaskSpec.Limit::memoryBytes));
+                }
+                answer.json = Codec.JSON.write(json);
+                answer.untilNanos = System.nanoTime()
+                        + KEPT.plus(KEPT_PER_NODE.multipliedBy(nodes.size())).toNanos();
+            }
+            return answer.json;
+        } finally {
+            answer.turn.unlock();
+        }
+    }
+
+    private synchronized Kept kept(Subject subject) {
+        Kept answer = kept.computeIfAbsent(subject, _ -> new Kept());
+        kept.putLast(subject, answer);
+        if (kept.size() > MOST_KEPT) {
+            kept.pollFirstEntry();
+        }
+        return answer;
+    }
+
+    private static List<Service> services(View state, Question question) {
+        return state.services().all().stream()
+                .filter(service -> question.includes(
+                        service.id().value(), service.spec().labels().getOrDefault("com.docker.stack.namespace", "")))
+                .toList();
+    }
+
+    private static List<Node> nodes(View state, Subject subject, List<Service> services) {
+        if (subject.node().isPresent()) {
+            return state.nodes().find(subject.node().get()).stream().toList();
+        }
+        if (subject.question().equals(Question.HOST) || state.nodes().size() <= FEW_NODES) {
+            return List.copyOf(state.nodes().all());
+        }
+        return services.stream()
+                .flatMap(service -> state.tasksOf(service.id()).stream())
+                .flatMap(task -> task.nodeId().stream())
+                .distinct()
+                .flatMap(node -> state.nodes().find(node).stream())
+                .toList();
+    }
+
+    private ObjectNode collect(List<Node> nodes, List<Service> services, Question question)
+            throws InterruptedException {
+        Set<String> known =
+                services.stream().map(service -> service.id().value()).collect(Collectors.toSet());
+        var sum = new UsageSum(nodes, known);
+        List<Callable<Object>> questions = new ArrayList<>();
+        nodes.forEach(node -> questions.add(Executors.callable(() -> ask(node, question, sum))));
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        json.put("At", Codec.text(Instant.now())).put("StepSeconds", UsageReport.STEP.toSeconds());
+        ExecutorService askers = Executors.newVirtualThreadPerTaskExecutor();
+        try {
+            Duration patience = PATIENCE.plus(PATIENCE_PER_NODE.multipliedBy(nodes.size()));
+            var _ = askers.invokeAll(questions, patience.toMillis(), TimeUnit.MILLISECONDS);
+            sum.writeTo(json);
+            return json;
+        } finally {
+            askers.shutdownNow();
+        }
+    }
+
+    private void ask(Node node, Question question, UsageSum sum) {
+        try {
+            if (node.isDown()) {
+                sum.lacks(node, "it is down");
+            } else {
+                sum.add(node, usages.ask(node.id(), question));
+            }
+        } catch (IOException failed) {
+            sum.lacks(node, String.valueOf(failed.getMessage()));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// The limits of all tasks that nodes should run; zero if one of them has none.
+    private static long limit(View state, List<Service> services, ToLongFunction<TaskSpec.Limit> amount) {
+        long sum = 0;
+        for (Service service : services) {
+            long tasks = state.tasksOf(service.id()).stream()
+                    .filter(Task::isLive)
+                    .filter(Task::isAssigned)
+                    .count();
+            long each = service.spec()
+                    .taskTemplate()
+                    .resources()
+                    .flatMap(TaskSpec.ResourceRequirements::limits)
+                    .map(amount::applyAsLong)
+                    .orElse(0L);
+            if (tasks > 0 && each == 0) {
+                return 0;
+            }
+            sum += tasks * each;
+        }
+        return sum;
+    }
+}

@@ -1,0 +1,105 @@
+package io.panal.node.usage;
+
+import static io.panal.node.usage.UsageReport.GAP;
+import static io.panal.node.usage.UsageReport.STEPS;
+
+import io.panal.node.usage.UsageReport.Amount;
+import io.panal.node.usage.UsageReport.Question;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+
+/// The last hour of one node: a ring for the host, and one of 2 KB for each service that ran here.
+final class UsageHistory {
+    /// Beyond this, the services that have not run for the longest time are forgotten.
+    static final int MOST_SERVICES = 2000;
+
+    /// Which step each place of the rings holds.
+    private final long[] steps = new long[STEPS];
+
+    private final Ring host = new Ring();
+    private final SequencedMap<Owner, Ring> services = new LinkedHashMap<>();
+    private long newest = Long.MIN_VALUE;
+
+    /// @param service its id
+    /// @param stack empty if it has none
+    record Owner(String service, String stack) {}
+
+    private static final class Ring {
+        final float[] cpu = new float[STEPS];
+        final float[] memory = new float[STEPS];
+        long newest;
+
+        void put(long step, Amount amount) {
+            cpu[place(step)] = (float) amount.cpu();
+            memory[place(step)] = (float) amount.memory();
+            newest = step;
+        }
+    }
+
+    UsageHistory() {
+        Arrays.fill(steps, Long.MIN_VALUE);
+    }
+
+    synchronized void add(long step, Amount ofHost, Map<Owner, Amount> ofServices) {
+        newest = step;
+        steps[place(step)] = step;
+        host.put(step, ofHost);
+        services.values().removeIf(ring -> ring.newest <= step - STEPS);
+        for (Ring ring : services.values()) {
+            ring.cpu[place(step)] = 0;
+            ring.memory[place(step)] = 0;
+        }
+        ofServices.forEach((owner, amount) -> {
+            Ring ring = services.computeIfAbsent(owner, _ -> new Ring());
+            ring.put(step, amount);
+            services.putLast(owner, ring);
+        });
+        while (services.size() > MOST_SERVICES) {
+            services.pollFirstEntry();
+        }
+    }
+
+    /// @param now the present step, whose measurement may still be under way
+    synchronized UsageReport report(Question question, long now) {
+        long first = newest == now - 1 ? newest : now;
+        List<Ring> rings = new ArrayList<>();
+        Map<String, Amount> present = new HashMap<>();
+        services.forEach((owner, ring) -> {
+            if (question.includes(owner.service(), owner.stack())) {
+                rings.add(ring);
+                if (ring.newest == first) {
+                    present.merge(owner.service(), sum(List.of(ring), first), Amount::plus);
+                }
+            }
+        });
+        List<Ring> asked = question.equals(Question.HOST) ? List.of(host) : rings;
+        List<Long> cpu = new ArrayList<>();
+        List<Long> memory = new ArrayList<>();
+        for (long step = first; step > first - STEPS; step--) {
+            boolean isMeasured = steps[place(step)] == step;
+            Amount amount = sum(asked, step);
+            cpu.add(isMeasured ? amount.cpu() : GAP);
+            memory.add(isMeasured ? amount.memory() : GAP);
+        }
+        return new UsageReport(cpu, memory, present);
+    }
+
+    private static Amount sum(List<Ring> rings, long step) {
+        long cpu = 0;
+        long memory = 0;
+        for (Ring ring : rings) {
+            cpu += (long) ring.cpu[place(step)];
+            memory += (long) ring.memory[place(step)];
+        }
+        return new Amount(cpu, memory);
+    }
+
+    private static int place(long step) {
+        return Math.floorMod(step, STEPS);
+    }
+}

@@ -1,0 +1,118 @@
+package io.panal.node.usage;
+
+import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.plan.Container;
+import io.panal.kernel.system.CgroupMeter;
+import io.panal.kernel.system.CgroupMeter.Reading;
+import io.panal.node.usage.UsageHistory.Owner;
+import io.panal.node.usage.UsageReport.Amount;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/// Measures this host and its tasks at each step. It reads the kernel's files, and asks containerd nothing.
+public final class UsageRecorder implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(UsageRecorder.class.getName());
+    private static final long STEP_NANOS = UsageReport.STEP.toNanos();
+
+    private final Containers containers;
+    private final CgroupMeter meter = new CgroupMeter();
+    private final UsageHistory history = new UsageHistory();
+    private final long begin = System.nanoTime();
+    private final Thread thread;
+
+    /// The kernel's counters at one time.
+    ///
+    /// @param tasks by the id of their container
+    private record Counters(long atNanos, Reading host, Map<String, Reading> tasks, Map<String, Owner> owners) {}
+
+    public UsageRecorder(Containers containers) {
+        this.containers = containers;
+        this.thread = Thread.ofVirtual().name("usage").unstarted(this::run);
+    }
+
+    public void start() {
+        thread.start();
+    }
+
+    public UsageReport report(UsageReport.Question question) {
+        return history.report(question, elapsedNanos() / STEP_NANOS);
+    }
+
+    private long elapsedNanos() {
+        return System.nanoTime() - begin;
+    }
+
+    private void run() {
+        Optional<Counters> before = read();
+        try {
+            while (true) {
+                Thread.sleep(Duration.ofNanos(STEP_NANOS - elapsedNanos() % STEP_NANOS));
+                Optional<Counters> now = read();
+                if (before.isPresent() && now.isPresent()) {
+                    record(before.get(), now.get());
+                }
+                before = now;
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// Empty if the kernel does not count; the history then has a gap.
+    private Optional<Counters> read() {
+        Map<String, Reading> tasks = new HashMap<>();
+        Map<String, Owner> owners = new HashMap<>();
+        for (Container container : containers.list()) {
+            if (container.isOfTask() && container.state().isRunning()) {
+                Map<String, String> labels = container.plan().labels();
+                read(container).ifPresent(reading -> tasks.put(container.id(), reading));
+                owners.put(
+                        container.id(),
+                        new Owner(
+                                labels.getOrDefault("com.docker.swarm.service.id", ""),
+                                labels.getOrDefault("com.docker.stack.namespace", "")));
+            }
+        }
+        try {
+            return Optional.of(new Counters(elapsedNanos(), meter.ofHost(), tasks, owners));
+        } catch (IOException unread) {
+            LOG.log(Level.DEBUG, () -> "could not measure the host reason=" + unread.getMessage());
+            return Optional.empty();
+        }
+    }
+
+    private Optional<Reading> read(Container container) {
+        try {
+            return Optional.of(meter.of(containers.cgroup(container)));
+        } catch (IOException _) {
+            // It has just ended.
+            return Optional.empty();
+        }
+    }
+
+    private void record(Counters before, Counters now) {
+        long nanos = Math.max(1, now.atNanos() - before.atNanos());
+        Map<Owner, Amount> services = new HashMap<>();
+        now.owners().forEach((id, owner) -> {
+            Reading reading = now.tasks().get(id);
+            if (reading != null) {
+                Reading former = before.tasks().getOrDefault(id, new Reading(0, 0));
+                services.merge(owner, used(former, reading, nanos), Amount::plus);
+            }
+        });
+        history.add(now.atNanos() / STEP_NANOS, used(before.host(), now.host(), nanos), services);
+    }
+
+    private static Amount used(Reading before, Reading now, long nanos) {
+        return new Amount(Math.round(Math.max(0, now.cpuNanos() - before.cpuNanos()) * 1e6 / nanos), now.memoryBytes());
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}

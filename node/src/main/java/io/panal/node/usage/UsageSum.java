@@ -1,0 +1,86 @@
+package io.panal.node.usage;
+
+import static io.panal.node.usage.UsageReport.GAP;
+import static io.panal.node.usage.UsageReport.STEPS;
+
+import io.panal.core.model.Node;
+import io.panal.core.text.Printable;
+import io.panal.node.usage.UsageReport.Amount;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// Adds up the nodes' reports as they arrive, so that a manager never holds them all.
+final class UsageSum {
+    private final long[] cpu = new long[STEPS];
+    private final long[] memory = new long[STEPS];
+    private final int[] measuring = new int[STEPS];
+    private final Map<String, Amount> nodes = new HashMap<>();
+    private final Map<String, Amount> services = new HashMap<>();
+    private final Map<Node, String> silent = new LinkedHashMap<>();
+    private final Set<String> known;
+
+    /// @param known ids of services; a node cannot add others
+    UsageSum(List<Node> asked, Set<String> known) {
+        this.known = known;
+        asked.forEach(node -> silent.put(node, "it did not answer in time"));
+    }
+
+    synchronized void add(Node node, UsageReport report) {
+        silent.remove(node);
+        for (int step = 0; step < STEPS; step++) {
+            if (report.cpu().get(step) != GAP) {
+                cpu[step] += report.cpu().get(step);
+                memory[step] += report.memory().get(step);
+                measuring[step]++;
+            }
+        }
+        if (report.cpu().getFirst() != GAP) {
+            nodes.put(
+                    node.id().value(),
+                    new Amount(report.cpu().getFirst(), report.memory().getFirst()));
+        }
+        report.services().forEach((id, amount) -> {
+            if (known.contains(id)) {
+                services.merge(id, amount, Amount::plus);
+            }
+        });
+    }
+
+    synchronized void lacks(Node node, String why) {
+        silent.put(node, Printable.line(why, 200));
+    }
+
+    /// Writes cores and bytes, the oldest first, with null where no node has measured.
+    synchronized void writeTo(ObjectNode answer) {
+        ArrayNode cores = answer.putArray("Cpu");
+        ArrayNode bytes = answer.putArray("Memory");
+        ArrayNode counts = answer.putArray("Measuring");
+        for (int step = STEPS - 1; step >= 0; step--) {
+            counts.add(measuring[step]);
+            if (measuring[step] == 0) {
+                cores.addNull();
+                bytes.addNull();
+            } else {
+                cores.add(cpu[step] / 1e6);
+                bytes.add(memory[step]);
+            }
+        }
+        write(nodes, answer.putObject("Nodes"));
+        write(services, answer.putObject("Services"));
+        ArrayNode others = answer.putArray("Silent");
+        silent.forEach((node, why) -> others.addObject()
+                .put("ID", node.id().value())
+                .put("Hostname", node.hostname())
+                .put("Error", why));
+    }
+
+    private static void write(Map<String, Amount> amounts, ObjectNode to) {
+        amounts.forEach(
+                (id, amount) -> to.putObject(id).put("Cpu", amount.cpu() / 1e6).put("Memory", amount.memory()));
+    }
+}

@@ -1,0 +1,81 @@
+package io.panal.node.usage;
+
+import static io.panal.node.usage.UsageReport.GAP;
+import static io.panal.node.usage.UsageReport.STEPS;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.node.usage.UsageHistory.Owner;
+import io.panal.node.usage.UsageReport.Amount;
+import io.panal.node.usage.UsageReport.Question;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+class UsageHistoryTest {
+    private static final Owner WEB = new Owner("web", "shop");
+    private static final Owner DB = new Owner("db", "shop");
+    private static final Amount HOST = new Amount(500_000, 4096);
+
+    private final UsageHistory history = new UsageHistory();
+
+    @Test
+    void aMissedStepIsAGapAndAStoppedServiceUsesNothing() {
+        history.add(1, HOST, Map.of(WEB, new Amount(1, 10), DB, new Amount(2, 20)));
+        history.add(3, HOST, Map.of(DB, new Amount(4, 40)));
+
+        assertThat(history.report(new Question("web", ""), 3).memory()).startsWith(0L, GAP, 10L, GAP);
+        assertThat(history.report(new Question("", "shop"), 4).cpu()).startsWith(4L, GAP, 3L, GAP);
+        assertThat(history.report(Question.HOST, 3).services()).containsOnlyKeys("db");
+        assertThat(history.report(Question.HOST, 5).memory()).startsWith(GAP, GAP, 4096L);
+    }
+
+    @Test
+    void nothingOfTheHourBeforeComesBack() {
+        history.add(1, HOST, Map.of(WEB, new Amount(1, 10)));
+        history.add(2, HOST, Map.of(WEB, new Amount(1, 10)));
+        history.add(3, HOST, Map.of(WEB, new Amount(1, 10)));
+        history.add(2 + STEPS, HOST, Map.of());
+
+        assertThat(history.report(new Question("web", ""), 2 + STEPS).memory())
+                .startsWith(0L, GAP)
+                .endsWith(GAP, 10L);
+    }
+
+    @Test
+    void aFullHistoryForgetsWhatNoLongerRuns() {
+        history.add(1, HOST, Map.of(WEB, new Amount(1, 10)));
+        Map<Owner, Amount> many = new HashMap<>();
+        for (int i = 0; i < UsageHistory.MOST_SERVICES; i++) {
+            many.put(new Owner("s" + i, ""), new Amount(1, 1));
+        }
+        history.add(2, HOST, many);
+
+        assertThat(history.report(Question.HOST, 2).services()).hasSize(UsageHistory.MOST_SERVICES);
+        assertThat(history.report(new Question("web", ""), 2).memory()).startsWith(0L, 0L);
+    }
+
+    @Test
+    void aSumNamesTheNodesThatItLacks() {
+        List<Node> nodes = List.of("a", "b", "late", "old").stream()
+                .map(id -> Node.admitted(new Id<>(id), Node.Role.WORKER, "10.0.0.1"))
+                .toList();
+        history.add(1, HOST, Map.of(WEB, new Amount(1, 10), DB, new Amount(2, 20)));
+        var sum = new UsageSum(nodes, Set.of("web"));
+        sum.add(nodes.get(0), history.report(Question.HOST, 1));
+        sum.add(nodes.get(1), history.report(Question.HOST, 1));
+        sum.lacks(nodes.get(3), "this node does not know streams of kind usage");
+        ObjectNode json = JsonNodeFactory.instance.objectNode();
+        sum.writeTo(json);
+
+        assertThat(json.get("Cpu").toString()).endsWith("null,1.0]");
+        assertThat(json.get("Services").propertyNames()).containsExactly("web");
+        assertThat(json.at("/Services/web/Memory").asLong()).isEqualTo(20);
+        assertThat(json.get("Silent").findValuesAsString("ID")).containsExactly("late", "old");
+    }
+}
