@@ -4,6 +4,7 @@ import { ofNode } from '../picture/actions.js';
 import { standingOf } from '../picture/Column.js';
 import { nameOf } from '../picture/scene.js';
 import { troubleOf } from '../picture/states.js';
+import { Usage, useUsageColumns } from '../usage/Usage.js';
 import { say } from '../words.js';
 import { number, size } from './formats.js';
 import { Actions, Facts, Missing, Page, Section } from './Page.js';
@@ -37,6 +38,7 @@ export function Nodes({ cluster }) {
         { label: say('picture.state'), value: stateOf, cell: (node) => html`<${NodeMark} node=${node} />` },
         { label: say('dashboard.role'), value: roleOf },
         { label: say('picture.tasksHead'), isNumber: true, value: (node) => counts.get(node.id) ?? 0 },
+        ...useUsageColumns(cluster, 'Nodes', (/** @type {ClusterNode} */ node) => [node.id]),
         { label: say('picture.address'), isMinor: true, value: (node) => node.address, cell: (node) => html`<code>${node.address}</code>` },
         { label: say('picture.engine'), isMinor: true, value: (node) => node.version },
     ];
@@ -67,6 +69,7 @@ export function NodePage({ cluster, name }) {
     return html`<${Page} title=${node.name} above=${above} mark=${html`<${NodeMark} node=${node} />`} actions=${rights.change && html`<${Actions} items=${ofNode(scope, node)} first=${0} />`}>
         ${isMissed(node) && html`<p class="notice bad">${say('dashboard.nodeMissed', { address: node.address })}</p>`}
         <${Facts} of=${facts} />
+        <${Usage} cluster=${cluster} of=${{ kind: 'node', id: node.id }} />
         <${Section} title=${say('picture.tasksHead')}><${TaskTable} cluster=${cluster} label=${say('picture.tasksHead')} tasks=${tasks} empty=${say('dashboard.noTasks')} isOfNode /><//>
     <//>`;
 }

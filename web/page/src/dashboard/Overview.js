@@ -6,6 +6,7 @@ import { Icon } from '../parts/Icon.js';
 import { standingOf } from '../picture/Column.js';
 import { eventText } from '../picture/reasons.js';
 import { conditionOf } from '../picture/states.js';
+import { Usage } from '../usage/Usage.js';
 import { say } from '../words.js';
 import { useVolumeTroubles } from '../volumes/troubles.js';
 import { Ago } from './formats.js';
@@ -111,6 +112,7 @@ export function Overview({ cluster }) {
     return html`<${Page} title=${title}>
         <${Troubles} cluster=${cluster} />
         <${Counts} cluster=${cluster} />
+        <${Usage} cluster=${cluster} of=${{ kind: 'cluster' }} />
         <div class="halves">
             <${Section} title=${say('dashboard.section.stacks')}><${Stacks} cluster=${cluster} /><//>
             <${Section} title=${say('picture.timeLine')}><${Events} cluster=${cluster} /><//>

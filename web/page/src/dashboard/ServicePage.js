@@ -5,6 +5,7 @@ import { Logs } from '../logs/Logs.js';
 import { html } from '../parts/html.js';
 import { ofService } from '../picture/actions.js';
 import { reasonOf } from '../picture/reasons.js';
+import { Usage } from '../usage/Usage.js';
 import { say } from '../words.js';
 import { useAnswer } from './answers.js';
 import { Ago } from './formats.js';
@@ -41,6 +42,7 @@ function Summary({ cluster, service }) {
     ];
     return html`${isTroubled(service) && html`<${ServiceTrouble} cluster=${cluster} service=${service} isOnItsPage />`}
         <${Facts} of=${facts} />
+        <${Usage} cluster=${cluster} of=${{ kind: 'service', id: service.id }} />
         ${(current.length > 0 || !isJob) &&
         html`<${Section} title=${say('picture.tasksHead')}><${TaskTable} cluster=${cluster} label=${say('picture.tasksHead')} tasks=${current} empty=${say('dashboard.noTasks')} /><//>`}
         <${Section} title=${say('dashboard.earlierTasks')}>

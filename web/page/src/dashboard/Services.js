@@ -1,6 +1,7 @@
 // All services, those in trouble first.
 import { html } from '../parts/html.js';
 import { conditionOf } from '../picture/states.js';
+import { useUsageColumns } from '../usage/Usage.js';
 import { say } from '../words.js';
 import { Page } from './Page.js';
 import { byName, Table } from './Table.js';
@@ -30,6 +31,7 @@ export function ServiceTable({ cluster, services, searchable }) {
         { label: say('picture.tasksHead'), isNumber: true, value: (service) => service.wanted, cell: tasksOf },
         { label: say('picture.image'), isMinor: true, value: (service) => service.image, cell: (service) => html`<code class="cut" title=${service.image}>${service.image}</code>` },
         { label: say('picture.ports'), isMinor: true, value: portsOf },
+        ...useUsageColumns(cluster, 'Services', (/** @type {ClusterService} */ service) => [service.id]),
     ];
     if (new Set(services.map((service) => service.stack)).size > 1) {
         columns.splice(3, 0, { label: say('picture.stack'), isMinor: true, value: (service) => service.stack, cell: ({ stack }) => stack && html`<a href=${link('stacks', stack)}>${stack}</a>` });

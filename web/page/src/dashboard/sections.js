@@ -4,6 +4,7 @@ import { Picture } from '../picture/Picture.js';
 import { pagesOf } from '../secrets/pages.js';
 import { VolumePage } from '../volumes/VolumePage.js';
 import { Volumes } from '../volumes/Volumes.js';
+import { StackPage, Stacks } from '../stacks/Stacks.js';
 import { NodePage, Nodes } from './Nodes.js';
 import { Overview } from './Overview.js';
 import { ServicePage } from './ServicePage.js';
@@ -19,6 +20,7 @@ const MapPage = ({ cluster }) => html`<${Picture} scope=${cluster.scope} live=${
  */
 export const SECTIONS = [
     { key: '', icon: 'pulse', All: Overview },
+    { key: 'stacks', icon: 'layers', All: Stacks, One: StackPage },
     { key: 'services', icon: 'box', All: Services, One: ServicePage },
     { key: 'nodes', icon: 'server', All: Nodes, One: NodePage },
     { key: 'volumes', icon: 'disk', All: Volumes, One: VolumePage },

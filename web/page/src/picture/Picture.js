@@ -4,8 +4,8 @@ import { useSignal } from '@preact/signals';
 import { useMemo } from 'preact/hooks';
 import { Button } from '../parts/Button.js';
 import { html } from '../parts/html.js';
+import { Icon } from '../parts/Icon.js';
 import { say } from '../words.js';
-import { Deploy } from './Deploy.js';
 import { Details } from './Details.js';
 import { LogsDialog } from './LogsDialog.js';
 import { Machines } from './Machines.js';
@@ -40,7 +40,6 @@ function Quorum({ picture, isSure }) {
 /** @param {{ scope: string, live: import('../live.js').Live, rights: { change: boolean }, link: (section: string, name: string) => string }} given */
 export function Picture({ scope, live, rights, link }) {
     const view = useMemo(() => openView(live), [live]);
-    const isDeploying = useSignal(false);
     const opened = useSignal(/** @type {import('./Details.js').Opened | null} */ (null));
     const picture = view.picture.value;
     if (!picture) return html`<div class="picture picture-empty soft"><span class="spinner" /> ${say('parts.loading')}</div>`;
@@ -62,7 +61,7 @@ export function Picture({ scope, live, rights, link }) {
             ${(picture.services.size > FEW_SERVICES || view.search.value) &&
             html`<input class="input picture-find" type="search" aria-label=${say('picture.find')} placeholder=${say('picture.find')} value=${view.search.value}
                 onInput=${(/** @type {any} */ event) => (view.search.value = event.currentTarget.value)} />`}
-            ${rights.change && html`<${Button} small icon="upload" label=${say('picture.deploy')} onClick=${() => (isDeploying.value = true)} />`}
+            ${rights.change && html`<a class="button small" href=${link('stacks', '+')}><${Icon} name="upload" />${say('picture.deploy')}</a>`}
         </div>
         ${!picture.reachable && html`<p class="picture-lost mark bad" role="alert">${say('picture.lost')} ${picture.message && quoted(picture.message)}</p>`}
         <div class="picture-body">
@@ -76,7 +75,6 @@ export function Picture({ scope, live, rights, link }) {
             <${Details} scope=${scope} view=${view} rights=${rights} link=${link} onOpen=${(/** @type {any} */ what) => (opened.value = what)} />
         </div>
         <${TimeLine} live=${live} view=${view} />
-        ${isDeploying.value && html`<${Deploy} scope=${scope} onClose=${() => (isDeploying.value = false)} />`}
         ${kind === 'logs' && html`<${LogsDialog} scope=${scope} picture=${picture} of=${of} onClose=${close} />`}
         ${kind === 'shell' && html`<${TaskShell} scope=${scope} of=${of} onClose=${close} />`}
     </div>`;

@@ -130,7 +130,4 @@ addWords({
     'picture.shell': ['Shell', 'Terminal'],
     'picture.shellIn': ['Shell in {name}', 'Terminal en {name}'],
     'picture.deploy': ['Deploy a stack', 'Desplegar un stack'],
-    'picture.deployNow': ['Deploy', 'Desplegar'],
-    'picture.deployed': ['{name} is deployed', '{name} está desplegado'],
-    'picture.stackName': ['Name of the stack', 'Nombre del stack'],
 });

@@ -21,6 +21,10 @@ public final class Arguments {
         this.operands = operands;
     }
 
+    static Arguments none() {
+        return new Arguments(CommandUsage.of("panal", "", "", "", CommandUsage.Arity.NONE), Map.of(), List.of());
+    }
+
     /// @throws CommandFailure with docker's message if an option or the number of arguments is wrong
     static Arguments read(CommandUsage usage, List<String> words) throws CommandFailure {
         var reader = new Reader(usage.flags(), usage.arity().optionsFirst());

@@ -77,6 +77,21 @@ public final class Session implements AutoCloseable {
         this.surroundings = surroundings;
     }
 
+    /// For commands that a server runs for others: it has one daemon, and no input, variables or options.
+    public static Session of(DaemonAddress daemon, PrintStream output) {
+        Surroundings real = Surroundings.REAL;
+        return new Session(
+                Map.of(),
+                new Streams(InputStream.nullInputStream(), output, output, false),
+                Arguments.none(),
+                new Surroundings(
+                        _ -> real.dial().apply(daemon),
+                        real.clock(),
+                        real.elapsed(),
+                        real.pause(),
+                        real.connections()));
+    }
+
     /// The standard streams.
     ///
     /// @param isTerminal whether the output goes to a terminal

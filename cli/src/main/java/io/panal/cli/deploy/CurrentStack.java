@@ -49,6 +49,7 @@ record CurrentStack(
         for (ObjectKind kind : ObjectKind.values()) {
             Map<String, JsonObject> named = new TreeMap<>();
             found.get(at).forEach(object -> named.put(kind.nameOf(object), object));
+            named.values().removeIf(KeptFile::is);
             parts.put(kind, named);
             outside.put(kind, new TreeMap<>());
             at++;

@@ -28,6 +28,7 @@ public final class Rollout {
     private static final Duration WITHOUT_ANSWER = Duration.ofSeconds(60);
     private static final int MOST_LINES = 20;
     private static final int LONGEST_ERROR = 75;
+    private static final int CRASH_LOOP = 3;
     private static final int INTERRUPTED = 130;
     private static final Pattern WAITS = Pattern.compile("waits for service (\\S+)");
 
@@ -43,6 +44,9 @@ public final class Rollout {
     private final Map<String, JsonObject> deployed = new TreeMap<>();
 
     private Duration answered;
+
+    /// A service has failed when so many tasks of one of its slots have.
+    private int mostFailures = Integer.MAX_VALUE;
 
     private Rollout(Session session, String stack, Set<String> changed, Duration patience, Display display)
             throws CommandFailure {
@@ -63,6 +67,17 @@ public final class Rollout {
         var display = new Display(session.out(), session.isTerminal(), quiet);
         var rollout = new Rollout(session, stack, changed, patience, display);
         Watch.until(session, rollout::look, INTERRUPTED, rollout::interrupted);
+    }
+
+    /// Like [#await], inside a server: it looks less often, and a crash loop ends the waiting, since nobody can
+    /// press Ctrl-C.
+    public static void follow(Session session, String stack, Set<String> changed, Duration patience)
+            throws CommandFailure, IOException, InterruptedException {
+        var rollout = new Rollout(session, stack, changed, patience, new Display(session.out(), false, false));
+        rollout.mostFailures = CRASH_LOOP;
+        while (!rollout.look()) {
+            session.pause(Duration.ofSeconds(1));
+        }
     }
 
     private void interrupted() {
@@ -201,6 +216,15 @@ public final class Rollout {
     /// A service that was rolled back runs, but not as the file describes it.
     private ProgressState standing(JsonObject service, List<JsonObject> tasks, Set<String> active) {
         ProgressState standing = ProgressState.of(service, tasks, active);
+        if (standing.failure().isEmpty()
+                && !standing.isDone()
+                && standing.lacking().stream().anyMatch(this::keepsFailing)) {
+            standing = new ProgressState(
+                    standing.running(),
+                    standing.wanted(),
+                    standing.lacking(),
+                    "its tasks fail again and again; the swarm goes on trying");
+        }
         return changed.contains(service.text("Spec.Name")) && isRolledBack(service)
                 ? new ProgressState(
                         standing.running(),
@@ -208,6 +232,13 @@ public final class Rollout {
                         standing.lacking(),
                         "rolled back: " + service.text("UpdateStatus.Message"))
                 : standing;
+    }
+
+    private boolean keepsFailing(List<JsonObject> place) {
+        return place.stream()
+                        .filter(task -> List.of("failed", "rejected").contains(task.text("Status.State")))
+                        .count()
+                >= mostFailures;
     }
 
     /// Whether all its tasks run; for a changed service also whether they did for its monitoring period.

@@ -44,9 +44,22 @@ public final class StackDeployment {
 
     /// Describes what [#run] would change; empty if nothing.
     public String preview() throws CommandFailure, IOException {
-        StackChanges prospect = look();
+        Prospect prospect = prospect();
         warn(prospect.warnings());
-        return Preview.of(prospect.changes(), prospect.volumes());
+        return prospect.difference();
+    }
+
+    /// @param difference empty if nothing would change
+    /// @param kept objects that are no longer in the file, and stay
+    public record Prospect(String difference, List<String> warnings, List<String> kept) {}
+
+    /// What [#run] would do.
+    public Prospect prospect() throws CommandFailure, IOException {
+        StackChanges now = look();
+        return new Prospect(
+                Preview.of(now.changes(), now.volumes()),
+                now.warnings(),
+                now.changes().kept());
     }
 
     /// @return names of the services that were created or updated

@@ -41,8 +41,13 @@ final class StackRemove implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
+        remove(arguments.operands(), session);
+        return 0;
+    }
+
+    static void remove(List<String> stacks, Session session) throws CommandFailure, IOException {
         List<String> errors = new ArrayList<>();
-        for (String stack : arguments.operands()) {
+        for (String stack : stacks) {
             Map<String, List<JsonObject>> found = new HashMap<>();
             boolean any = false;
             for (String kind : ASKED) {
@@ -72,7 +77,6 @@ final class StackRemove implements Subcommand.Action {
         if (!errors.isEmpty()) {
             throw CommandFailure.because(String.join("\n", errors));
         }
-        return 0;
     }
 
     /// Says which volumes stay, and how to remove them.

@@ -1,11 +1,16 @@
 package io.panal.cli.stack;
 
 import io.panal.cli.json.Json;
+import io.panal.cli.json.JsonObject;
 import io.panal.compose.tree.Mapping;
+import io.panal.compose.tree.Place;
 import io.panal.compose.tree.Scalar;
 import io.panal.compose.tree.Sequence;
 import io.panal.compose.tree.Tree;
+import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /// Writes a project as YAML that versions 1.1 and 1.2 read alike.
 final class Yaml {
@@ -19,6 +24,8 @@ final class Yaml {
     private static final Pattern WORD =
             Pattern.compile("(?i)y|n|yes|no|on|off|true|false|null|\\.nan|[.+-]*inf|[0-9.+-].*");
 
+    private static final Place NOWHERE = new Place("", 1, 1);
+
     private final StringBuilder out = new StringBuilder();
 
     private Yaml() {}
@@ -27,6 +34,29 @@ final class Yaml {
         var yaml = new Yaml();
         yaml.mapping(project, 0, 0);
         return yaml.out.toString();
+    }
+
+    static String of(JsonObject project) {
+        return of(mappingOf(project));
+    }
+
+    private static Mapping mappingOf(JsonObject object) {
+        Mapping mapping = Mapping.empty(NOWHERE);
+        for (var member : object.map().entrySet()) {
+            mapping = mapping.plus(member.getKey(), tree(member.getValue()));
+        }
+        return mapping;
+    }
+
+    private static Tree tree(@Nullable Object value) {
+        return switch (value) {
+            case null -> Scalar.ofNull(NOWHERE);
+            case Map<?, ?> members -> mappingOf(JsonObject.of(members));
+            case List<?> items ->
+                new Sequence(NOWHERE, items.stream().map(Yaml::tree).toList());
+            case String text -> Scalar.quoted(NOWHERE, text);
+            case Object other -> Scalar.plain(NOWHERE, other.toString());
+        };
     }
 
     /// @param firstIndent spaces before the first key; none after the dash of a list

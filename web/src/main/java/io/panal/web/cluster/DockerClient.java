@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 
-/// This host's docker client, for actions that need more than one request.
+/// This host's docker client, for shells in tasks.
 ///
 /// @param path the directories to search, in the format of the variable `PATH`
 public record DockerClient(String path) {

@@ -21,6 +21,8 @@ record DashboardRoutes(ClusterAccess access) implements RouteGroup {
         router.on("GET", access.path() + "/services/{id}/tasks", this::tasks);
         router.on("GET", access.path() + "/services/{id}/why", this::why);
         router.on("GET", access.path() + "/volumes", this::volumes);
+        new StackRoutes(access).add(router);
+        new UsageRoutes(access).add(router);
     }
 
     private void tasks(Call call) throws IOException {

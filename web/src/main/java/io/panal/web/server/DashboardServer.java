@@ -9,7 +9,6 @@ import io.panal.http.HttpServer;
 import io.panal.http.Router;
 import io.panal.http.Tls;
 import io.panal.http.WebSocket;
-import io.panal.web.cluster.ClientDeployment;
 import io.panal.web.cluster.ClusterWatch;
 import io.panal.web.cluster.DockerClient;
 import io.panal.web.cluster.Managers;
@@ -22,7 +21,6 @@ import io.panal.web.terminal.SessionTerminals;
 import java.io.Closeable;
 import java.io.IOException;
 import java.net.InetSocketAddress;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -38,7 +36,6 @@ public final class DashboardServer implements Closeable {
     private final Managers managers;
     private final ClusterWatch watch;
     private final ClusterAccess access = new Access();
-    private final ClientDeployment stacks;
     private final SessionTerminals terminals = new SessionTerminals();
     private final Router router = new Router(call -> {
         throw new HttpRefusal(404, "there is no %s %s".formatted(call.exchange().method(), call.path()));
@@ -48,7 +45,7 @@ public final class DashboardServer implements Closeable {
     /// The cluster to show.
     ///
     /// @param managers of which any may answer
-    /// @param docker for shells and stacks
+    /// @param docker for shells
     public record Cluster(List<DaemonAddress> managers, boolean readOnly, DockerClient docker) {
         public Cluster {
             managers = List.copyOf(managers);
@@ -61,10 +58,8 @@ public final class DashboardServer implements Closeable {
         this.pages = pages;
         this.managers = new Managers(cluster::managers);
         this.watch = new ClusterWatch(managers);
-        this.stacks = new ClientDeployment(cluster.docker());
         router.on("GET", "/api/cluster", this::about)
                 .on("GET", "/api/cluster/live", this::live)
-                .on("POST", "/api/cluster/stacks/{name}", this::deploy)
                 .on("GET", "/api/cluster/tasks/{task}/terminals/{id}", this::terminal);
         new DashboardRoutes(access).add(router);
     }
@@ -126,12 +121,6 @@ public final class DashboardServer implements Closeable {
 
     private void live(Call call) throws IOException {
         new Broadcast().serve(WebSocket.accept(call.exchange()), List::of, watch);
-    }
-
-    private void deploy(Call call) throws IOException {
-        access.requireRights(call);
-        String file = new String(call.exchange().bodyBytes(), StandardCharsets.UTF_8);
-        JsonRecords.respond(call.exchange(), 200, stacks.deploy(managers.answering(), call.name("name"), file));
     }
 
     private void terminal(Call call) throws IOException {

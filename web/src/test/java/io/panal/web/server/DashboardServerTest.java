@@ -111,7 +111,11 @@ class DashboardServerTest {
         assertThat(ask("POST", "/api/cluster/engine/services/create").statusCode())
                 .isEqualTo(403);
         assertThat(ask("GET", "/api/cluster/engine/swarm").statusCode()).isEqualTo(403);
-        assertThat(ask("POST", "/api/cluster/stacks/web").statusCode()).isEqualTo(403);
+        for (String call : List.of("POST ", "DELETE ", "GET /file", "POST /review", "GET /deployment")) {
+            String[] words = call.split(" ", -1);
+            assertThat(ask(words[0], "/api/cluster/stacks/web" + words[1]).statusCode())
+                    .isEqualTo(403);
+        }
         assertThat(ask("GET", "/api/cluster/tasks/x/terminals/1").statusCode()).isEqualTo(403);
     }
 
@@ -122,15 +126,5 @@ class DashboardServerTest {
         assertThat(ask("GET", "/api/cluster/engine/nodes", "Origin", "http://elsewhere.example")
                         .statusCode())
                 .isEqualTo(403);
-    }
-
-    @Test
-    void withoutADockerClientThatIsWhatIsSaid() throws Exception {
-        begin(false);
-
-        var answer = ask("POST", "/api/cluster/stacks/web");
-
-        assertThat(answer.statusCode()).isEqualTo(409);
-        assertThat(answer.body()).contains("docker client");
     }
 }

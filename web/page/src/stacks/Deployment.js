@@ -1,0 +1,28 @@
+// How a stack's last deployment from this page goes, or how it ended.
+import { Ago } from '../dashboard/formats.js';
+import { html } from '../parts/html.js';
+import { Icon } from '../parts/Icon.js';
+import { say } from '../words.js';
+
+/**
+ * An end is green or red only while the services agree with it.
+ *
+ * @param {{
+ *   progress: { state: 'changing' | 'waiting' | 'deployed' | 'failed', output: string, failure: string, startedAt: string, endedAt: string },
+ *   isWellNow: boolean,
+ * }} given
+ */
+export function Deployment({ progress: { state, output, failure, startedAt, endedAt }, isWellNow }) {
+    const kind = { changing: 'busy', waiting: 'busy', deployed: isWellNow ? 'good' : '', failed: isWellNow ? 'warn' : 'bad' }[state];
+    return html`<section class=${'deployment card ' + kind}>
+        <header role="status">
+            ${endedAt ? html`<${Icon} name=${failure ? 'warning' : 'check'} />` : html`<span class="spinner" />`}
+            <b class="grow">${say('stacks.state.' + state)}</b>
+            <span class="soft"><${Ago} at=${endedAt || startedAt} /></span>
+        </header>
+        ${!endedAt && html`<p class="soft">${say('stacks.goesOn')}</p>`}
+        ${failure && html`<pre class="output failure" tabindex="0">${failure}</pre>`}
+        ${output && !endedAt && html`<div class="output steps" tabindex="0"><pre>${output}</pre></div>`}
+        ${output && endedAt && html`<details><summary class="soft">${say('stacks.steps')}</summary><pre class="output" tabindex="0">${output}</pre></details>`}
+    </section>`;
+}

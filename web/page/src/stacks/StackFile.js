@@ -1,0 +1,135 @@
+// A stack's compose file: edit it, see the difference, deploy it.
+import { useSignal } from '@preact/signals';
+import { useEffect, useRef } from 'preact/hooks';
+import { useAnswer } from '../dashboard/answers.js';
+import { Answered } from '../dashboard/Page.js';
+import { Editor } from '../files/Editor.js';
+import { Button } from '../parts/Button.js';
+import { html } from '../parts/html.js';
+import { attempt } from '../parts/toasts.js';
+import { mayLeave, useUnsaved } from '../parts/unsaved.js';
+import { go } from '../route.js';
+import { ask, Refusal } from '../server.js';
+import { say } from '../words.js';
+import { Review } from './Review.js';
+
+/**
+ * @typedef {import('../dashboard/Dashboard.js').Cluster} Cluster
+ * @typedef {{ origin: 'kept' | 'written' | 'none', text: string, variables: string, revision: string }} Source
+ */
+
+const FIRST = `services:
+  web:
+    image: nginx
+    ports:
+      - "8080:80"
+    deploy:
+      replicas: 3
+`;
+
+/** @type {Source} */
+const NONE = { origin: 'none', text: '', variables: '', revision: '' };
+
+/** @param {{ cluster: Cluster }} given */
+export const NewStack = ({ cluster }) => html`<${Editing} cluster=${cluster} source=${NONE} />`;
+
+/** @param {{ cluster: Cluster, stack: { name: string } }} given */
+export function StackFile({ cluster, stack: { name } }) {
+    const wanted = useSignal({ running: false, turn: 0 });
+    const { running, turn } = wanted.value;
+    const answer = useAnswer(`${cluster.scope}/stacks/${encodeURIComponent(name)}/file?running=${running}&turn=${turn}`);
+    const load = async (/** @type {boolean} */ running) => (await mayLeave()) && (wanted.value = { running, turn: turn + 1 });
+    return html`<${Answered} answer=${answer}>${(/** @type {Source} */ source) => html`<${Editing} key=${turn} cluster=${cluster} name=${name} source=${source} onLoad=${load} />`}<//>`;
+}
+
+/**
+ * "Deploy" sends exactly what was reviewed, and the server refuses it if the stack has changed since.
+ *
+ * @param {{ cluster: Cluster, name?: string, source: Source, onLoad?: (running: boolean) => void }} given without `name` for a new stack
+ */
+function Editing({ cluster: { scope, link }, name, source, onLoad }) {
+    const first = source.text || FIRST;
+    const reader = useRef(() => first);
+    const form = useRef(/** @type {HTMLFormElement | null} */ (null));
+    const edits = useRef(0);
+    const isEdited = useSignal(false);
+    const isBusy = useSignal(false);
+    const deployed = useSignal('');
+    const seen = useSignal(/** @type {{ stack: string, change: object, review: import('./Review.js').Reviewed } | null} */ (null));
+    useUnsaved(isEdited.value && !deployed.value ? 'compose.yaml' : '');
+    useEffect(() => void (deployed.value && go(link('stacks', deployed.value))), [deployed.value]);
+    // The file may not be what runs, and its reader must know that before they change it.
+    useEffect(() => void (source.text && review()), []);
+
+    function edited() {
+        const variables = new FormData(form.current ?? undefined).get('variables');
+        edits.current++;
+        isEdited.value = reader.current() !== first || variables !== source.variables;
+        seen.value = null;
+    }
+
+    async function review() {
+        if (!form.current?.reportValidity()) return;
+        const fields = new FormData(form.current);
+        const stack = name ?? String(fields.get('name'));
+        const change = { text: reader.current(), variables: fields.get('variables'), prune: fields.has('prune'), pull: fields.has('pull') };
+        const asked = edits.current;
+        isBusy.value = true;
+        const review = await attempt(() => ask('POST', `${scope}/stacks/${encodeURIComponent(stack)}/review`, change));
+        isBusy.value = false;
+        if (review && asked === edits.current) seen.value = { stack, change, review };
+    }
+
+    async function deploy() {
+        if (!seen.value) return;
+        const { stack, change, review: { revision } } = seen.value;
+        isBusy.value = true;
+        await attempt(async () => {
+            try {
+                await ask('POST', `${scope}/stacks/${encodeURIComponent(stack)}`, { ...change, revision });
+                deployed.value = stack;
+            } catch (refusal) {
+                if (!(refusal instanceof Refusal) || refusal.status !== 409) throw refusal;
+                await review();
+                // Otherwise the new review says that somebody else was faster.
+                if (seen.value?.review.revision === revision) throw refusal;
+            }
+        });
+        isBusy.value = false;
+    }
+
+    const shown = seen.value?.review;
+    const isOvertaken = shown && shown.revision !== source.revision;
+    const differs = shown && !isOvertaken && !edits.current && shown.difference !== '';
+    const canDeploy = shown && !shown.problems.length;
+    return html`<div class="stack-file">
+        <div class="stack-editor card"><${Editor} path="compose.yaml" text=${first} reader=${reader} onChange=${edited} onSave=${review} /></div>
+        <form ref=${form} onInput=${edited} onSubmit=${(/** @type {Event} */ event) => (event.preventDefault(), review())}>
+            ${source.origin === 'written' && html`<p class="notice">${say('stacks.written')}</p>`}
+            ${!name && html`<label class="field"><span>${say('stacks.name')}</span>
+                <input class="input" name="name" required pattern="[A-Za-z0-9][A-Za-z0-9_\\-]{0,62}" title=${say('stacks.nameRule')} autocomplete="off" autocapitalize="off" />
+            </label>`}
+            <label class="field"><span>${say('stacks.variables')}</span>
+                <textarea class="input" name="variables" rows="2" placeholder="TAG=1.4" spellcheck=${false} autocomplete="off" autocapitalize="off" defaultValue=${source.variables} />
+                <small class="soft">${say('stacks.variablesHint')}</small>
+            </label>
+            ${source.origin !== 'none' && html`<div>
+                <label class="check"><input type="checkbox" name="prune" />${say('stacks.prune')}</label>
+                <label class="check"><input type="checkbox" name="pull" />${say('stacks.pull')}</label>
+            </div>`}
+            ${isOvertaken && html`<div class="notice warn" role="alert">
+                <p>${say(source.origin === 'none' ? 'stacks.exists' : 'stacks.overtaken')}</p>
+                ${onLoad && html`<${Button} label=${say('stacks.loadTheirs')} onClick=${() => onLoad(false)} />`}
+            </div>`}
+            ${differs && html`<div class="notice warn">
+                <p>${say(source.origin === 'kept' ? 'stacks.drifted' : 'stacks.incomplete')}</p>
+                ${source.origin === 'kept' && html`<${Button} label=${say('stacks.loadRunning')} onClick=${() => onLoad?.(true)} />`}
+            </div>`}
+            ${shown && html`<${Review} review=${shown} />`}
+            <footer>
+                <${Button} type="submit" kind=${canDeploy ? undefined : 'main'} busy=${isBusy.value && !canDeploy} label=${say('stacks.review')} />
+                ${canDeploy && html`<${Button} kind="main" icon="upload" busy=${isBusy.value} label=${say(isOvertaken ? 'stacks.deployAnyway' : 'stacks.deploy')} onClick=${deploy} />`}
+            </footer>
+        </form>
+    </div>`;
+}

@@ -1,0 +1,126 @@
+// All stacks, and the page of one.
+import './words.js';
+import { Missing, Page, Section } from '../dashboard/Page.js';
+import { useAnswer } from '../dashboard/answers.js';
+import { Ago } from '../dashboard/formats.js';
+import { ServiceTable } from '../dashboard/Services.js';
+import { byName, Table } from '../dashboard/Table.js';
+import { ServiceTrouble } from '../dashboard/Trouble.js';
+import { isTroubled, urgencyOf } from '../dashboard/troubles.js';
+import { Logs } from '../logs/Logs.js';
+import { Button } from '../parts/Button.js';
+import { question } from '../parts/dialogs.js';
+import { html } from '../parts/html.js';
+import { Icon } from '../parts/Icon.js';
+import { attempt, tell } from '../parts/toasts.js';
+import { conditionOf } from '../picture/states.js';
+import { go } from '../route.js';
+import { ask } from '../server.js';
+import { Usage, useUsageColumns } from '../usage/Usage.js';
+import { say } from '../words.js';
+import { Deployment } from './Deployment.js';
+import { NewStack, StackFile } from './StackFile.js';
+
+/**
+ * @typedef {import('../dashboard/Dashboard.js').Cluster} Cluster
+ * @typedef {{ name: string, services: ClusterService[] }} Stack
+ */
+
+const TROUBLES = 4;
+
+/** A stack is as well as its worst service. @param {Stack} stack @returns {[kind: string, text: string]} */
+function stateOf({ services }) {
+    const kinds = services.map((service) => conditionOf(service)[0]);
+    const troubled = services.filter(isTroubled).length;
+    if (troubled) return [kinds.includes('bad') ? 'bad' : 'warn', say('stacks.troubled', { troubled, all: services.length })];
+    if (kinds.includes('busy')) return ['busy', say('stacks.changing')];
+    return kinds.includes('good') ? ['good', say('condition.healthy')] : conditionOf(services[0]);
+}
+
+/** @param {{ stack: Stack }} given */
+function StackMark({ stack }) {
+    const [kind, text] = stateOf(stack);
+    return html`<span class=${'mark ' + kind}>${text}</span>`;
+}
+
+/** @param {Stack} stack */
+const urgency = ({ services }) => Math.min(...services.map(urgencyOf));
+
+/** Jobs are left out, since they end. @param {Stack} stack @param {'running' | 'wanted'} key */
+const tasks = ({ services }, key) => services.reduce((sum, service) => sum + (service.mode.endsWith('job') ? 0 : service[key]), 0);
+
+/** @param {Stack} stack */
+const changedAt = ({ services }) => services.map((service) => service.updatedAt).sort().at(-1) ?? '';
+
+/** @param {{ cluster: Cluster }} given */
+export function Stacks({ cluster }) {
+    const { picture, link, rights } = cluster;
+    /** @type {Map<string, Stack>} */
+    const stacks = new Map();
+    for (const service of picture.services.values()) {
+        const stack = stacks.get(service.stack) ?? { name: service.stack, services: [] };
+        stack.services.push(service);
+        if (stack.name) stacks.set(stack.name, stack);
+    }
+    /** @type {import('../dashboard/Table.js').Column<Stack>[]} */
+    const columns = [
+        { label: say('picture.name'), value: (stack) => stack.name, cell: (stack) => html`<a class="name" href=${link('stacks', stack.name)}>${stack.name}</a>` },
+        { label: say('picture.state'), value: urgency, words: (stack) => stateOf(stack)[1], cell: (stack) => html`<${StackMark} stack=${stack} />` },
+        { label: say('picture.services'), isNumber: true, isMinor: true, value: (stack) => stack.services.length },
+        { label: say('picture.tasksHead'), isNumber: true, value: (stack) => tasks(stack, 'wanted'), cell: (stack) => `${tasks(stack, 'running')}/${tasks(stack, 'wanted')}` },
+        ...useUsageColumns(cluster, 'Services', (/** @type {Stack} */ stack) => stack.services.map((service) => service.id)),
+        { label: say('dashboard.changed'), isNumber: true, isMinor: true, value: (stack) => Date.parse(changedAt(stack)) || 0, cell: (stack) => html`<${Ago} at=${changedAt(stack)} />` },
+    ];
+    const rows = [...stacks.values()].sort((one, other) => urgency(one) - urgency(other) || byName(one, other));
+    const title = say('dashboard.section.stacks');
+    return html`<${Page} title=${title} actions=${rights.change && html`<a class="button main" href=${link('stacks', '+')}><${Icon} name="add" />${say('picture.deploy')}</a>`}>
+        <${Table} label=${title} rows=${rows} columns=${columns} keyOf=${(/** @type {Stack} */ stack) => stack.name} empty=${say('stacks.none')} searchable />
+    <//>`;
+}
+
+/** @param {{ cluster: Cluster, stack: Stack }} given */
+function Summary({ cluster, stack: { name, services } }) {
+    const { value: progress } = useAnswer(cluster.rights.change ? `${cluster.scope}/stacks/${encodeURIComponent(name)}/deployment` : null, [], 1000);
+    const isDeployed = progress && progress.state !== 'none';
+    const troubled = services.filter(isTroubled).sort((one, other) => urgencyOf(one) - urgencyOf(other));
+    return html`${isDeployed && html`<${Deployment} progress=${progress} isWellNow=${services.length > 0 && !troubled.length} />`}
+        ${troubled.length > 0 && html`<div class="troubles">${troubled.slice(0, TROUBLES).map((service) => html`<${ServiceTrouble} key=${service.id} cluster=${cluster} service=${service} />`)}</div>`}
+        ${services.length > 0
+            ? html`<${Section} title=${say('picture.services')}><${ServiceTable} cluster=${cluster} services=${services} /><//>
+                  <${Usage} cluster=${cluster} of=${{ kind: 'stack', id: name }} />`
+            : !isDeployed && html`<${Missing} text=${say('stacks.noServices', { name })} />`}`;
+}
+
+/** @param {{ cluster: Cluster, stack: Stack }} given */
+const StackLogs = ({ cluster, stack: { name } }) => html`<${Logs} scope=${cluster.scope} picture=${cluster.picture} of=${{ kind: 'stack', id: name, name }} />`;
+
+/** @param {Cluster} cluster @param {string} name */
+async function remove({ scope, link }, name) {
+    if (!(await question({ title: say('stacks.removeAsk', { name }), text: say('stacks.removeWhat'), action: say('stacks.remove'), danger: true }))) return;
+    const done = await attempt(() => ask('DELETE', `${scope}/stacks/${encodeURIComponent(name)}`));
+    if (!done) return;
+    tell(say(done.output.includes('Keeping data') ? 'stacks.removedKeeping' : 'stacks.removed', { name }), 'good');
+    go(link('stacks'));
+}
+
+/** @param {{ cluster: Cluster, name: string, tab: string }} given */
+export function StackPage({ cluster, name, tab }) {
+    const { picture, link, rights } = cluster;
+    const above = [[say('dashboard.section.stacks'), link('stacks')]];
+    if (name === '+') {
+        return html`<${Page} title=${say('picture.deploy')} above=${above} fills>${rights.change ? html`<${NewStack} cluster=${cluster} />` : html`<${Missing} text=${say('dashboard.noPage')} />`}<//>`;
+    }
+    const stack = { name, services: [...picture.services.values()].filter((service) => service.stack === name) };
+    const shown = new Map(Object.entries({ '': Summary, logs: StackLogs, ...(rights.change && { file: StackFile }) }));
+    const Shown = shown.get(tab);
+    return html`<${Page}
+        title=${name}
+        above=${above}
+        mark=${stack.services.length > 0 && html`<${StackMark} stack=${stack} />`}
+        actions=${rights.change && html`<${Button} icon="bin" label=${say('stacks.remove')} onClick=${() => remove(cluster, name)} />`}
+        tabs=${[...shown.keys()].map((key) => ({ label: say(key === 'file' ? 'stacks.file' : 'dashboard.tab.' + (key || 'summary')), link: link('stacks', name, key), isShown: key === tab }))}
+        fills=${tab !== ''}
+    >
+        ${Shown ? html`<${Shown} cluster=${cluster} stack=${stack} />` : html`<${Missing} text=${say('dashboard.noPage')} />`}
+    <//>`;
+}

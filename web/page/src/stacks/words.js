@@ -1,0 +1,53 @@
+import { addWords } from '../words.js';
+
+addWords({
+    'stacks.none': ['No stacks yet. A stack is an application that one compose file describes.', 'Aún no hay stacks. Un stack es una aplicación descrita en un archivo de compose.'],
+    'stacks.noServices': ['No service belongs to a stack called {name}.', 'Ningún servicio pertenece a un stack llamado {name}.'],
+    'stacks.troubled': ['{troubled} of {all} in trouble', '{troubled} de {all} con problemas'],
+    'stacks.changing': ['changing', 'cambiando'],
+    'stacks.file': ['Compose file', 'Archivo de compose'],
+    'stacks.remove': ['Remove', 'Eliminar'],
+    'stacks.removeAsk': ['Remove the stack {name}?', '¿Eliminar el stack {name}?'],
+    'stacks.removeWhat': [
+        'Its services, networks, secrets and configs are removed, and so is the compose file that the swarm keeps. Named volumes stay.',
+        'Se eliminan sus servicios, redes, secretos y configs, y también el archivo de compose que guarda el swarm. Los volúmenes con nombre se quedan.',
+    ],
+    'stacks.removed': ['{name} is removed', '{name} está eliminado'],
+    'stacks.removedKeeping': ['{name} is removed; its volumes stay', '{name} está eliminado; sus volúmenes se quedan'],
+
+    'stacks.name': ['Name of the stack', 'Nombre del stack'],
+    'stacks.nameRule': ['Letters, digits, hyphens and underscores', 'Letras, dígitos, guiones y guiones bajos'],
+    'stacks.variables': ['Variables', 'Variables'],
+    'stacks.variablesHint': [
+        'As in a .env file. The swarm keeps them with the compose file, except those that fill a secret.',
+        'Como en un archivo .env. El swarm las guarda con el archivo de compose, salvo las que llenan un secreto.',
+    ],
+    'stacks.prune': ['Remove what the file no longer has', 'Eliminar lo que el archivo ya no tiene'],
+    'stacks.pull': ['Look for newer images with the same tags', 'Buscar imágenes más nuevas con las mismas etiquetas'],
+    'stacks.review': ['Review the changes', 'Revisar los cambios'],
+    'stacks.deploy': ['Deploy', 'Desplegar'],
+    'stacks.deployAnyway': ['Deploy anyway', 'Desplegar de todos modos'],
+    'stacks.written': [
+        'This is not the original file: it was written from the services as they run. If you have the original elsewhere, paste it here or change it too.',
+        'Este no es el archivo original: se escribió a partir de los servicios en marcha. Si tienes el original en otro sitio, pégalo aquí o cámbialo también.',
+    ],
+    'stacks.incomplete': ['It does not say all that runs. Deployed as it is, it would change this:', 'No dice todo lo que está en marcha. Desplegado tal cual, cambiaría esto:'],
+    'stacks.drifted': ['What runs is not what this file says. Deployed as it is, it would change what follows.', 'Lo que está en marcha no es lo que dice este archivo. Desplegado tal cual, cambiaría lo que sigue.'],
+    'stacks.loadRunning': ['Start from what runs', 'Partir de lo que está en marcha'],
+    'stacks.overtaken': ['Somebody has changed this stack since you opened its file. Your deployment may undo their work.', 'Alguien cambió este stack desde que abriste su archivo. Tu despliegue puede deshacer su trabajo.'],
+    'stacks.exists': ['A stack of this name exists already, and this would change it.', 'Ya existe un stack con este nombre, y esto lo cambiaría.'],
+    'stacks.loadTheirs': ['Load the newest file', 'Cargar el archivo más reciente'],
+    'stacks.problems': ['This cannot be deployed', 'Esto no se puede desplegar'],
+    'stacks.warnings': ['Warnings', 'Avisos'],
+    'stacks.line': ['Line {line}:', 'Línea {line}:'],
+    'stacks.difference': ['What would change', 'Lo que cambiaría'],
+    'stacks.same': ['Nothing would change: the stack is as the file says.', 'Nada cambiaría: el stack es como dice el archivo.'],
+    'stacks.kept': ['No longer in the file, but left in place: {names}.', 'Ya no está en el archivo, pero se queda: {names}.'],
+
+    'stacks.state.changing': ['Deploying…', 'Desplegando…'],
+    'stacks.state.waiting': ['Waiting until all tasks run…', 'Esperando a que todas las tareas estén en marcha…'],
+    'stacks.state.deployed': ['Deployed', 'Desplegado'],
+    'stacks.state.failed': ['The deployment failed', 'El despliegue falló'],
+    'stacks.goesOn': ['It goes on if you leave this page.', 'Continúa aunque salgas de esta página.'],
+    'stacks.steps': ['Its steps', 'Sus pasos'],
+});

@@ -1,0 +1,104 @@
+package io.panal.web.cluster;
+
+import io.panal.cli.client.DaemonAddress;
+import io.panal.cli.command.CommandFailure;
+import io.panal.cli.command.Session;
+import io.panal.cli.stack.StackEditing;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Arrays;
+import java.util.Set;
+
+/// One deployment of a stack. It runs in the server, so it goes on when the page is closed.
+public final class Deployment {
+    private static final int MOST_OUTPUT = 16 << 10;
+
+    /// After this, a manager that has not taken the changes no longer holds up another deployment.
+    private static final Duration CHANGING = Duration.ofMinutes(2);
+
+    private final Thread thread;
+    private final Tail output = new Tail();
+    private final Instant startedAt = Instant.now();
+    private String state = "changing";
+    private String failure = "";
+    private String endedAt = "";
+
+    /// @param state `changing`, `waiting` for the tasks, `deployed` when all run, or `failed`
+    /// @param output the end of what `stack deploy` prints
+    public record Progress(String state, String output, String failure, String startedAt, String endedAt) {
+        public static final Progress NONE = new Progress("none", "", "", "", "");
+    }
+
+    public Deployment(DaemonAddress manager, StackEditing.Accepted accepted) {
+        thread = Thread.ofVirtual().name("deployment").unstarted(() -> run(manager, accepted));
+    }
+
+    public void start() {
+        thread.start();
+    }
+
+    /// Ends the waiting; the swarm goes on with what it was told.
+    public void stop() {
+        thread.interrupt();
+    }
+
+    public synchronized Progress progress() {
+        return new Progress(state, output.text(), failure, startedAt.toString(), endedAt);
+    }
+
+    public synchronized boolean isChanging() {
+        return state.equals("changing") && Instant.now().isBefore(startedAt.plus(CHANGING));
+    }
+
+    private void run(DaemonAddress manager, StackEditing.Accepted accepted) {
+        String why = "the server could not follow the deployment: see its log";
+        try (var session = Session.of(manager, new PrintStream(output, true, StandardCharsets.UTF_8))) {
+            var stacks = new StackEditing(session);
+            Set<String> changed = stacks.apply(accepted);
+            waits();
+            stacks.await(accepted, changed);
+            why = "";
+        } catch (CommandFailure | IOException failed) {
+            why = String.valueOf(failed.getMessage());
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        } finally {
+            ends(why);
+        }
+    }
+
+    private synchronized void waits() {
+        state = "waiting";
+    }
+
+    private synchronized void ends(String why) {
+        state = why.isEmpty() ? "deployed" : "failed";
+        failure = why;
+        endedAt = Instant.now().toString();
+    }
+
+    /// Keeps the last bytes.
+    private static final class Tail extends OutputStream {
+        private byte[] bytes = new byte[0];
+
+        @Override
+        public void write(int one) {
+            write(new byte[] {(byte) one}, 0, 1);
+        }
+
+        @Override
+        public synchronized void write(byte[] more, int from, int length) {
+            byte[] all = Arrays.copyOf(bytes, bytes.length + length);
+            System.arraycopy(more, from, all, bytes.length, length);
+            bytes = all.length > MOST_OUTPUT ? Arrays.copyOfRange(all, all.length - MOST_OUTPUT / 2, all.length) : all;
+        }
+
+        synchronized String text() {
+            return new String(bytes, StandardCharsets.UTF_8);
+        }
+    }
+}

@@ -1,0 +1,183 @@
+package io.panal.web.server;
+
+import io.panal.cli.client.DaemonAddress;
+import io.panal.cli.client.RefusedException;
+import io.panal.cli.command.CommandFailure;
+import io.panal.cli.command.Session;
+import io.panal.cli.stack.StackEditing;
+import io.panal.cli.stack.TypedFile;
+import io.panal.http.Call;
+import io.panal.http.HttpRefusal;
+import io.panal.http.Router;
+import io.panal.web.cluster.Deployment;
+import io.panal.web.http.JsonRecords;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SequencedMap;
+import org.jspecify.annotations.Nullable;
+
+/// Reads, compares, deploys and removes stacks, with the code of `panal stack`. Readers may do none of it.
+final class StackRoutes implements RouteGroup {
+    private static final int LONGEST_FILE = 200_000;
+
+    /// Beyond these, the oldest deployments are forgotten: of one cluster, and of all sessions.
+    private static final int MOST_OF_A_CLUSTER = 16;
+
+    private static final int MOST = 1000;
+
+    private final ClusterAccess access;
+    private final SequencedMap<Stack, Deployment> deployments = new LinkedHashMap<>();
+
+    /// @param session its key; empty in the dashboard
+    private record Stack(String session, String name) {}
+
+    /// @param revision that of the review which the user has seen
+    private record Typed(
+            @Nullable String text,
+            @Nullable String variables,
+            @Nullable Boolean prune,
+            @Nullable Boolean pull,
+            @Nullable String revision) {
+        StackEditing.Change of(Stack stack) throws HttpRefusal {
+            var file = new TypedFile(
+                    stack.name(), Objects.requireNonNullElse(text, ""), Objects.requireNonNullElse(variables, ""));
+            if (file.text().length() + file.variables().length() > LONGEST_FILE) {
+                throw new HttpRefusal(
+                        413, "the page takes %d characters at most: use `panal stack deploy`".formatted(LONGEST_FILE));
+            }
+            return new StackEditing.Change(file, Objects.equals(prune, true), Objects.equals(pull, true));
+        }
+    }
+
+    @FunctionalInterface
+    private interface Step<T> {
+        T of(StackEditing stacks) throws CommandFailure, IOException;
+    }
+
+    StackRoutes(ClusterAccess access) {
+        this.access = access;
+    }
+
+    @Override
+    public void add(Router router) {
+        String stack = access.path() + "/stacks/{name}";
+        router.on("GET", stack + "/file", this::file)
+                .on("POST", stack + "/review", this::review)
+                .on("POST", stack, this::deploy)
+                .on("GET", stack + "/deployment", this::progress)
+                .on("DELETE", stack, this::remove);
+    }
+
+    private void file(Call call) throws IOException {
+        String name = stack(call).name();
+        boolean isWritten = call.query().isSet("running");
+        JsonRecords.respond(
+                call.exchange(),
+                200,
+                run(access.manager(call), stacks -> isWritten ? stacks.written(name) : stacks.source(name)));
+    }
+
+    private void review(Call call) throws IOException {
+        Stack stack = stack(call);
+        StackEditing.Change change =
+                JsonRecords.read(call.exchange(), Typed.class).of(stack);
+        JsonRecords.respond(call.exchange(), 200, run(access.manager(call), stacks -> stacks.review(change)));
+    }
+
+    private void deploy(Call call) throws IOException {
+        Stack stack = stack(call);
+        Typed typed = JsonRecords.read(call.exchange(), Typed.class);
+        StackEditing.Change change = typed.of(stack);
+        refuseIfChanging(stack);
+        DaemonAddress manager = access.manager(call);
+        // Once the file is kept, it must be deployed too.
+        call.exchange().whenClientLeaves(() -> {});
+        StackEditing.Accepted accepted = run(
+                        manager, stacks -> stacks.accept(change, Objects.requireNonNullElse(typed.revision(), "")))
+                .orElseThrow(() -> new HttpRefusal(
+                        409, "somebody has changed stack %s meanwhile: review it again".formatted(stack.name())));
+        var deployment = new Deployment(manager, accepted);
+        begin(stack, deployment);
+        JsonRecords.respond(call.exchange(), 202, deployment.progress());
+    }
+
+    private void progress(Call call) throws IOException {
+        JsonRecords.respond(
+                call.exchange(),
+                200,
+                find(stack(call)).map(Deployment::progress).orElse(Deployment.Progress.NONE));
+    }
+
+    private void remove(Call call) throws IOException {
+        Stack stack = stack(call);
+        refuseIfChanging(stack);
+        call.exchange().whenClientLeaves(() -> {});
+        var output = new ByteArrayOutputStream();
+        try (var session = Session.of(access.manager(call), new PrintStream(output, true, StandardCharsets.UTF_8))) {
+            forget(stack);
+            new StackEditing(session).remove(stack.name());
+        } catch (CommandFailure failed) {
+            throw new HttpRefusal(409, output.toString(StandardCharsets.UTF_8) + failed.text());
+        }
+        JsonRecords.respond(call.exchange(), 200, Map.of("output", output.toString(StandardCharsets.UTF_8)));
+    }
+
+    private Stack stack(Call call) throws IOException {
+        access.requireRights(call);
+        // This refuses the key of a session that does not exist.
+        var _ = access.watch(call);
+        String name = call.name("name");
+        if (!name.matches("[A-Za-z0-9][A-Za-z0-9_.-]{0,62}")) {
+            throw new HttpRefusal(
+                    400, "a stack's name may contain only letters, digits, hyphens and underscores: " + name);
+        }
+        return new Stack(call.names().getOrDefault("key", ""), name);
+    }
+
+    private static <T> T run(DaemonAddress manager, Step<T> step) throws IOException {
+        try (var session = Session.of(manager, new PrintStream(OutputStream.nullOutputStream()))) {
+            return step.of(new StackEditing(session));
+        } catch (CommandFailure refused) {
+            throw new HttpRefusal(400, refused.text());
+        } catch (RefusedException refused) {
+            throw new HttpRefusal(refused.status(), String.valueOf(refused.getMessage()));
+        }
+    }
+
+    private void refuseIfChanging(Stack stack) throws HttpRefusal {
+        if (find(stack).filter(Deployment::isChanging).isPresent()) {
+            throw new HttpRefusal(
+                    409, "stack %s is being deployed right now: try again in a moment".formatted(stack.name()));
+        }
+    }
+
+    private synchronized Optional<Deployment> find(Stack stack) {
+        return Optional.ofNullable(deployments.get(stack));
+    }
+
+    private synchronized void begin(Stack stack, Deployment deployment) {
+        forget(stack);
+        List<Stack> own = deployments.keySet().stream()
+                .filter(other -> other.session().equals(stack.session()))
+                .toList();
+        if (own.size() >= MOST_OF_A_CLUSTER) {
+            forget(own.getFirst());
+        } else if (deployments.size() >= MOST) {
+            forget(deployments.sequencedKeySet().getFirst());
+        }
+        deployments.put(stack, deployment);
+        deployment.start();
+    }
+
+    private synchronized void forget(Stack stack) {
+        Optional.ofNullable(deployments.remove(stack)).ifPresent(Deployment::stop);
+    }
+}

@@ -1,0 +1,39 @@
+package io.panal.web.server;
+
+import io.panal.cli.client.DaemonAddress;
+import io.panal.cli.client.EngineClient;
+import io.panal.cli.client.HttpConnection;
+import io.panal.cli.client.RefusedException;
+import io.panal.cli.client.RequestPath;
+import io.panal.http.Call;
+import io.panal.http.HttpRefusal;
+import io.panal.http.Router;
+import io.panal.web.http.JsonRecords;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+
+/// Processor and memory in use, also for readers. The answer is empty if the manager does not measure them.
+record UsageRoutes(ClusterAccess access) implements RouteGroup {
+    @Override
+    public void add(Router router) {
+        router.on("GET", access.path() + "/usage", this::usage);
+    }
+
+    private void usage(Call call) throws IOException {
+        RequestPath path = RequestPath.of("/panal/usage");
+        for (String kind : List.of("node", "service", "stack")) {
+            path = path.with(kind, call.query().text(kind));
+        }
+        DaemonAddress manager = access.manager(call);
+        try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
+            JsonRecords.respond(
+                    call.exchange(), 200, engine.get(path.toString()).map());
+        } catch (RefusedException refused) {
+            if (!refused.isNotFound()) {
+                throw new HttpRefusal(refused.status(), String.valueOf(refused.getMessage()));
+            }
+            JsonRecords.respond(call.exchange(), 200, Map.of());
+        }
+    }
+}
