@@ -54,7 +54,8 @@ function Piece({ block, machine, hands }) {
         const copies = kind === 'copy' && html`<${Button} small bare icon="copy" kind="quiet" label=${say('lesson.copy')} onClick=${() => attempt(() => hands.copy(block))} />`;
         return html`<${Code} text=${block.text} />${runs}${copies}`;
     }
-    return html`<pre class=${kind === 'exec' ? 'runs' : ''} tabindex="0" onClick=${kind === 'exec' ? click : undefined}><${Code} text=${block.text} /></pre>
+    const lines = block.text.split(/(?<=\n)/).map((line) => html`<${Code} text=${line} />`);
+    return html`<pre class=${kind === 'exec' ? 'runs' : ''} tabindex="0" onClick=${kind === 'exec' ? click : undefined}>${lines}</pre>
         <div class="tools">
             ${kind !== 'none' &&
             html`<${Button} small bare icon="copy" kind="quiet" label=${say('lesson.copy')} onClick=${() => attempt(() => hands.copy(block))} />`}

@@ -10,7 +10,7 @@ import { Details } from './Details.js';
 import { LogsDialog } from './LogsDialog.js';
 import { Machines } from './Machines.js';
 import { Networks } from './Networks.js';
-import { quoted } from './reasons.js';
+import { quoted, reasonOf } from './reasons.js';
 import { Services } from './Services.js';
 import { TableView } from './TableView.js';
 import { TaskShell } from './TaskShell.js';
@@ -26,6 +26,13 @@ export function quorumOf(picture) {
     const managers = [...picture.nodes.values()].filter((node) => node.role === 'manager');
     const there = managers.filter((node) => node.state === 'ready' && node.reachability !== 'unreachable').length;
     return { managers: managers.length, there, spare: there - (Math.floor(managers.length / 2) + 1) };
+}
+
+/** @param {Picture} picture @param {Session | null} session */
+function whyEmpty(picture, session) {
+    if (session?.state === 'making') return say('session.making');
+    const hasNoSwarm = session?.machines.every((machine) => !machine.role);
+    return hasNoSwarm || !picture.message ? say('picture.none') : say('picture.noManager', { reason: reasonOf(picture.message) });
 }
 
 /** @param {{ picture: Picture, isSure: boolean }} given `isSure`: old data must not promise a majority */
@@ -44,7 +51,7 @@ export function Picture({ scope, live, rights, link }) {
     const picture = view.picture.value;
     if (!picture) return html`<div class="picture picture-empty soft"><span class="spinner" /> ${say('parts.loading')}</div>`;
     // In the past the time line stays, also at a time without a swarm: it is the way back.
-    if (!picture.nodes.size && view.time.value === null) return html`<div class="picture picture-empty soft"><p>${live.session.value?.state === 'making' ? say('session.making') : picture.message || say('picture.none')}</p></div>`;
+    if (!picture.nodes.size && view.time.value === null) return html`<div class="picture picture-empty soft"><p>${whyEmpty(picture, live.session.value)}</p></div>`;
 
     const drawings = /** @type {const} */ ([['machines', 'grid'], ['networks', 'share'], ['table', 'list']]);
     const { kind, of } = opened.value ?? {};

@@ -58,6 +58,8 @@ const REASONS = [
     ['task belonged to a node that was down too long', 'su nodo estuvo demasiado tiempo sin responder'],
     ['the node gave no reason', 'el nodo no dio ningún motivo'],
 
+    ["no manager of this session's swarm answers", 'no hay respuesta del swarm de esta sesión'],
+
     ['update in progress', 'actualización en curso'],
     ['update completed', 'actualización terminada'],
     ['rollback completed', 'rollback terminado'],
@@ -100,8 +102,8 @@ export function reasonOf(text) {
     return quoted(text);
 }
 
-/** An event's text; that of a failed task ends with the task's error. @param {ClusterEvent} event */
+/** An event's text; that of a failed task or of lost managers ends with a reason. @param {ClusterEvent} event */
 export function eventText(event) {
     const text = own(event.text);
-    return event.kind === 'task' ? text.replace(/: (.+)/s, (_, reason) => ': ' + reasonOf(reason)) : text;
+    return event.kind === 'task' || event.kind === 'leader' ? text.replace(/: (.+)/s, (_, reason) => ': ' + reasonOf(reason)) : text;
 }

@@ -6,6 +6,7 @@ addWords({
     'picture.readOnly': ['read only', 'solo lectura'],
     'picture.none': ['There is no swarm yet. Create one with “docker swarm init”.', 'Todavía no hay un swarm. Crea uno con «docker swarm init».'],
     'picture.lost': ['No manager answers; this is the last known state.', 'Ningún manager responde; este es el último estado conocido.'],
+    'picture.noManager': ['No manager answers: {reason}', 'Ningún manager responde: {reason}'],
     'picture.drawings': ['Ways to show the cluster', 'Formas de ver el clúster'],
     'picture.drawing': ['Machines and their tasks. Arrow keys move, Enter chooses.', 'Máquinas y sus tareas. Muévete con las flechas, elige con Intro.'],
     'picture.machines': ['Machines', 'Máquinas'],

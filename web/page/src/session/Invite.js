@@ -20,7 +20,7 @@ export function Invite({ session }) {
     /** @param {Event & { currentTarget: HTMLInputElement }} event */
     const invite = ({ currentTarget }) =>
         attempt(() => ask('POST', `/api/sessions/${session.key}/invite`, { invited: currentTarget.checked }));
-    return html`<${Button} icon="share" kind="quiet" bare=${isNarrow.value} label=${say('session.invite')} onClick=${() => (isOpen.value = true)} />
+    return html`<${Button} icon="people" kind="quiet" bare=${isNarrow.value} label=${say('session.invite')} onClick=${() => (isOpen.value = true)} />
         ${isOpen.value &&
         html`<${Dialog} title=${say('session.invite')} onClose=${close} onSubmit=${close}>
             <label class="field">
