@@ -42,7 +42,9 @@ interface Session {
     note: string;
     step: null | { kind: string; machine: string; detail: string };
     machines: Machine[];
-    lesson: null | { name: string; step: number; passed: number[]; begun: number[] };
+    lesson: null | { name: string; step: number; passed: number[]; begun: number[]; check: null | { step: number; passed: boolean; message: string; at: string } };
+    /** The name of the student who created it; empty for a teacher. */
+    student: string;
     /** The teacher may look into the terminals. */
     invited: boolean;
     /** Whether the work that failed, as `note` says, can be tried again. */

@@ -9,8 +9,9 @@ import { Preferences } from '../parts/theme.js';
 import { attempt, tell } from '../parts/toasts.js';
 import { ask, Refusal } from '../server.js';
 import { say } from '../words.js';
+import { saveReport } from './report.js';
 import { Results } from './Results.js';
-import { Student } from './Student.js';
+import { Students } from './Students.js';
 
 const LOOK_AGAIN_MS = 3000;
 
@@ -18,14 +19,22 @@ const LOOK_AGAIN_MS = 3000;
 function useClass() {
     const [sessions, setSessions] = useState(/** @type {Session[] | null} */ (null));
     const [lessons, setLessons] = useState(/** @type {LessonSummary[]} */ ([]));
+    const [isLocked, setLocked] = useState(false);
     const [refusal, setRefusal] = useState('');
+    /** Counts the teacher's changes: each is shown at once. */
+    const [changes, setChanges] = useState(0);
     useEffect(() => {
         let isOver = false;
         /** @type {ReturnType<typeof setTimeout> | undefined} */
         let next;
         async function look() {
             try {
-                if (!document.hidden) setSessions(await ask('GET', '/api/sessions'));
+                if (!document.hidden) {
+                    const [all, { locked }] = await Promise.all([ask('GET', '/api/sessions'), ask('GET', '/api/class')]);
+                    if (isOver) return;
+                    setSessions(all);
+                    setLocked(locked);
+                }
                 setRefusal('');
             } catch (failure) {
                 setRefusal(failure instanceof Refusal && [401, 403].includes(failure.status) ? say('class.no') : say('parts.unreachable'));
@@ -33,13 +42,15 @@ function useClass() {
             if (!isOver) next = setTimeout(look, LOOK_AGAIN_MS);
         }
         look();
-        attempt(async () => setLessons(await ask('GET', '/api/lessons')));
         return () => {
             isOver = true;
             clearTimeout(next);
         };
+    }, [changes]);
+    useEffect(() => {
+        attempt(async () => setLessons(await ask('GET', '/api/lessons')));
     }, []);
-    return { sessions, lessons, refusal };
+    return { sessions, lessons, isLocked, refusal, refresh: () => setChanges((before) => before + 1) };
 }
 
 async function sendMessage() {
@@ -51,7 +62,7 @@ async function sendMessage() {
 }
 
 export function Class() {
-    const { sessions, lessons, refusal } = useClass();
+    const { sessions, lessons, isLocked, refusal, refresh } = useClass();
     const [ran, setRan] = useState(/** @type {import('./Results.js').Ran | null} */ (null));
     const [isRunning, setRunning] = useState(false);
 
@@ -65,40 +76,24 @@ export function Class() {
         if (results) setRan({ command: given.command, results });
     }
 
+    const lock = () => attempt(() => ask('PUT', '/api/class', { locked: !isLocked })).then(refresh);
+
     return html`<main class="class">
         <header class="row">
             <a href="/" aria-label=${say('parts.home')} title=${say('parts.home')}><${Cell} /></a>
             <h1>${say('class.title')}</h1>
             <span class="grow soft">${sessions && say('class.sessions', { count: sessions.length })}</span>
-            <${Button} icon="people" label=${say('class.message')} disabled=${!sessions?.length} onClick=${sendMessage} />
-            <${Button} icon="terminal" label=${say('class.command')} disabled=${!sessions?.length} busy=${isRunning} onClick=${sendCommand} />
+            <div class="class-actions">
+                <${Button} icon="people" label=${say('class.message')} disabled=${!sessions?.length} onClick=${sendMessage} />
+                <${Button} icon="terminal" label=${say('class.command')} disabled=${!sessions?.length} busy=${isRunning} onClick=${sendCommand} />
+                <${Button} icon="lock" label=${say(isLocked ? 'class.unlock' : 'class.lock')} tip=${say('class.lock.tip')} disabled=${!sessions} onClick=${lock} />
+                <${Button} icon="download" label=${say('class.export')} disabled=${!sessions?.length} onClick=${() => saveReport(sessions ?? [], lessons)} />
+            </div>
             <${Preferences} />
         </header>
         ${refusal && html`<p class="mark warn" role="alert">${refusal}</p>`}
         ${ran && html`<${Results} ran=${ran} sessions=${sessions ?? []} onClose=${() => setRan(null)} />`}
-        ${sessions?.length === 0 && html`<p class="soft">${say('class.none')}</p>`}
-        ${sessions && sessions.length > 0 &&
-        html`<div class="card students" tabindex="0" role="region" aria-label=${say('class.title')}>
-            <table>
-                <thead>
-                    <tr>
-                        <th scope="col">${say('class.student')}</th>
-                        <th scope="col">${say('class.lesson')}</th>
-                        <th scope="col">${say('class.machines')}</th>
-                        <th scope="col">${say('class.left')}</th>
-                        <td></td>
-                    </tr>
-                </thead>
-                <tbody>
-                    ${sessions.map(
-                        (session) => html`<${Student}
-                            key=${session.key}
-                            session=${session}
-                            lesson=${lessons.find((each) => each.name === session.lesson?.name)}
-                        />`,
-                    )}
-                </tbody>
-            </table>
-        </div>`}
+        ${isLocked && html`<p class="notice" role="status">${say('class.locked')}</p>`}
+        ${sessions && html`<${Students} sessions=${sessions} lessons=${lessons} isLocked=${isLocked} onChanged=${refresh} />`}
     </main>`;
 }

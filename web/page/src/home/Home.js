@@ -1,17 +1,16 @@
 // Where a session is begun, and found again.
 import { useSignal } from '@preact/signals';
-import { useEffect } from 'preact/hooks';
+import { useEffect, useRef } from 'preact/hooks';
 import { Button } from '../parts/Button.js';
 import { html } from '../parts/html.js';
 import { Cell, Icon } from '../parts/Icon.js';
 import { Preferences } from '../parts/theme.js';
-import { attempt } from '../parts/toasts.js';
 import { quoted } from '../picture/reasons.js';
 import { go } from '../route.js';
-import { ask, Refusal } from '../server.js';
 import { area } from '../session/layout.js';
 import { say } from '../words.js';
 import { Lessons } from './Lessons.js';
+import { createSession, studentName, useMe } from './me.js';
 import { NoRight } from './NoRight.js';
 import { Sessions } from './Sessions.js';
 import { Templates } from './Templates.js';
@@ -19,28 +18,21 @@ import { Templates } from './Templates.js';
 /** What a session is begun with. @typedef {{ template?: string, lesson?: string }} Beginning */
 
 export function Home() {
-    const me = useSignal(/** @type {Me | null} */ (null));
+    const me = useMe();
+    const nameField = useRef(/** @type {HTMLInputElement | null} */ (null));
     /** What is being begun: a template's or a lesson's name. */
     const busy = useSignal('');
     const full = useSignal('');
     useEffect(() => {
         document.title = 'Panal';
-        attempt(() => ask('GET', '/api/me')).then((answer) => (me.value = answer ?? null));
     }, []);
 
     /** @param {Beginning} beginning */
     async function begin(beginning) {
+        if (nameField.current?.reportValidity() === false) return;
         busy.value = beginning.template ?? beginning.lesson ?? 'empty';
         full.value = '';
-        const session = await attempt(async () => {
-            try {
-                return await ask('POST', '/api/sessions', beginning);
-            } catch (refusal) {
-                if (!(refusal instanceof Refusal) || refusal.status !== 507) throw refusal;
-                full.value = refusal.message;
-                return undefined;
-            }
-        });
+        const session = await createSession('/api/sessions', beginning, (message) => (full.value = message));
         busy.value = '';
         if (!session) return;
         area.value = beginning.lesson ? 'lesson' : 'panes';
@@ -64,6 +56,12 @@ export function Home() {
                     </div>
                     <${Button} icon="add" label=${say('home.empty')} busy=${busy.value === 'empty'} disabled=${busy.value} onClick=${() => begin({})} />
                 </div>
+                ${role === 'student' &&
+                html`<label class="field home-name">
+                    <span>${say('home.name')}</span>
+                    <input class="input" ref=${nameField} required pattern=".*\\S.*" maxlength="80" autocomplete="name" value=${studentName.value} onInput=${(/** @type {any} */ event) => (studentName.value = event.currentTarget.value)} />
+                    <small class="soft">${say('home.nameWhat')}</small>
+                </label>`}
                 ${full.value && html`<div class="home-full card" role="alert">
                     <${Icon} name="warning" /><div><strong>${say('home.full')}</strong><p>${quoted(full.value)}</p><p class="soft">${say('home.fullWhat')}</p></div>
                 </div>`}

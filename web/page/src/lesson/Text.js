@@ -39,7 +39,7 @@ async function open(scope, place, machines) {
     }
     const machine = machineOf('HOST' + (host || 1), machines);
     const answer = await attempt(() => ask('POST', `${scope}/machines/${machine}/ports/${port}`));
-    if (answer) window.open(new URL(answer.url).origin + path, '_blank', 'noopener');
+    if (answer) window.open(answer.url + path.replace(/^\//, ''), '_blank', 'noopener');
 }
 
 /**

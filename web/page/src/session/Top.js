@@ -1,4 +1,5 @@
 // The session's first line: its name, its time, and what can be done with all of it.
+import { createSession, useMe } from '../home/me.js';
 import { Button } from '../parts/Button.js';
 import { question } from '../parts/dialogs.js';
 import { html } from '../parts/html.js';
@@ -40,8 +41,8 @@ async function save(session) {
     if (saved) tell(say('session.saved', { name: given.name }), 'good');
 }
 
-/** @param {Session} session */
-function actions(session) {
+/** @param {Session} session @param {boolean} isTeacher */
+function actions(session, isTeacher) {
     const path = '/api/sessions/' + session.key;
     /** @param {string} what */
     const post = (what) => attempt(() => ask('POST', `${path}/${what}`));
@@ -49,10 +50,10 @@ function actions(session) {
     const hasNone = session.machines.length === 0;
     return [
         { label: say('session.clone'), hint: say('session.cloneWhat'), icon: 'copy', disabled: hasNone, onSelect: async () => {
-            const made = await post('clone');
+            const made = await createSession(path + '/clone');
             if (made) go('/s/' + made.key);
         } },
-        { label: say('session.save'), icon: 'save', disabled: hasNone, onSelect: () => save(session) },
+        ...(isTeacher ? [{ label: say('session.save'), icon: 'save', disabled: hasNone, onSelect: () => save(session) }] : []),
         isOn
             ? { label: say('session.stop'), icon: 'pause', disabled: hasNone, onSelect: () => post('stop') }
             : { label: say('session.start'), icon: 'play', disabled: hasNone, onSelect: () => post('start') },
@@ -65,6 +66,7 @@ const AREAS = /** @type {const} */ ([['machines', 'server'], ['panes', 'terminal
 
 /** @param {{ session: Session }} given */
 export function Top({ session }) {
+    const me = useMe();
     const isBusy = session.state === 'making';
     return html`<header class="top">
         <a class="top-home" href="/" aria-label=${say('parts.home')} title=${say('parts.home')}><${Cell} /></a>
@@ -84,7 +86,7 @@ export function Top({ session }) {
             <span class="top-line" />`}
         <${Clock} session=${session} />
         <${Invite} session=${session} />
-        <${Menu} icon="more" bare kind="quiet" label=${say('session.more')} items=${actions(session)} />
+        <${Menu} icon="more" bare kind="quiet" label=${say('session.more')} items=${actions(session, me.value?.role === 'teacher')} />
         ${!isNarrow.value && html`<${Preferences} />`}
     </header>`;
 }

@@ -20,6 +20,7 @@ final class PlayCommand implements Subcommand.Action {
             --machines uint      Maximum number of machines in a session (default 5)
             --memory string      Memory that all machines of a session may use together, such as 4g (default all)
             --ports string       Ports of this host that lead to published ports, such as 8881-8899 (default any)
+            --sessions uint      Maximum number of sessions of one student (default 2)
             --tlscert string     Certificate of the server (default a self-signed one)
             --tlskey string      Key of that certificate
             """;

@@ -33,7 +33,7 @@ class LessonIT {
     void eachCheckSeesWhetherItsStepIsDone() throws Exception {
         Path home = Distribution.launcher().getParent();
         Path directory = Scratch.directory("lesson-");
-        var allowance = new Allowance(5, Duration.ofHours(1), MachineLimits.none(), MachineLimits.none());
+        var allowance = new Allowance(5, Duration.ofHours(1), MachineLimits.none(), MachineLimits.none(), 1);
         var playground = new Playground(directory, home, allowance, InstantSource.system());
         var courses = new Courses(List.of(Path.of("..", "examples", "lessons")));
         try (var mirror = new Mirror(directory.resolve("images"), Path.of("/var/cache/panal/images"))) {

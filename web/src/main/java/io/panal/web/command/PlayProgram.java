@@ -52,10 +52,11 @@ public final class PlayProgram {
         var share = MachineLimits.parse(arguments.text("cpus", ""), arguments.text("memory", ""), "")
                 .within(Runtime.getRuntime().availableProcessors());
         var allowance = new Allowance(
-                machines(arguments),
+                count(arguments, "machines", "5"),
                 lifetime(arguments),
                 MachineLimits.parse("", "", arguments.text("disk-size", "8g")),
-                share);
+                share,
+                count(arguments, "sessions", "2"));
         return new Playground(
                 Path.of(arguments.text("directory", Playground.DIRECTORY.toString())),
                 Path.of(home),
@@ -63,10 +64,10 @@ public final class PlayProgram {
                 InstantSource.system());
     }
 
-    private static int machines(Arguments arguments) throws CommandFailure {
-        String text = arguments.text("machines", "5");
+    private static int count(Arguments arguments, String option, String usual) throws CommandFailure {
+        String text = arguments.text(option, usual);
         if (!text.matches("[1-9]\\d?")) {
-            throw arguments.invalid("machines", text, "a number from 1 to 99");
+            throw arguments.invalid(option, text, "a number from 1 to 99");
         }
         return Integer.parseInt(text);
     }

@@ -9,4 +9,5 @@ import java.time.Duration;
 /// @param lifetime from its beginning, and again from each extension
 /// @param machine  processors, memory and disk of one machine
 /// @param session  processors and memory of all its machines together; zero is no limit
-public record Allowance(int machines, Duration lifetime, MachineLimits machine, MachineLimits session) {}
+/// @param sessions maximum number of one student at the same time
+public record Allowance(int machines, Duration lifetime, MachineLimits machine, MachineLimits session, int sessions) {}

@@ -1,6 +1,8 @@
 package io.panal.web.play;
 
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
@@ -10,24 +12,30 @@ import java.util.stream.Stream;
 /// @param step   the current one
 /// @param passed steps whose check has succeeded
 /// @param begun  steps whose scripts have run in these machines
-public record LessonProgress(String name, int step, List<Integer> passed, List<Integer> begun) {
+/// @param check  the last one; empty in sessions of version 0.1.0
+public record LessonProgress(String name, int step, List<Integer> passed, List<Integer> begun, Optional<Check> check) {
     public LessonProgress {
         passed = List.copyOf(passed);
         begun = List.copyOf(begun);
     }
 
+    /// The result of a step's check.
+    ///
+    /// @param message as the student saw it
+    public record Check(int step, boolean passed, String message, Instant at) {}
+
     /// The progress with new machines, in which all earlier steps are done.
     public static LessonProgress at(String name, int step) {
         List<Integer> before = IntStream.range(0, step).boxed().toList();
-        return new LessonProgress(name, step, before, before);
+        return new LessonProgress(name, step, before, before, Optional.empty());
     }
 
     LessonProgress turnedTo(int shown, boolean isBegun) {
-        return new LessonProgress(name, shown, passed, isBegun ? with(begun, shown) : begun);
+        return new LessonProgress(name, shown, passed, isBegun ? with(begun, shown) : begun, check);
     }
 
-    public LessonProgress afterPassing(int done) {
-        return new LessonProgress(name, step, with(passed, done), begun);
+    public LessonProgress after(Check last) {
+        return new LessonProgress(name, step, last.passed() ? with(passed, last.step()) : passed, begun, Optional.of(last));
     }
 
     private static List<Integer> with(List<Integer> some, int another) {

@@ -178,7 +178,8 @@ public final class PlaySession {
                 work.step(),
                 states.views(observer.last()),
                 now.lesson(),
-                now.invited());
+                now.invited(),
+                now.student().map(Student::name).orElse(""));
     }
 
     /// The resources that running machines use, by name.
@@ -194,10 +195,25 @@ public final class PlaySession {
         if (!machines.names().isEmpty()) {
             throw new HttpRefusal(409, "this session already has machines: delete them, or create a new session");
         }
-        make(wanted.machines().size(), () -> formation().make(wanted), () -> {
-            replace(wanted);
-            learn(now -> now.map(lesson -> LessonProgress.at(lesson.name(), 0)));
-        });
+        make(wanted.machines().size(), () -> form(wanted), () -> startOver(wanted));
+    }
+
+    private void form(SessionTemplate wanted) throws IOException {
+        sessions.begin(record, wanted);
+        formation().make(wanted);
+        sessions.finish(record);
+    }
+
+    private void startOver(SessionTemplate wanted) throws IOException {
+        replace(wanted);
+        learn(now -> now.map(lesson -> LessonProgress.at(lesson.name(), 0)));
+    }
+
+    /// Offers to try again if an earlier process failed to form this session, or ended in the middle of it.
+    public void recallFailure() throws IOException {
+        sessions.unfinished(record)
+                .ifPresent(wanted ->
+                        work.recall("the server stopped before this session was ready", () -> startOver(wanted)));
     }
 
     /// Creates one machine in a separate thread.
@@ -237,6 +253,7 @@ public final class PlaySession {
                     () -> formation()
                             .add(List.of(member), role.isEmpty() ? Optional.empty() : manager(states.running())));
         });
+        sessions.finish(record);
         return wanted;
     }
 
@@ -255,7 +272,7 @@ public final class PlaySession {
     private void replace(SessionTemplate wanted) throws IOException {
         work.tell(SessionStep.Kind.REMOVE.of("", ""));
         clear();
-        claiming(wanted.machines().size(), () -> formation().make(wanted));
+        claiming(wanted.machines().size(), () -> form(wanted));
     }
 
     private static void claiming(int machines, Errand errand) throws IOException {
@@ -396,7 +413,7 @@ public final class PlaySession {
     }
 
     /// Switches all machines off or on, in a separate thread.
-    public void power(boolean on) throws HttpRefusal {
+    public void power(boolean on) throws IOException {
         Errand switching = () -> {
             for (MachineName name : on ? machines.names() : machines.names().reversed()) {
                 work.tell((on ? SessionStep.Kind.START : SessionStep.Kind.STOP).of(name.text(), ""));
@@ -410,6 +427,7 @@ public final class PlaySession {
             }
         };
         work.begin(switching, switching);
+        sessions.finish(record);
     }
 
     /// Changes the session's record.
@@ -430,7 +448,7 @@ public final class PlaySession {
     public synchronized boolean turnTo(String lesson, int step) throws IOException {
         LessonProgress before = record.lesson()
                 .filter(each -> each.name().equals(lesson))
-                .orElse(new LessonProgress(lesson, step, List.of(), List.of()));
+                .orElse(new LessonProgress(lesson, step, List.of(), List.of(), Optional.empty()));
         boolean isReady = work.state().isEmpty() && !machines.names().isEmpty();
         boolean isNew = isReady && !before.begun().contains(step);
         change(now -> now.learning(Optional.of(before.turnedTo(step, isNew))));

@@ -18,6 +18,7 @@ import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -123,10 +124,15 @@ public final class Playground {
                 .orElseThrow(() -> new HttpRefusal(404, "this session does not exist; it may have ended"));
     }
 
-    /// Creates a session without machines.
+    /// Creates a teacher's session without machines.
     ///
     /// @param name empty for a name with its number
     public PlaySession add(String name) throws IOException {
+        return add(name, Optional.empty());
+    }
+
+    /// The same for a student, if one is given.
+    public PlaySession add(String name, Optional<Student> student) throws IOException {
         if (name.length() > LONGEST_NAME || name.chars().anyMatch(Character::isISOControl)) {
             throw new HttpRefusal(
                     400, "a session's name may have at most %d characters, in one line".formatted(LONGEST_NAME));
@@ -136,7 +142,7 @@ public final class Playground {
         }
         try {
             var now = clock.instant();
-            SessionRecord record = sessions.add(name, now, now.plus(allowance.lifetime()));
+            SessionRecord record = sessions.add(name, student, now, now.plus(allowance.lifetime()));
             synchronized (open) {
                 return open(record);
             }

@@ -12,6 +12,7 @@ import java.util.TreeMap;
 /// @param number  part of its directory's name and its network's address
 /// @param faults  by machine, in the order in which they were caused
 /// @param invited whether the teacher may open its terminals
+/// @param student empty for a teacher's session, and for one of version 0.1.0
 public record SessionRecord(
         String key,
         int number,
@@ -20,21 +21,22 @@ public record SessionRecord(
         Instant endsAt,
         Map<String, List<FaultSetting>> faults,
         Optional<LessonProgress> lesson,
-        boolean invited) {
+        boolean invited,
+        Optional<Student> student) {
     public SessionRecord {
         faults = Map.copyOf(faults);
     }
 
     SessionRecord until(Instant end) {
-        return new SessionRecord(key, number, name, createdAt, end, faults, lesson, invited);
+        return new SessionRecord(key, number, name, createdAt, end, faults, lesson, invited, student);
     }
 
     SessionRecord inviting(boolean wanted) {
-        return new SessionRecord(key, number, name, createdAt, endsAt, faults, lesson, wanted);
+        return new SessionRecord(key, number, name, createdAt, endsAt, faults, lesson, wanted, student);
     }
 
     SessionRecord learning(Optional<LessonProgress> progress) {
-        return new SessionRecord(key, number, name, createdAt, endsAt, faults, progress, invited);
+        return new SessionRecord(key, number, name, createdAt, endsAt, faults, progress, invited, student);
     }
 
     SessionRecord struckBy(String machine, List<FaultSetting> now) {
@@ -44,7 +46,7 @@ public record SessionRecord(
         } else {
             all.put(machine, List.copyOf(now));
         }
-        return new SessionRecord(key, number, name, createdAt, endsAt, all, lesson, invited);
+        return new SessionRecord(key, number, name, createdAt, endsAt, all, lesson, invited, student);
     }
 
     List<FaultSetting> faultsOf(String machine) {

@@ -34,6 +34,8 @@ import tools.jackson.core.JacksonException;
 public final class SessionStore {
     private static final Logger LOG = System.getLogger(SessionStore.class.getName());
     private static final String RECORD = "session.json";
+    /// The template of a session that is not formed yet.
+    private static final String UNFINISHED = "unfinished.json";
     /// The storage of its machines. It exists while there are machines.
     static final String MACHINES = "host";
 
@@ -74,9 +76,12 @@ public final class SessionStore {
     }
 
     private Optional<SessionRecord> load(int number) throws IOException {
-        Path file = folder(number).resolve(RECORD);
+        return read(folder(number).resolve(RECORD), SessionRecord.class);
+    }
+
+    private static <T> Optional<T> read(Path file, Class<T> type) throws IOException {
         try {
-            return Optional.of(JsonRecords.JSON.readValue(Files.readAllBytes(file), SessionRecord.class));
+            return Optional.of(JsonRecords.JSON.readValue(Files.readAllBytes(file), type));
         } catch (NoSuchFileException removedMeanwhile) {
             return Optional.empty();
         } catch (JacksonException broken) {
@@ -94,7 +99,7 @@ public final class SessionStore {
     }
 
     /// Creates a session on a network that nothing on this host uses.
-    SessionRecord add(String name, Instant now, Instant end) throws IOException {
+    SessionRecord add(String name, Optional<Student> student, Instant now, Instant end) throws IOException {
         Files.createDirectories(
                 directory, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         return Exclusive.hold(directory.resolve("lock"), _ -> {
@@ -112,7 +117,8 @@ public final class SessionStore {
                     end,
                     Map.of(),
                     Optional.empty(),
-                    false);
+                    false,
+                    student);
             Files.createDirectories(folder(number));
             save(session);
             return session;
@@ -127,12 +133,28 @@ public final class SessionStore {
 
     /// @throws HttpRefusal 404 if this or another process has removed the session
     void save(SessionRecord session) throws IOException {
+        write(folder(session.number()).resolve(RECORD), session);
+    }
+
+    private static void write(Path file, Object value) throws IOException {
         try {
-            MachineStorage.writeWhole(
-                    folder(session.number()).resolve(RECORD), JsonRecords.JSON.writeValueAsString(session) + "\n");
+            MachineStorage.writeWhole(file, JsonRecords.JSON.writeValueAsString(value) + "\n");
         } catch (NoSuchFileException removed) {
             throw new HttpRefusal(404, "this session has ended");
         }
+    }
+
+    /// Notes what a session is to become, until [#finish].
+    void begin(SessionRecord session, SessionTemplate template) throws IOException {
+        write(folder(session.number()).resolve(UNFINISHED), template);
+    }
+
+    void finish(SessionRecord session) throws IOException {
+        Files.deleteIfExists(folder(session.number()).resolve(UNFINISHED));
+    }
+
+    Optional<SessionTemplate> unfinished(SessionRecord session) throws IOException {
+        return read(folder(session.number()).resolve(UNFINISHED), SessionTemplate.class);
     }
 
     boolean isThere(SessionRecord session) throws IOException {
@@ -146,6 +168,7 @@ public final class SessionStore {
         Path folder = folder(session.number());
         // Delete the record last: while it exists, an interrupted removal is found and repeated.
         Files.deleteIfExists(folder.resolve(MACHINES));
+        finish(session);
         Files.deleteIfExists(folder.resolve(RECORD));
         Files.deleteIfExists(folder);
     }

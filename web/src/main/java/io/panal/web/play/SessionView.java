@@ -10,6 +10,7 @@ import java.util.Optional;
 /// @param limit maximum number of machines
 /// @param note  the current step in English, or why the work failed; otherwise empty
 /// @param canRetry whether the work that failed can be tried again
+/// @param student the name of the student who created it; empty for a teacher
 public record SessionView(
         String key,
         String name,
@@ -22,7 +23,8 @@ public record SessionView(
         Optional<SessionStep> step,
         List<MachineView> machines,
         Optional<LessonProgress> lesson,
-        boolean invited) {
+        boolean invited,
+        String student) {
     public SessionView {
         machines = List.copyOf(machines);
     }

@@ -58,6 +58,12 @@ final class Work {
         begin(again, again);
     }
 
+    /// Reports work of an earlier process that has not succeeded.
+    synchronized void recall(String why, Errand again) {
+        note = why;
+        retry = Optional.of(again);
+    }
+
     /// @param again does the same after the errand has failed at any point
     /// @throws HttpRefusal 409 if other work is in progress
     synchronized void begin(Errand errand, Errand again) throws HttpRefusal {

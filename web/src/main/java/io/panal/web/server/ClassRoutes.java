@@ -21,6 +21,20 @@ record ClassRoutes(Gate gate) implements RouteGroup {
     @Override
     public void add(Router router) {
         router.on("POST", "/api/class/message", this::tell).on("POST", "/api/class/exec", this::execute);
+        router.on("GET", "/api/class", this::show).on("PUT", "/api/class", this::lock);
+    }
+
+    private record Door(boolean locked) {}
+
+    private void show(Call call) throws IOException {
+        gate.requireTeacher(call);
+        JsonRecords.respond(call.exchange(), 200, new Door(gate.admission().isLocked()));
+    }
+
+    private void lock(Call call) throws IOException {
+        gate.requireTeacher(call);
+        gate.admission().lock(JsonRecords.read(call.exchange(), Door.class).locked());
+        show(call);
     }
 
     private record Message(Optional<String> text) {}

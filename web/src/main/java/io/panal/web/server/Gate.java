@@ -15,15 +15,21 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class Gate {
     private final Guard guard;
     private final Playground playground;
+    private final Admission admission;
     private final Map<String, SessionLive> lives = new ConcurrentHashMap<>();
 
     Gate(Guard guard, Playground playground) {
         this.guard = guard;
         this.playground = playground;
+        this.admission = new Admission(playground);
     }
 
     public Playground playground() {
         return playground;
+    }
+
+    Admission admission() {
+        return admission;
     }
 
     public VisitorRole role(Call call) {

@@ -17,6 +17,7 @@ import io.panal.web.play.SessionTemplate;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -178,10 +179,9 @@ record LessonRoutes(Gate gate, Courses courses) implements RouteGroup {
         } catch (CourseProblem problem) {
             throw new HttpRefusal(409, String.valueOf(problem.getMessage()));
         }
-        if (verdict.passed()) {
-            session.learn(now -> now.map(each -> each.afterPassing(progress.step())));
-            gate.changed(session);
-        }
+        var check = new LessonProgress.Check(progress.step(), verdict.passed(), verdict.message(), Instant.now());
+        session.learn(now -> now.map(each -> each.name().equals(course.name()) ? each.after(check) : each));
+        gate.changed(session);
         JsonRecords.respond(call.exchange(), 200, verdict);
     }
 

@@ -9,6 +9,7 @@ import io.panal.web.http.JsonRecords;
 import io.panal.web.play.FaultSetting;
 import io.panal.web.play.PlaySession;
 import io.panal.web.play.SessionView.MachineView;
+import io.panal.web.play.Student;
 import io.panal.web.terminal.SessionTerminals;
 import io.panal.web.terminal.Terminal;
 import java.io.IOException;
@@ -112,8 +113,13 @@ record MachineRoutes(Gate gate, Forwarder forwarder) implements RouteGroup {
         var target = new Forwarder.Target(session.key(), new InetSocketAddress(address, port));
         String url = gate.isLocal(call) && !forwarder.hasRange()
                 ? "http://%s:%d/".formatted(address, port)
-                : forwarder.open(host, target, session.key());
+                : forwarder.open(host, target, holder(session));
         JsonRecords.respond(call.exchange(), 200, Map.of("url", url));
+    }
+
+    /// All sessions of a student share that student's part of the ports.
+    private static String holder(PlaySession session) {
+        return session.record().student().map(Student::id).orElse(session.key());
     }
 
     private static int port(String text) throws HttpRefusal {

@@ -59,6 +59,9 @@ public final class PlayServer implements Closeable {
             Optional<PortRange> ports)
             throws IOException {
         var server = new PlayServer(guard, pages, playground, new Forwarder(address.getAddress(), ports));
+        for (PlaySession session : playground.all()) {
+            session.recallFailure();
+        }
         Gate gate = server.gate;
         for (RouteGroup routes : List.of(
                 new SessionRoutes(gate, courses),

@@ -32,9 +32,9 @@ record PortProxy(int port, InetSocketAddress target, String pass) implements Acc
             Este puerto pertenece a una sesión. Para abrirlo, pulsa el puerto en tu sesión.
             """;
 
-    /// The path that admits a browser.
+    /// The path that admits a browser, and leads it to the path that follows.
     String link() {
-        return LINK + pass;
+        return LINK + pass + "/";
     }
 
     @Override
@@ -45,9 +45,11 @@ record PortProxy(int port, InetSocketAddress target, String pass) implements Acc
         client.setSoTimeout(HEAD_MILLISECONDS);
         MessageHead request = MessageHead.read(in);
         client.setSoTimeout(0);
-        if (isSame(request.subject(), link())) {
+        String path = request.subject();
+        if (path.length() >= link().length() && isSame(path.substring(0, link().length()), link())) {
+            String location = "Location: /" + path.substring(link().length());
             String cookie = "Set-Cookie: %s; Path=/; HttpOnly; SameSite=Lax".formatted(cookie());
-            answer(client, "303 See Other", List.of("Location: /", cookie, "Referrer-Policy: no-referrer"), "");
+            answer(client, "303 See Other", List.of(location, cookie, "Referrer-Policy: no-referrer"), "");
         } else if (cookies(request).noneMatch(each -> isSame(each, cookie())) || isForeignSocket(request)) {
             answer(client, "403 Forbidden", List.of(), NO_PASS);
         } else {

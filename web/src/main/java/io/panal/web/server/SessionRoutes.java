@@ -5,12 +5,15 @@ import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
 import io.panal.http.WebSocket;
+import io.panal.kernel.listener.Budget;
 import io.panal.web.http.JsonRecords;
+import io.panal.web.http.VisitorRole;
 import io.panal.web.lesson.Courses;
 import io.panal.web.lesson.LessonCourse;
 import io.panal.web.play.PlaySession;
 import io.panal.web.play.SessionTemplate;
 import io.panal.web.play.SessionView;
+import io.panal.web.play.Student;
 import io.panal.web.play.Templates;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -103,7 +106,22 @@ record SessionRoutes(Gate gate, Courses courses) implements RouteGroup {
         JsonRecords.respond(call.exchange(), 200, views);
     }
 
-    private record Wanted(Optional<String> name, Optional<String> template, Optional<String> lesson) {}
+    private record Wanted(Optional<String> name, Optional<String> template, Optional<String> lesson, Optional<Claim> student) {}
+
+    /// Who a student claims to be.
+    private record Claim(Optional<String> id, Optional<String> name) {}
+
+    /// Creates a session without machines for the caller.
+    private PlaySession add(Call call, String name, Optional<Claim> claim) throws IOException {
+        gate.requireMember(call);
+        if (gate.role(call) == VisitorRole.TEACHER) {
+            return gate.playground().add(name);
+        }
+        String given = claim.flatMap(Claim::name)
+                .orElseThrow(() -> new HttpRefusal(400, "your name is missing: send \"student\": {\"name\": \"...\"}"));
+        String address = Budget.source(call.exchange().peer().orElse(null));
+        return gate.admission().admit(Student.of(claim.flatMap(Claim::id).orElse(address), given), name);
+    }
 
     private void create(Call call) throws IOException {
         gate.requireMember(call);
@@ -116,7 +134,7 @@ record SessionRoutes(Gate gate, Courses courses) implements RouteGroup {
         if (named.isPresent()) {
             template = Optional.of(gate.playground().templates().named(named.orElseThrow()));
         }
-        PlaySession session = gate.playground().add(wanted.name().orElse(""));
+        PlaySession session = add(call, wanted.name().orElse(""), wanted.student());
         if (template.isPresent()) {
             formOrClose(session, template.orElseThrow());
         }
@@ -140,6 +158,10 @@ record SessionRoutes(Gate gate, Courses courses) implements RouteGroup {
         PlaySession session = gate.session(call);
         gate.playground().close(session);
         gate.forget(session.key());
+        Optional<Student> student = session.record().student();
+        if (student.isPresent() && gate.role(call) == VisitorRole.TEACHER) {
+            gate.admission().dismiss(student.orElseThrow());
+        }
         call.exchange().respondEmpty(204);
     }
 
@@ -182,10 +204,18 @@ record SessionRoutes(Gate gate, Courses courses) implements RouteGroup {
         changed(call, 202, session);
     }
 
+    private record Copy(Optional<Claim> student) {}
+
+    /// A student's clone counts for the caller if they say who they are, otherwise for the original's student.
     private void copy(Call call) throws IOException {
+        Optional<Claim> claim = JsonRecords.read(call.exchange(), Copy.class).student();
         PlaySession from = gate.session(call);
         SessionTemplate template = from.template("clone", Map.of());
-        PlaySession session = gate.playground().add(from.record().name() + " (2)");
+        Optional<Student> owner = from.record().student();
+        String name = from.record().name() + " (2)";
+        PlaySession session = owner.isPresent() && claim.isEmpty() && gate.role(call) != VisitorRole.TEACHER
+                ? gate.admission().admit(owner.orElseThrow(), name)
+                : add(call, name, claim);
         formOrClose(session, template);
         show(call, 201, session);
     }
@@ -202,7 +232,9 @@ record SessionRoutes(Gate gate, Courses courses) implements RouteGroup {
 
     private record Saved(Optional<String> name, Optional<Map<String, String>> title) {}
 
+    /// Only for teachers, because everybody sees a template and runs its commands.
     private void saveAsTemplate(Call call) throws IOException {
+        gate.requireTeacher(call);
         Saved wanted = JsonRecords.read(call.exchange(), Saved.class);
         String name = wanted.name().orElseThrow(() -> new HttpRefusal(400, "\"name\" is missing: the template's name"));
         SessionTemplate template =

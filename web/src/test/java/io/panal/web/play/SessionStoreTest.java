@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.Optional;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,16 +23,30 @@ class SessionStoreTest {
     @BeforeEach
     void begin() throws IOException {
         sessions = new SessionStore(directory);
-        first = sessions.add("first", Instant.EPOCH, Instant.MAX);
+        first = sessions.add("first", Optional.empty(), Instant.EPOCH, Instant.MAX);
     }
 
     @Test
     void aRecordThatCannotBeReadKeepsNobodyFromTheOthers() throws IOException {
-        SessionRecord broken = sessions.add("broken", Instant.EPOCH, Instant.MAX);
+        SessionRecord broken = sessions.add("broken", Optional.empty(), Instant.EPOCH, Instant.MAX);
         Files.writeString(sessions.folder(broken.number()).resolve("session.json"), "{");
 
         assertThat(sessions.all()).containsExactly(first);
-        assertThat(sessions.add("next", Instant.EPOCH, Instant.MAX).number()).isNotEqualTo(broken.number());
+        assertThat(sessions.add("next", Optional.empty(), Instant.EPOCH, Instant.MAX).number()).isNotEqualTo(broken.number());
+    }
+
+    @Test
+    void aRecordOfTheFirstReleaseIsRead() throws IOException {
+        Files.writeString(sessions.folder(first.number()).resolve("session.json"), """
+                {"key":"k","number":1,"name":"old","createdAt":"2026-12-26T10:00:00Z","endsAt":"2026-12-26T14:00:00Z",
+                 "faults":{},"lesson":{"name":"lab","step":1,"passed":[0],"begun":[0,1]},"invited":true}
+                """);
+
+        SessionRecord old = sessions.all().getFirst();
+
+        assertThat(old.student()).isEmpty();
+        assertThat(old.lesson().orElseThrow().passed()).containsExactly(0);
+        assertThat(old.lesson().orElseThrow().check()).isEmpty();
     }
 
     @Test
@@ -55,6 +70,6 @@ class SessionStoreTest {
     void theNumberOfARemovalThatWasCutOffIsFree() throws IOException {
         Files.delete(sessions.folder(first.number()).resolve("session.json"));
 
-        assertThat(sessions.add("next", Instant.EPOCH, Instant.MAX).number()).isEqualTo(first.number());
+        assertThat(sessions.add("next", Optional.empty(), Instant.EPOCH, Instant.MAX).number()).isEqualTo(first.number());
     }
 }

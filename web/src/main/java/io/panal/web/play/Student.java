@@ -1,0 +1,26 @@
+package io.panal.web.play;
+
+import io.panal.http.HttpRefusal;
+
+/// Who has created a session with the students' link. Both parts are the student's own claim.
+///
+/// @param id   chosen at random by the browser; an address would be the same for a whole class behind one router
+/// @param name for the teacher
+public record Student(String id, String name) {
+    private static final int LONGEST = 80;
+
+    /// @throws HttpRefusal 400 unless both are one short line
+    public static Student of(String id, String name) throws HttpRefusal {
+        if (!isLine(name.strip())) {
+            throw new HttpRefusal(400, "a student's name must have 1 to %d characters, in one line".formatted(LONGEST));
+        }
+        if (!isLine(id)) {
+            throw new HttpRefusal(400, "a student's id must have 1 to %d characters, in one line".formatted(LONGEST));
+        }
+        return new Student(id, name.strip());
+    }
+
+    private static boolean isLine(String text) {
+        return !text.isEmpty() && text.length() <= LONGEST && text.chars().noneMatch(Character::isISOControl);
+    }
+}

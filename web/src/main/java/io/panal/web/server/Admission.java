@@ -1,0 +1,78 @@
+package io.panal.web.server;
+
+import io.panal.http.HttpRefusal;
+import io.panal.web.play.PlaySession;
+import io.panal.web.play.Playground;
+import io.panal.web.play.Student;
+import java.io.IOException;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+/// Decides whether a student gets another session.
+///
+/// All students share one link, so one of them can pose as many. That ends when the teacher locks the class.
+final class Admission {
+    private final Playground playground;
+    /// The ids of the students in a locked class; empty while it admits everybody.
+    private Optional<Set<String>> locked = Optional.empty();
+
+    Admission(Playground playground) {
+        this.playground = playground;
+    }
+
+    /// Creates a session without machines.
+    ///
+    /// @param name empty for the student's
+    /// @throws HttpRefusal 423 if the class is locked to this student, 429 if the student has enough sessions
+    synchronized PlaySession admit(Student student, String name) throws IOException {
+        if (locked.isPresent() && !locked.orElseThrow().contains(student.id())) {
+            throw new HttpRefusal(423, "this class is locked to new students: ask your teacher to unlock it");
+        }
+        List<String> own = sessionNames(student);
+        int most = playground.allowance().sessions();
+        if (own.size() >= most) {
+            throw new HttpRefusal(429, "you have as many sessions as a student may have (%d): close one".formatted(most));
+        }
+        String free = IntStream.rangeClosed(1, own.size() + 1)
+                .mapToObj(number -> number == 1 ? student.name() : "%s (%d)".formatted(student.name(), number))
+                .filter(each -> !own.contains(each))
+                .findFirst()
+                .orElseThrow();
+        return playground.add(name.isEmpty() ? free : name, Optional.of(student));
+    }
+
+    private List<String> sessionNames(Student student) throws IOException {
+        return playground.all().stream()
+                .map(PlaySession::record)
+                .filter(each -> each.student().map(Student::id).equals(Optional.of(student.id())))
+                .map(each -> each.name())
+                .toList();
+    }
+
+    synchronized boolean isLocked() {
+        return locked.isPresent();
+    }
+
+    /// Admits only the students who have a session now, or everybody again.
+    synchronized void lock(boolean wanted) throws IOException {
+        if (!wanted) {
+            locked = Optional.empty();
+        } else if (locked.isEmpty()) {
+            locked = Optional.of(playground.all().stream()
+                    .flatMap(session -> session.record().student().stream())
+                    .map(Student::id)
+                    .collect(Collectors.toCollection(HashSet::new)));
+        }
+    }
+
+    /// The teacher has ended a session of this student. If it was the last one, a locked class admits them no more.
+    synchronized void dismiss(Student student) throws IOException {
+        if (locked.isPresent() && sessionNames(student).isEmpty()) {
+            locked.orElseThrow().remove(student.id());
+        }
+    }
+}

@@ -1,0 +1,168 @@
+package io.panal.web.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.machines.model.MachineLimits;
+import io.panal.web.http.Guard;
+import io.panal.web.http.JsonRecords;
+import io.panal.web.http.PageFiles;
+import io.panal.web.lesson.Courses;
+import io.panal.web.play.Allowance;
+import io.panal.web.play.Playground;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import tools.jackson.databind.JsonNode;
+
+/// What students may take, with sessions that have no machines. All requests come from one address.
+@Timeout(60)
+class ClassTest {
+    private final HttpClient browser = HttpClient.newHttpClient();
+
+    @TempDir
+    Path directory;
+
+    private PlayServer server;
+
+    private record Answer(int status, JsonNode body) {
+        String path() {
+            return "/api/sessions/" + body.get("key").asString();
+        }
+    }
+
+    @BeforeEach
+    void serve() throws IOException {
+        Path page = Files.createDirectories(directory.resolve("page"));
+        Files.writeString(page.resolve("index.html"), "the page");
+        var none = MachineLimits.none();
+        var allowance = new Allowance(5, Duration.ofHours(1), none, none, 2);
+        server = PlayServer.start(
+                new Playground(directory, directory, allowance, InstantSource.system()),
+                new Courses(List.of()),
+                new Guard(new Guard.Tokens("teacher", "student"), false),
+                PageFiles.of(page),
+                new InetSocketAddress(InetAddress.getLoopbackAddress(), 0),
+                Optional.empty(),
+                Optional.empty());
+    }
+
+    @AfterEach
+    void end() throws IOException {
+        browser.close();
+        server.close();
+    }
+
+    private void restart() throws IOException {
+        server.close();
+        serve();
+    }
+
+    private Answer ask(String token, String method, String path, String body) throws Exception {
+        var request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + server.port() + path))
+                .header("Authorization", "Bearer " + token)
+                .method(method, HttpRequest.BodyPublishers.ofString(body.replace('\'', '"')));
+        var answer = browser.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        return new Answer(answer.statusCode(), JsonRecords.JSON.readTree(answer.body()));
+    }
+
+    private Answer begin(String id, String name) throws Exception {
+        return ask("student", "POST", "/api/sessions", "{'student': {'id': '%s', 'name': '%s'}}".formatted(id, name));
+    }
+
+    @Test
+    void aStudentGivesANameAndTheirIdStaysSecret() throws Exception {
+        assertThat(ask("student", "POST", "/api/sessions", "{}").status()).isEqualTo(400);
+        assertThat(begin("secret", " ").status()).isEqualTo(400);
+
+        JsonNode session = begin("secret", " Ana Núñez ").body();
+
+        assertThat(session.get("student").asString()).isEqualTo("Ana Núñez");
+        assertThat(session.toString()).doesNotContain("secret");
+        assertThat(begin("secret", "Ana Núñez").body().get("name").asString()).isEqualTo("Ana Núñez (2)");
+    }
+
+    @Test
+    void aStudentHasTwoSessionsWhateverTheirNameAndAlsoByCloning() throws Exception {
+        String first = begin("a", "Ana").path();
+        begin("a", "Ana");
+        restart();
+
+        assertThat(begin("a", "Somebody else").status()).isEqualTo(429);
+        assertThat(ask("", "POST", first + "/clone", "").status()).isEqualTo(429);
+        assertThat(begin("b", "Ana").status()).isEqualTo(201);
+        ask("", "DELETE", first, "");
+        assertThat(begin("a", "Ana").status()).isEqualTo(201);
+    }
+
+    @Test
+    void theKeyOfATeachersSessionCreatesNoOthers() throws Exception {
+        String shown = ask("teacher", "POST", "/api/sessions", "").path();
+
+        assertThat(ask("", "POST", shown + "/clone", "").status()).isEqualTo(401);
+        assertThat(ask("student", "POST", shown + "/clone", "").status()).isEqualTo(400);
+    }
+
+    @Test
+    void aLockedClassAdmitsOnlyThoseWhoWereThereAndWereNotSentAway() throws Exception {
+        String honest = begin("a", "Ana").path();
+        String invented = begin("b", "Nobody").path();
+        assertThat(ask("student", "PUT", "/api/class", "{'locked': true}").status())
+                .isEqualTo(401);
+
+        ask("teacher", "PUT", "/api/class", "{'locked': true}");
+        ask("student", "DELETE", honest, "");
+        ask("teacher", "DELETE", invented, "");
+
+        assertThat(begin("a", "Ana").status()).isEqualTo(201);
+        assertThat(begin("b", "Nobody").status()).isEqualTo(423);
+        assertThat(begin("c", "Late").status()).isEqualTo(423);
+        ask("teacher", "PUT", "/api/class", "{'locked': false}");
+        assertThat(begin("c", "Late").status()).isEqualTo(201);
+    }
+
+    @Test
+    void aStudentChangesNoTemplate() throws Exception {
+        String yaml = "{name: exam, machines: [{name: one}]}";
+        ask("teacher", "POST", "/api/templates", yaml);
+        String before = Files.readString(directory.resolve("templates/exam.yaml"));
+
+        assertThat(List.of(
+                        ask("student", "POST", begin("a", "Ana").path() + "/template", "{'name': 'exam'}"),
+                        ask("student", "POST", "/api/templates", yaml.replace("one", "two")),
+                        ask("student", "DELETE", "/api/templates/exam", "")))
+                .extracting(Answer::status)
+                .containsOnly(401);
+        assertThat(directory.resolve("templates/exam.yaml")).hasContent(before);
+    }
+
+    @Test
+    void aSessionThatAnEarlierServerLeftUnfinishedCanBeTriedAgain() throws Exception {
+        String session = begin("a", "Ana").path();
+        try (var folders = Files.newDirectoryStream(directory.resolve("sessions"), Files::isDirectory)) {
+            Files.writeString(
+                    folders.iterator().next().resolve("unfinished.json"),
+                    "{\"name\": \"one\", \"machines\": [{\"name\": \"node1\"}]}");
+        }
+
+        restart();
+
+        assertThat(ask("", "GET", session, "").body().get("canRetry").asBoolean())
+                .isTrue();
+        assertThat(ask("", "DELETE", session, "").status()).isEqualTo(204);
+    }
+}
