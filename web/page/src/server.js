@@ -28,6 +28,26 @@ export class Refusal extends Error {
     }
 }
 
+const READ_TRIES = 3;
+const READ_AGAIN_MS = 300;
+
+/**
+ * Chromium breaks off requests when its computer gains a network, as it does with each new session. So reading is tried again.
+ *
+ * @param {string} path @param {RequestInit} request
+ */
+async function fetched(path, request) {
+    for (let tries = 1; ; tries++) {
+        try {
+            const answer = await fetch(path, request);
+            return { answer, text: await answer.text() };
+        } catch (unreachable) {
+            if (request.method !== 'GET' || tries === READ_TRIES) throw new Refusal(0, String(unreachable));
+            await new Promise((again) => setTimeout(again, READ_AGAIN_MS));
+        }
+    }
+}
+
 /**
  * Asks the server. A plain object goes as JSON; a text, a blob or bytes go as they are.
  *
@@ -39,20 +59,11 @@ export class Refusal extends Error {
  */
 export async function ask(method, path, body) {
     const isPlain = typeof body === 'object' && !(body instanceof Blob) && !(body instanceof Uint8Array);
-    /** @type {Response} */
-    let answer;
-    /** @type {string} */
-    let text;
-    try {
-        answer = await fetch(path, {
-            method,
-            body: isPlain ? JSON.stringify(body) : /** @type {BodyInit | undefined} */ (body),
-            headers: { ...authorization(), ...(isPlain ? { 'Content-Type': 'application/json' } : {}) },
-        });
-        text = await answer.text();
-    } catch (unreachable) {
-        throw new Refusal(0, String(unreachable));
-    }
+    const { answer, text } = await fetched(path, {
+        method,
+        body: isPlain ? JSON.stringify(body) : /** @type {BodyInit | undefined} */ (body),
+        headers: { ...authorization(), ...(isPlain ? { 'Content-Type': 'application/json' } : {}) },
+    });
     const value = answer.headers.get('Content-Type')?.includes('json') && text ? JSON.parse(text) : text || undefined;
     if (!answer.ok) throw new Refusal(answer.status, value?.message || value || answer.statusText);
     return value;

@@ -95,10 +95,14 @@ test('a student gives a name, and waits until the class is unlocked', async () =
 
     await click(teacher, 'Unlock the class');
     await teacher.getByText('The class is locked').waitFor({ state: 'detached' });
+    // The lesson is shown although its first request is lost.
+    browser.expects(/ERR_FAILED/);
+    await student.route('**/api/lessons/exam?*', (route) => route.abort(), { times: 1 });
     await student.getByRole('button', { name: /^Exam/ }).click();
 
     await student.waitForURL(/\/s\//);
     api = new URL(student.url()).pathname.replace('/s/', '/api/sessions/');
+    await student.getByRole('link', { name: 'Your application' }).waitFor();
     await teacher.getByRole('cell', { name: NAME, exact: true }).waitFor();
 });
 

@@ -35,7 +35,8 @@ public record LessonProgress(String name, int step, List<Integer> passed, List<I
     }
 
     public LessonProgress after(Check last) {
-        return new LessonProgress(name, step, last.passed() ? with(passed, last.step()) : passed, begun, Optional.of(last));
+        return new LessonProgress(
+                name, step, last.passed() ? with(passed, last.step()) : passed, begun, Optional.of(last));
     }
 
     private static List<Integer> with(List<Integer> some, int another) {

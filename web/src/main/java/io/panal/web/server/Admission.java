@@ -35,7 +35,8 @@ final class Admission {
         List<String> own = sessionNames(student);
         int most = playground.allowance().sessions();
         if (own.size() >= most) {
-            throw new HttpRefusal(429, "you have as many sessions as a student may have (%d): close one".formatted(most));
+            throw new HttpRefusal(
+                    429, "you have as many sessions as a student may have (%d): close one".formatted(most));
         }
         String free = IntStream.rangeClosed(1, own.size() + 1)
                 .mapToObj(number -> number == 1 ? student.name() : "%s (%d)".formatted(student.name(), number))

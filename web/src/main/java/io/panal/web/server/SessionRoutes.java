@@ -106,7 +106,8 @@ record SessionRoutes(Gate gate, Courses courses) implements RouteGroup {
         JsonRecords.respond(call.exchange(), 200, views);
     }
 
-    private record Wanted(Optional<String> name, Optional<String> template, Optional<String> lesson, Optional<Claim> student) {}
+    private record Wanted(
+            Optional<String> name, Optional<String> template, Optional<String> lesson, Optional<Claim> student) {}
 
     /// Who a student claims to be.
     private record Claim(Optional<String> id, Optional<String> name) {}

@@ -32,7 +32,9 @@ class SessionStoreTest {
         Files.writeString(sessions.folder(broken.number()).resolve("session.json"), "{");
 
         assertThat(sessions.all()).containsExactly(first);
-        assertThat(sessions.add("next", Optional.empty(), Instant.EPOCH, Instant.MAX).number()).isNotEqualTo(broken.number());
+        assertThat(sessions.add("next", Optional.empty(), Instant.EPOCH, Instant.MAX)
+                        .number())
+                .isNotEqualTo(broken.number());
     }
 
     @Test
@@ -70,6 +72,8 @@ class SessionStoreTest {
     void theNumberOfARemovalThatWasCutOffIsFree() throws IOException {
         Files.delete(sessions.folder(first.number()).resolve("session.json"));
 
-        assertThat(sessions.add("next", Optional.empty(), Instant.EPOCH, Instant.MAX).number()).isEqualTo(first.number());
+        assertThat(sessions.add("next", Optional.empty(), Instant.EPOCH, Instant.MAX)
+                        .number())
+                .isEqualTo(first.number());
     }
 }
