@@ -143,11 +143,11 @@ public final class SimulatedNodes {
                     isWelcome = true;
                     report(List.copyOf(reported.values()));
                 }
-                case Downward.Orders(String _, Assignments all) -> {
+                case Downward.Orders(String _, Assignments all, var _) -> {
                     send(new Upward.Connected(all.generation()));
                     obey(all.tasks());
                 }
-                case Downward.Changes(String _, var changes) -> {
+                case Downward.Changes(String _, var changes, var _) -> {
                     if (!changes.overlays().isEmpty() || !changes.rest().network().equals(network)) {
                         network = changes.rest().network();
                         send(new Upward.Connected(changes.rest().generation()));
