@@ -95,16 +95,21 @@ panal_needs() {
     panal_install $missing
 }
 
+# Prints apt's source of Debian 13, on this host's mirror.
+panal_newer_source() {
+    mirror=$(cat /etc/apt/sources.list /etc/apt/sources.list.d/* 2>/dev/null | grep -oE 'https?://[^ ]+/debian/?( |$)' | head -n 1 | tr -d ' ')
+    [ -n "$mirror" ] || panal_fail "there is no mirror of Debian in /etc/apt"
+    echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror trixie main"
+}
+
 # panal_unpack_newer DIR PACKAGE...: unpacks packages of Debian 13 under DIR, from this host's mirror; installs nothing.
 # NAME:ARCHITECTURE names a package for another processor.
 panal_unpack_newer() (
     dir=$1
     shift
-    mirror=$(cat /etc/apt/sources.list /etc/apt/sources.list.d/* 2>/dev/null | grep -oE 'https?://[^ ]+/debian/?( |$)' | head -n 1 | tr -d ' ')
-    [ -n "$mirror" ] || panal_fail "there is no mirror of Debian in /etc/apt"
     trap 'rm -rf "$dir/apt"' EXIT
     mkdir -p "$dir/apt/lists/partial" "$dir/apt/cache/archives/partial" && cd "$dir/apt" || exit 1
-    echo "deb [signed-by=/usr/share/keyrings/debian-archive-keyring.gpg] $mirror trixie main" >sources.list
+    panal_newer_source >sources.list
     apt() {
         apt-get -q -o Dir::Etc::sourcelist="$dir/apt/sources.list" -o Dir::Etc::sourceparts=/dev/null -o Dir::State::lists="$dir/apt/lists" \
             -o Dir::Cache="$dir/apt/cache" -o APT::Sandbox::User=root ${foreign:+-o "APT::Architectures::=$foreign"} "$@" >log 2>&1 ||

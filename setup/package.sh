@@ -4,6 +4,7 @@
 #
 #   setup/package.sh BUILT JDK DIRECTORY     writes panal_VERSION_ARCHITECTURE.deb and .tar.gz into DIRECTORY
 #   setup/package.sh BUILT JDK DIRECTORY [--arch amd64|arm64] [--jdk DIRECTORY] [--release]
+#   setup/package.sh BUILT JDK DIRECTORY --unpacked ...     writes only the program, as DIRECTORY/panal; it runs in /usr/lib
 #
 # --jdk names the JDK of which the runtime is made, for any processor. Without it, that is JDK, or Debian 13's for another processor.
 set -eu
@@ -21,11 +22,13 @@ shift 3
 architecture=
 source=
 release=
+unpacked=
 while [ $# -gt 0 ]; do
     case $1 in
         --arch) architecture=$2; shift ;;
         --jdk) source=$(readlink -m "$2"); shift ;;
         --release) release=yes ;;
+        --unpacked) unpacked=yes ;;
         *) fail "unknown option $1" ;;
     esac
     shift
@@ -163,6 +166,10 @@ else
 fi
 # The cache for machines, TLS and stacks has 22 MB, and saves these commands 0.15 s of processor time.
 rm -f "$home/cache.log" "$home/machine.jsa"
+if [ -n "$unpacked" ]; then
+    mv "$home" "$output/panal"
+    exit
+fi
 JAVA_HOME=$jdk "$built/panal" completion bash >"$root/usr/share/bash-completion/completions/panal"
 find "$root" -newermt "@$moment" -exec touch -h -d "@$moment" {} +
 

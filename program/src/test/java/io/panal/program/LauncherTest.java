@@ -101,6 +101,20 @@ class LauncherTest {
     }
 
     @Test
+    void imageIsDockersCommandUnlessItHasTheLaunchersOptions() throws IOException, InterruptedException {
+        Path program = built("one");
+        assertThat(words(launch("image", "ls"))).endsWith(" image ls");
+        assertThat(words(launch("image", "--help"))).endsWith(" image --help");
+        assertThat(words(start(program.resolve("panal").toString(), "image")))
+                .as("an installed Panal")
+                .endsWith(" image");
+
+        Process own = launch("image", "--arch");
+        assertThat(own.getErrorStream()).asString(StandardCharsets.UTF_8).contains("panal image", "playground");
+        assertThat(own.waitFor()).isOne();
+    }
+
+    @Test
     void underItsSecondNameItIsDockerMachine() throws IOException, InterruptedException {
         Path _ = built("one");
         Path _ = Files.createSymbolicLink(tree().resolve("docker-machine"), Path.of("panal"));

@@ -6,7 +6,6 @@ import io.panal.images.debian.Packages.Archive;
 import io.panal.images.layout.LayoutWriter;
 import io.panal.images.layout.OciLayout;
 import io.panal.images.manifest.Descriptor;
-import io.panal.images.manifest.Platform;
 import io.panal.images.reference.Digest;
 import io.panal.images.reference.Reference;
 import io.panal.images.transfer.Pusher;
@@ -50,6 +49,14 @@ public final class DebianImages {
     /// @throws IOException if the package is not available, with apt's reason
     public static OciLayout busybox(Path cache, Consumer<String> progress) throws IOException {
         return image(Recipes.busybox(), cache, progress);
+    }
+
+    /// A Debian without apt that has these packages: the first layer of the playground's image.
+    ///
+    /// @param progress gets a short line for each step
+    /// @throws IOException if a package is not available, with apt's reason
+    public static OciLayout system(List<String> packages, Path cache, Consumer<String> progress) throws IOException {
+        return image(Recipes.system(packages), cache, progress);
     }
 
     /// The replacement for an image of the public registry, if one can be built: busybox, debian, eclipse-temurin,
@@ -186,7 +193,7 @@ public final class DebianImages {
         }
         Map<String, Object> config = new LinkedHashMap<>();
         config.put("created", created.toString());
-        config.put("architecture", Platform.here().architecture());
+        config.put("architecture", Packages.architecture(archives));
         config.put("os", "linux");
         config.put("config", inner);
         String packages = String.join(

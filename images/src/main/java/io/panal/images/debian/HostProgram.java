@@ -1,5 +1,6 @@
 package io.panal.images.debian;
 
+import io.panal.images.manifest.Platform;
 import io.panal.images.outside.Outside;
 import java.io.IOException;
 import java.io.InputStream;
@@ -15,6 +16,8 @@ import java.util.concurrent.TimeUnit;
 record HostProgram(List<String> words) {
     private static final int MINUTES = 10;
     private static final int LONGEST_COMPLAINT = 2000;
+    private static final int ELF_MACHINE_OFFSET = 18;
+    private static final int ELF_AARCH64 = 183;
 
     HostProgram {
         words = List.copyOf(words);
@@ -22,6 +25,18 @@ record HostProgram(List<String> words) {
 
     static HostProgram of(String... words) {
         return new HostProgram(List.of(words));
+    }
+
+    /// A static program. If it is for the other processor, QEMU's emulator on the path runs it.
+    static HostProgram ofAnyProcessor(Path program, String argument) throws IOException {
+        try (InputStream header = Files.newInputStream(program)) {
+            header.skipNBytes(ELF_MACHINE_OFFSET);
+            boolean isArm = header.read() == ELF_AARCH64;
+            if (isArm == Platform.here().architecture().equals("arm64")) {
+                return of(program.toString(), argument);
+            }
+            return of(isArm ? "qemu-aarch64" : "qemu-x86_64", program.toString(), argument);
+        }
     }
 
     /// Handles a program's output while it runs.

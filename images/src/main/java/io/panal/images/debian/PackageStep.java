@@ -42,6 +42,9 @@ sealed interface PackageStep {
     /// Appends a line to a text file.
     record Line(String at, String line) implements PackageStep {}
 
+    /// Writes all files of a directory into one file, in the order of their names.
+    record Join(String from, String to) implements PackageStep {}
+
     /// Writes an executable script from this program's resources.
     ///
     /// @param name of the resource beside this class
@@ -75,6 +78,7 @@ sealed interface PackageStep {
             }
             case Line(String at, String line) ->
                 Files.writeString(root.resolve(at), line + "\n", StandardOpenOption.APPEND);
+            case Join(String from, String to) -> join(root.resolve(from), root.resolve(to));
             case Script script -> script(root.resolve(script.at()), script.text());
             case Java(String at, boolean isWhole) -> java(root.resolve(at), isWhole);
             case Applets() -> applets(root);
@@ -108,6 +112,17 @@ sealed interface PackageStep {
             Files.setAttribute(at, "unix:uid", id);
             Files.setAttribute(at, "unix:gid", id);
         }
+    }
+
+    private static void join(Path from, Path to) throws IOException {
+        StringBuilder text = new StringBuilder();
+        try (Stream<Path> files = Files.list(from)) {
+            for (Path file : files.sorted().toList()) {
+                text.append(Files.readString(file).strip()).append('\n');
+            }
+        }
+        Files.createDirectories(to.resolveSibling("."));
+        Files.writeString(to, text);
     }
 
     private static void script(Path at, String text) throws IOException {
@@ -155,8 +170,7 @@ sealed interface PackageStep {
     }
 
     private static void applets(Path root) throws IOException {
-        Path busybox = root.resolve("bin/busybox");
-        List<String> names = new HostProgram(List.of(busybox.toString(), "--list-full"))
+        List<String> names = HostProgram.ofAnyProcessor(root.resolve("bin/busybox"), "--list-full")
                 .output()
                 .lines()
                 .toList();

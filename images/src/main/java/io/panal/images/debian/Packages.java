@@ -1,5 +1,6 @@
 package io.panal.images.debian;
 
+import io.panal.images.manifest.Platform;
 import java.io.IOException;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -47,6 +48,15 @@ final class Packages {
             String version = URLDecoder.decode(match.group("version").replace("+", "%2B"), StandardCharsets.UTF_8);
             return new Archive(match.group("name"), version, archives.resolve(match.group("file")));
         }
+    }
+
+    /// The processor that these packages are for. It is another than this host's if `APT_CONFIG` says so.
+    static String architecture(List<Archive> archives) {
+        return archives.stream()
+                .map(one -> one.file.toString().replaceFirst(".*_([a-z0-9]+)\\.deb", "$1"))
+                .filter(name -> name.equals("amd64") || name.equals("arm64"))
+                .findFirst()
+                .orElseGet(() -> Platform.here().architecture());
     }
 
     /// Downloads packages with all dependencies, and returns them sorted by file name.

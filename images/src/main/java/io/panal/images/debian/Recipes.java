@@ -71,6 +71,31 @@ final class Recipes {
         return new Recipe("debian", "base-files", BASE, INSTALLATION, BASE_STEPS, run);
     }
 
+    /// A host for machines. Its authorities are Debian's, never those of the host that builds it.
+    ///
+    /// @param packages include ca-certificates, iptables, less, nano and vim-tiny
+    static Recipe system(List<String> packages) {
+        List<PackageStep> steps = new ArrayList<>(BASE_STEPS);
+        steps.addAll(List.of(
+                new PackageStep.Join("usr/share/ca-certificates/mozilla", "etc/ssl/certs/ca-certificates.crt"),
+                new PackageStep.Link("usr/lib/ssl/cert.pem", "/etc/ssl/certs/ca-certificates.crt"),
+                new PackageStep.Link("usr/bin/editor", "nano"),
+                new PackageStep.Link("usr/bin/pager", "less"),
+                new PackageStep.Link("usr/bin/vi", "vim.tiny"),
+                new PackageStep.Link("usr/bin/which", "which.debianutils")));
+        for (String name : List.of("iptables", "ip6tables")) {
+            for (String action : List.of("", "-save", "-restore")) {
+                steps.add(new PackageStep.Link("usr/sbin/" + name + action, "xtables-nft-multi"));
+            }
+        }
+        // Git needs Perl only for rare commands.
+        steps.add(new PackageStep.Remove("usr/{share/perl,share/perl5,lib/*/perl,lib/*/libperl*}"));
+        List<String> others = new ArrayList<>(BASE);
+        others.addAll(packages);
+        Run run = new Run(List.of(), List.of("bash"), Map.of("PATH", PATH), List.of(), List.of(), "");
+        return new Recipe("system", "base-files", others, INSTALLATION, steps, run);
+    }
+
     /// The program of the public image `registry:2`, with both of its names.
     private static Recipe registry() {
         List<PackageStep> steps = new ArrayList<>(BASE_STEPS);

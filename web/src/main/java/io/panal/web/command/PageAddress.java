@@ -20,16 +20,22 @@ import java.util.Optional;
 
 /// The address of a page, and who may use it: everybody who has a link with a token.
 ///
-/// @param tls present if other hosts can reach the address
+/// @param tls present if browsers reach the address through a network
 record PageAddress(InetSocketAddress address, Guard guard, Optional<Tls> tls) {
     private static final int TOKEN_BYTES = 16;
 
-    /// @param arguments with the option `listen`, and optionally `tlscert` and `tlskey` for the server
+    /// @param arguments with the option `listen`, and optionally `forwarded`, or `tlscert` and `tlskey`
     /// @param usual the default address
     /// @param directory for tokens and a certificate
     static PageAddress of(Arguments arguments, String usual, Path directory) throws CommandFailure, IOException {
         if (arguments.has("tlscert") != arguments.has("tlskey")) {
             throw CommandFailure.because("--tlscert and --tlskey must be given together");
+        }
+        if (arguments.isOn("forwarded")) {
+            if (arguments.has("tlscert")) {
+                throw CommandFailure.because("--forwarded uses no TLS: leave it out, or --tlscert and --tlskey");
+            }
+            return plain(address(arguments, usual));
         }
         Optional<Tls> own = arguments.has("tlscert")
                 ? Optional.of(new Tls(
@@ -41,21 +47,32 @@ record PageAddress(InetSocketAddress address, Guard guard, Optional<Tls> tls) {
     /// @param own the user's server certificate, instead of a self-signed one
     static PageAddress of(InetSocketAddress address, Path directory, Optional<Tls> own) throws IOException {
         if (address.getAddress().isLoopbackAddress()) {
-            // Any user can take this port when the server has ended, and then gets the token from open pages.
-            return new PageAddress(address, new Guard(new Guard.Tokens(token(), token()), false), Optional.empty());
+            return plain(address);
         }
         Tls tls = own.isPresent() ? own.orElseThrow() : certified(directory.resolve("tls"), address);
         return new PageAddress(address, new Guard(tokens(directory), true), Optional.of(tls));
+    }
+
+    /// For browsers that connect to their own loopback; the guard refuses all others.
+    private static PageAddress plain(InetSocketAddress address) {
+        // Any user can take this port when the server has ended, and then gets the token from open pages.
+        return new PageAddress(address, new Guard(new Guard.Tokens(token(), token()), false), Optional.empty());
     }
 
     /// The URL for a browser that has this token.
     ///
     /// @param port on which the server listens, because the address may leave the choice to it
     String link(int port, String token) throws UnknownHostException {
-        String host = address.getAddress().isAnyLocalAddress()
+        return "%s://%s:%d/?token=%s".formatted(guard.isTls() ? "https" : "http", host(), port, token);
+    }
+
+    private String host() throws UnknownHostException {
+        if (!guard.isTls() && !address.getAddress().isLoopbackAddress()) {
+            return "127.0.0.1";
+        }
+        return address.getAddress().isAnyLocalAddress()
                 ? InetAddress.getLocalHost().getHostName()
                 : address.getHostString();
-        return "%s://%s:%d/?token=%s".formatted(guard.isTls() ? "https" : "http", host, port, token);
     }
 
     static InetSocketAddress address(Arguments arguments, String usual) throws CommandFailure {

@@ -85,7 +85,9 @@ final class Serving {
         }
         session.out()
                 .println(
-                        "Press Ctrl-C to end the server. Sessions stay until their time ends: panal play ls, panal play rm.");
+                        session.variable("PANAL_IN_IMAGE").isEmpty()
+                                ? "Press Ctrl-C to end the server. Sessions stay until their time ends: panal play ls, panal play rm."
+                                : "Press Ctrl-C, or use docker stop, to end the playground and its machines.");
         session.out().flush();
     }
 }

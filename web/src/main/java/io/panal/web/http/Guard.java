@@ -13,7 +13,7 @@ import java.util.Optional;
 /// Only a token counts, also on the loopback: containers with the host's network and the daemon's downloads come from
 /// there as root. It is no cookie, because browsers send cookies to all ports of a host.
 ///
-/// @param isTls whether browsers use `https`; otherwise the server listens on the loopback
+/// @param isTls whether browsers use `https`; otherwise they connect to their own loopback
 public record Guard(Tokens tokens, boolean isTls) {
     /// Headers of every answer; only [PageFiles] replaces them. Bytes of machines, containers and engines thus
     /// never run as a page of this origin.

@@ -1,0 +1,38 @@
+package io.panal.program;
+
+import io.panal.images.debian.DebianImages;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+/// Builds the parts of the playground's image that come from Debian's packages, for `setup/image.sh`.
+public final class PlayImageParts {
+    /// What the lab and the lessons pull.
+    private static final List<String> OFFLINE = List.of("busybox", "debian", "nginx", "postgres", "registry");
+
+    private PlayImageParts() {}
+
+    /// @param words a file, the cache's directory, and the system's packages. The file gets the directory of each
+    ///     image as a line, the system's first
+    public static void main(String[] words) {
+        Consumer<String> progress = step -> System.err.println("panal image: " + step);
+        try {
+            Path cache = Path.of(words[1]);
+            List<String> packages = List.of(words).subList(2, words.length);
+            List<Path> made = new ArrayList<>();
+            made.add(DebianImages.system(packages, cache, progress).directory());
+            for (String name : OFFLINE) {
+                made.add(DebianImages.find("library/" + name, "latest", cache, progress)
+                        .orElseThrow()
+                        .directory());
+            }
+            Files.write(Path.of(words[0]), made.stream().map(Path::toString).toList());
+        } catch (IOException failed) {
+            progress.accept(String.valueOf(failed.getMessage()));
+            System.exit(1);
+        }
+    }
+}
