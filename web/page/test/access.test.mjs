@@ -1,22 +1,10 @@
 // The page is for everybody: in both languages, with a keyboard alone, with a screen reader.
 import { strict as assert } from 'node:assert';
-import { after, before, test } from 'node:test';
-import { begin, end, hasNoBarriers, openBrowser, sees, type } from './browser.mjs';
+import { test } from 'node:test';
+import { handsOn, hasNoBarriers, openBrowser, sees, type } from './browser.mjs';
+import { page, run, session } from './shared.mjs';
 
-/** @type {Awaited<ReturnType<typeof openBrowser>>} */
-let browser;
-/** @type {import('playwright-core').Page} */
-let page;
-
-before(async () => {
-    browser = await openBrowser();
-    page = browser.page;
-    await begin(page, '1 Manager');
-});
-after(async () => {
-    await end(page);
-    await browser.close();
-});
+await page.goto(session);
 
 test('the language changes at once, and stays', async () => {
     await page.getByRole('button', { name: 'EN', exact: true }).click();
@@ -30,20 +18,18 @@ test('the language changes at once, and stays', async () => {
 });
 
 test('axe finds no barrier', async () => {
+    await page.locator('.top').getByRole('button', { name: 'Lesson', exact: true }).click();
+    await page.locator('aside.side .card').first().waitFor();
     for (const colorScheme of /** @type {const} */ (['light', 'dark'])) {
         await page.emulateMedia({ colorScheme });
-        await hasNoBarriers(page, 'session, ' + colorScheme);
+        await hasNoBarriers(page, 'session with the lessons, ' + colorScheme);
         await page.getByRole('button', { name: 'Invite' }).click();
         await hasNoBarriers(page, 'invitation, ' + colorScheme);
         await page.keyboard.press('Escape');
         await page.getByRole('button', { name: 'Faults of manager1' }).click();
         await hasNoBarriers(page, 'menu, ' + colorScheme);
         await page.keyboard.press('Escape');
-        await page.getByRole('tab', { name: 'Lesson' }).click();
-        await hasNoBarriers(page, 'lessons, ' + colorScheme);
-        await page.getByRole('tab', { name: 'Picture' }).click();
     }
-    const session = page.url();
     for (const colorScheme of /** @type {const} */ (['light', 'dark'])) {
         await page.emulateMedia({ colorScheme });
         await page.goto('/');
@@ -71,7 +57,8 @@ test('a keyboard alone does everything', async () => {
     await page.goto('/');
     await page.locator('.choice').first().waitFor();
     await tabTo(/^1 Manager$/);
-    await page.goto(await page.locator('.home-sessions a').first().evaluate((link) => /** @type {HTMLAnchorElement} */ (link).href));
+    await tabTo(/^shared by the tests$/);
+    await page.keyboard.press('Enter');
     await page.locator('.xterm').waitFor();
 
     await tabTo(/^manager1, running$/);
@@ -98,6 +85,22 @@ test('a keyboard alone does everything', async () => {
     await page.waitForFunction(() => document.activeElement?.getAttribute('aria-label') === 'More for terminals');
 });
 
+test('a phone has the keys that its keyboard lacks', async (context) => {
+    const phone = await openBrowser({ isMobile: true, hasTouch: true, viewport: { width: 390, height: 800 } });
+    context.after(phone.close);
+    const { click } = handsOn(phone.page);
+    await phone.page.goto(session);
+    await type(phone.page, 'clear; echo $((3 * 3))-reads; cat >/dev/null', /9-reads/);
+    for (const key of ['Esc', 'Tab', '↑', '↓', '←', '→']) await click(key);
+    await phone.page.keyboard.press('Enter');
+    await sees(phone.page, /\^\[\[A\^\[\[B\^\[\[D\^\[\[C/);
+    await click('Ctrl');
+    await phone.page.keyboard.type('d');
+    await type(phone.page, 'echo $((4 * 3))-sleeps; sleep 900', /12-sleeps/);
+    await click('^C');
+    await type(phone.page, 'echo $((5 * 3))-goes-on', /15-goes-on/);
+});
+
 test('after an hour with a closed laptop the terminal shows what was printed meanwhile', async () => {
     /** @type {Set<unknown>} */
     const alive = new Set();
@@ -107,12 +110,11 @@ test('after an hour with a closed laptop the terminal shows what was printed mea
     });
     await page.clock.install();
     await page.reload();
-    await type(page, 'mkfifo /tmp/later && echo $((5 * 5))-waits && cat /tmp/later', /25-waits/);
+    await type(page, 'rm -f /tmp/later; mkfifo /tmp/later && echo $((5 * 5))-waits && cat /tmp/later', /25-waits/);
 
     // The connections of a computer that sleeps die without a word.
     alive.clear();
-    const exec = page.url().replace(/\/s\/([^/]+).*/, '/api/sessions/$1/machines/manager1/exec');
-    assert.ok((await page.request.post(exec, { data: { command: 'echo $((6 * 6))-meanwhile > /tmp/later' } })).ok());
+    await run('echo $((6 * 6))-meanwhile > /tmp/later');
     await page.clock.fastForward('01:00:00');
 
     await sees(page, /36-meanwhile/);

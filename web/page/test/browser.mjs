@@ -88,6 +88,43 @@ export async function eventually(look, fits) {
     }
 }
 
+/** Where the calls begin for the session that a page shows. @param {Page} page */
+export const apiOf = (page) => page.url().replace(/.*?\/s\/([^/]+).*/, '/api/sessions/$1');
+
+/** Looks at a session without the page. @param {Awaited<ReturnType<typeof openBrowser>>} browser @param {string} api */
+export function callsTo({ ask }, api) {
+    return {
+        /** Waits until the server's answer fits, and returns it. @param {string} path such as `/engine/services/web` @param {(answer: any) => unknown} fits */
+        until: (path, fits) => eventually(() => ask('GET', api + path), fits),
+        /** Runs a command that must succeed. @param {string} command @returns {Promise<string>} its output */
+        async run(command, machine = 'manager1') {
+            const ran = await ask('POST', `${api}/machines/${machine}/exec`, { command });
+            assert.equal(ran.status, 0, `${command}: ${JSON.stringify(ran)}`);
+            return ran.output;
+        },
+    };
+}
+
+/** Presses things by their names. @param {Page} page */
+export function handsOn(page) {
+    /** @param {string | RegExp} name */
+    const button = (name) => page.getByRole('button', { name, exact: true });
+    return {
+        button,
+        /** @param {string | RegExp} name */
+        click: (name) => button(name).click(),
+        /** Follows a link. @param {string | RegExp} name */
+        follow: (name) => page.getByRole('link', { name, exact: true }).first().click(),
+        /** Presses a button of the open dialog. @param {string} name */
+        confirm: (name) => page.getByRole('dialog').getByRole('button', { name, exact: true }).last().click(),
+        /** @param {string} menu @param {string} item its beginning */
+        async choose(menu, item) {
+            await button(menu).click();
+            await page.locator('.menu:popover-open button', { hasText: new RegExp('^\\s*' + item) }).first().click();
+        },
+    };
+}
+
 /** Begins a session with a template, by its title, and waits until its machines stand. @param {Page} page @param {string} title */
 export async function begin(page, title) {
     await page.goto('/');

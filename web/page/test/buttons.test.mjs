@@ -1,8 +1,7 @@
-// The buttons that no other test clicks, in one session that begins empty. A request without a route is an error in
-// the console, which fails the test when the browser closes.
+// The controls that make, change and end machines and sessions, in one session of their own that begins empty.
 import { strict as assert } from 'node:assert';
-import { after, before, test } from 'node:test';
-import { openBrowser, sees, type } from './browser.mjs';
+import { after, test } from 'node:test';
+import { apiOf, callsTo, eventually, handsOn, openBrowser, sees, type } from './browser.mjs';
 
 const PATIENCE_MS = 180_000;
 
@@ -16,50 +15,22 @@ machines:
     run: ['until [ -s /root/verdict ]; do sleep 0.1; done; grep -q good /root/verdict']
 `;
 
-/** @type {Awaited<ReturnType<typeof openBrowser>>} */
-let browser;
-/** @type {import('playwright-core').Page} */
-let page;
-/** The session's page, and its place in the API. */
-let session = '';
-let api = '';
+const browser = await openBrowser({ permissions: ['clipboard-read', 'clipboard-write'], viewport: { width: 1600, height: 1000 } });
+const { page } = browser;
+const { button, click, follow, confirm, choose } = handsOn(page);
+page.setDefaultTimeout(PATIENCE_MS);
+await click('Empty session');
+await page.waitForURL(/\/s\//);
+const session = page.url();
+const api = apiOf(page);
+const { until, run } = callsTo(browser, api);
 
-/** @param {string | RegExp} name */
-const button = (name) => page.getByRole('button', { name, exact: true });
-/** @param {string | RegExp} name */
-const click = (name) => button(name).click();
-/** @param {string} name */
-const confirm = (name) => page.getByRole('dialog').getByRole('button', { name, exact: true }).click();
 /** @param {string} name */
 const card = (name) => page.locator('.machine', { hasText: name });
-
-/** @param {string} menu @param {string} item its beginning */
-async function choose(menu, item) {
-    await click(menu);
-    await page.locator('.menu:popover-open button', { hasText: new RegExp('^\\s*' + item) }).click();
-}
-
-/** Waits until the server's answer fits. @param {string} path @param {(answer: any) => unknown} fits */
-async function until(path, fits) {
-    const end = Date.now() + PATIENCE_MS;
-    for (;;) {
-        const answer = await (await page.request.get(api + path)).json();
-        if (fits(answer)) return answer;
-        assert.ok(Date.now() < end, `${path}: ${fits} does not hold: ${JSON.stringify(answer)}`);
-        await page.waitForTimeout(100);
-    }
-}
 
 /** Waits until the session rests with these machines. @param {string[]} machines each `name:role:state` */
 const has = (...machines) =>
     until('', (now) => now.state === 'ready' && String(now.machines.map((/** @type {Machine} */ each) => `${each.name}:${each.role}:${each.state}`).sort()) === String(machines));
-
-/** @param {string} machine @param {string} command @returns {Promise<string>} */
-async function run(machine, command) {
-    const ran = await (await page.request.post(`${api}/machines/${machine}/exec`, { data: { command } })).json();
-    assert.equal(ran.status, 0, JSON.stringify(ran));
-    return ran.output;
-}
 
 /** @param {string} machine */
 async function remove(machine) {
@@ -83,25 +54,40 @@ function step(name, body) {
         assert.ok(!hasFailed, 'an earlier step has failed');
         hasFailed = true;
         await body();
+        browser.hasNoErrors();
         hasFailed = false;
     });
 }
 
-before(async () => {
-    browser = await openBrowser({ permissions: ['clipboard-read', 'clipboard-write'], viewport: { width: 1600, height: 1000 } });
-    page = browser.page;
-    page.setDefaultTimeout(PATIENCE_MS);
-    await page.goto('/');
+after(async () => {
+    await page.goto('about:blank');
+    await browser.ask('DELETE', api);
+    await browser.close();
+});
+
+step('the first page begins sessions, and adds templates', async () => {
+    /** The machine is not waited for: other steps do that. */
+    async function beginsWithOneManager() {
+        await page.waitForURL(/\/s\//);
+        const other = apiOf(page);
+        await callsTo(browser, other).until('', (now) => now.machines[0]?.name === 'manager1');
+        await page.locator('.top-home').click();
+        await browser.ask('DELETE', other);
+    }
+    await page.locator('.top-home').click();
+    await page.locator('.choice.first', { hasText: '3 Managers and 2 Workers' }).waitFor();
+    await click('1 Manager');
+    await beginsWithOneManager();
+    await click('Empty session');
+    await choose('Templates', '1 Manager\\s*$');
+    await beginsWithOneManager();
+
+    const [licences] = await Promise.all([page.waitForEvent('popup'), follow(/^Licen[cs]es/)]);
+    await licences.getByText('This page contains the following software.').waitFor();
+    await licences.close();
     await pick('Add from YAML', 'undecided.yaml', UNDECIDED);
     await button('Undecided').waitFor();
-    await click('Empty session');
-    await page.waitForURL(/\/s\//);
-    session = page.url();
-    api = session.replace(/\/s\/([^/]+).*/, '/api/sessions/$1');
-});
-after(async () => {
-    await page.request.delete(api);
-    await browser.close();
+    await page.goto(session);
 });
 
 step('"Add new instance" makes a machine, and opens its terminal', async () => {
@@ -118,13 +104,9 @@ step('a session whose creation failed is tried again', async () => {
     /** @param {string} verdict */
     async function decide(verdict) {
         await until('', (now) => now.step?.kind === 'run');
-        await run('manager1', `echo ${verdict} > /root/verdict`);
+        await run(`echo ${verdict} > /root/verdict`);
     }
     await page.locator('.waiting-choices').getByRole('button', { name: 'Undecided' }).click();
-    await decide('bad');
-    await button('Try again').waitFor();
-    await remove('manager1');
-    await choose('Templates', 'Undecided');
     await decide('bad');
     await page.locator('.top', { hasText: 'ended with status 1' }).waitFor();
 
@@ -171,18 +153,13 @@ step('the picture changes a node', async () => {
     await remove('node2');
 });
 
-step('the picture deploys a stack and changes its service', async () => {
-    const service = '/engine/services/web_web';
-    await click('Deploy a stack');
-    await confirm('Cancel');
-    await click('Deploy a stack');
-    await page.locator('.deploy-editor .cm-content').click();
-    await page.keyboard.press('Control+a');
-    await page.keyboard.insertText('services: {web: {image: busybox, stop_signal: KILL, command: [sh, -c, "echo greeting; sleep 900"]}}');
-    await confirm('Deploy');
+step('the picture changes a service', async () => {
+    const service = '/engine/services/web';
+    await run(`docker network create --driver overlay inside
+        docker service create --detach --name web --network inside --stop-signal KILL busybox sh -c 'echo greeting; sleep 900'`);
     await until('/engine/tasks', (tasks) => tasks[0]?.Status.State === 'running');
 
-    await page.locator('.lists').getByRole('button', { name: 'web_web.1' }).click();
+    await page.locator('.lists').getByRole('button', { name: 'web.1' }).click();
     await click('Logs');
     await page.getByRole('log').getByText('greeting').waitFor();
     await confirm('Close');
@@ -192,7 +169,12 @@ step('the picture deploys a stack and changes its service', async () => {
     await page.locator('.task-shell .xterm-rows', { hasText: '42-inside' }).waitFor();
     await confirm('Close');
 
-    await page.locator('.lists').getByRole('button', { name: 'web_web', exact: true }).click();
+    for (const [drawing, part] of [['Networks', '.picture-drawing [role=button]'], ['Machines', '.picture-drawing [data-task]'], ['Table', '.services button']]) {
+        await page.locator('.details').getByRole('button', { name: 'Close' }).click();
+        await page.getByRole('group', { name: 'Ways to show the cluster' }).getByRole('button', { name: drawing }).click();
+        await page.locator(part).first().click();
+        await page.locator('.details h3', { hasText: 'web' }).waitFor();
+    }
     await choose('Change', 'Scale');
     await page.getByLabel('Replicas').fill('0');
     await confirm('Change');
@@ -204,6 +186,9 @@ step('the picture deploys a stack and changes its service', async () => {
     await choose('Change', 'Roll back');
     await confirm('Roll back');
     await until(service, (now) => now.Spec.TaskTemplate.ContainerSpec.Image.startsWith('busybox'));
+    await choose('Change', 'Restart');
+    await confirm('Restart');
+    await until(service, (now) => now.Spec.TaskTemplate.ForceUpdate === 1);
     await choose('Change', 'Restart');
     await confirm('Restart');
     await until(service, (now) => now.Spec.TaskTemplate.ForceUpdate === 1);
@@ -223,6 +208,8 @@ step('the picture has other drawings, and a past', async () => {
     await click('Pause');
     await page.locator('.time-now[aria-pressed=false]').click();
     await page.locator('.time-now[aria-pressed=true]').waitFor();
+    await page.locator('.time-track input').press('Home');
+    await page.locator('.time-now[aria-pressed=false]').click();
 });
 
 step('each fault is caused and undone', async () => {
@@ -270,10 +257,16 @@ step('the tools of terminals work', async () => {
     await page.locator('.pane.chosen .xterm-accessibility').waitFor({ state: 'attached' });
     await choose('More for terminals', 'For a screen reader');
 
+    const second = page.getByRole('tab', { name: 'manager1 2' });
     await click('Side by side');
     await click('Close manager1 2');
-    await page.getByRole('tab', { name: 'manager1 2' }).waitFor({ state: 'detached' });
+    await second.waitFor({ state: 'detached' });
     await click('Side by side');
+    for (const close of [() => second.locator('.tab-close').click(), () => second.click({ button: 'middle' })]) {
+        await click('Another terminal of manager1');
+        await close();
+        await second.waitFor({ state: 'detached' });
+    }
     await choose('More for manager1', 'Copy the address');
     await page.locator('.toast', { hasText: 'copied' }).getByRole('button', { name: 'Dismiss' }).click();
     assert.match(await page.evaluate(() => navigator.clipboard.readText()), /^\d+\.\d+\.\d+\.\d+$/);
@@ -289,7 +282,7 @@ step('files are uploaded, saved, downloaded and deleted', async () => {
     await page.keyboard.insertText(' second');
     await click('Save');
     await page.getByRole('button', { name: 'Save', exact: true, disabled: true }).waitFor();
-    assert.equal(await run('manager1', 'cat /root/note.txt; touch /root/later'), 'first second');
+    assert.equal(await run('cat /root/note.txt; touch /root/later'), 'first second');
 
     await click('Refresh');
     await page.locator('.cm-content').click();
@@ -324,12 +317,19 @@ step('the first line extends, invites, and changes the look', async () => {
     await until('', (now) => now.invited);
     await confirm('Done');
 
-    for (const [name, part] of [['Machines', 'aside.machines'], ['Picture and lesson', 'aside.side']]) {
+    for (const [name, part] of [['Machines', 'aside.machines'], ['Map', 'section.map']]) {
         for (const state of /** @type {const} */ (['detached', 'visible'])) {
             await page.locator('.top').getByRole('button', { name, exact: true }).click();
             await page.locator(part).waitFor({ state });
         }
     }
+    const line = page.getByRole('separator', { name: 'Width of the machines' });
+    const width = async () => Number((await page.locator('aside.machines').boundingBox())?.width);
+    const usual = await width();
+    await line.press('ArrowRight');
+    await eventually(width, (now) => now > usual);
+    await line.dragTo(card('manager1'));
+    await eventually(width, (now) => now < usual);
     for (const theme of ['Dark', 'Light', 'As the system']) {
         await choose('Light or dark', theme);
         await page.locator('.menu [aria-checked=true]', { hasText: theme }).waitFor({ state: 'attached' });
@@ -338,7 +338,7 @@ step('the first line extends, invites, and changes the look', async () => {
 
 step('a phone shows one part at a time', async () => {
     await page.setViewportSize({ width: 400, height: 800 });
-    for (const [name, part] of [['Machines', 'aside.machines'], ['Picture and lesson', 'aside.side'], ['Terminals', '.pane.chosen']]) {
+    for (const [name, part] of [['Machines', 'aside.machines'], ['Map', 'section.map'], ['Lesson', 'aside.side'], ['Terminals', '.pane.chosen']]) {
         await page.locator('.areas').getByRole('button', { name }).click();
         await page.locator(part).waitFor();
     }
@@ -361,8 +361,10 @@ step('the teacher reaches all sessions', async () => {
     await teacher.getByRole('button', { name: 'Command to all' }).click();
     await teacher.getByRole('textbox').fill('touch /root/taught');
     await teacher.getByRole('button', { name: 'Run' }).click();
-    await teacher.locator('.results', { hasText: 'succeeded in 1 of 1' }).getByRole('button', { name: 'Dismiss' }).click();
-    await run('manager1', 'test -e /root/taught');
+    await teacher.locator('.results summary').first().click();
+    await teacher.locator('.results details[open]').first().waitFor();
+    await teacher.locator('.results', { hasText: /succeeded in (\d+) of \1/ }).getByRole('button', { name: 'Dismiss' }).click();
+    await run('test -e /root/taught');
     await teacher.getByRole('link', { name: 'Watch' }).click();
     await teacher.waitForURL(session);
     await teacher.close();
@@ -370,15 +372,23 @@ step('the teacher reaches all sessions', async () => {
 
 step('a lesson whose checks have not passed does not say that it is done', async () => {
     const title = page.locator('.lesson-page > h1');
-    await page.getByRole('tab', { name: 'Lesson' }).click();
+    await page.locator('.top').getByRole('button', { name: 'Lesson', exact: true }).click();
+    // No lesson of ours has code to copy within a line.
+    await page.route('**/api/lessons/challenge?*', async (route) => {
+        const json = await (await route.fetch()).json();
+        json.steps[8].text += '\n\nCopy `this`{{copy}}.';
+        await route.fulfill({ json });
+    });
     await click(/^The challenge/);
     await page.getByLabel('Which machines?').selectOption({ label: 'The current ones' });
     await confirm('Begin');
     await click('Step 9: On your own');
     await title.getByText('On your own').waitFor();
+    await page.locator('.lesson-text .inline').getByRole('button', { name: 'Copy' }).click();
+    await eventually(() => page.evaluate(() => navigator.clipboard.readText()), (text) => text === 'this');
     await page.getByText('Hint', { exact: true }).click();
     await page.locator('.lesson-hint').getByRole('button', { name: 'Copy' }).last().click();
-    await page.locator('.toast', { hasText: 'Copied' }).last().waitFor();
+    await eventually(() => page.evaluate(() => navigator.clipboard.readText()), (text) => text.includes('INSERT INTO'));
     await page.locator('.lesson-hint').getByRole('button', { name: /^Run/ }).click();
     // The database is missing here, but the shell has passed the command on.
     await sees(page, /no such service: challenge_database/);
@@ -408,12 +418,9 @@ step('a session is switched off and on, saved, cloned and closed', async () => {
     await confirm('Save');
     await page.locator('.toast', { hasText: 'is saved' }).waitFor();
 
-    const original = api;
     await choose('More for this session', 'Clone');
     await page.waitForURL((url) => url.href !== session);
-    api = page.url().replace(/\/s\/([^/]+).*/, '/api/sessions/$1');
-    const { name } = await has('manager1:manager:running');
-    api = original;
+    const { name } = await callsTo(browser, apiOf(page)).until('', (now) => now.state === 'ready' && now.machines[0]?.role === 'manager');
 
     await page.goto('/');
     await click(`Close “${name}”`);

@@ -14,7 +14,7 @@ export const PRESSES = process.env.PANAL_PRESSES ?? fileURLToPath(new URL('../..
 /** @typedef {{ id: string, label?: string, others?: string[] }} Press `others`: the labels of all that the same source showed then */
 
 const TAG = /<(?:a|button|summary|\$\{Button\})(?=[\s>])/;
-const HANDLER = /\bon(?:Click|AuxClick|DblClick|ContextMenu|Select|Submit|Input|Change|Drop)(?:=\$\{|: )/;
+const HANDLER = /\bon(?:Click|AuxClick|DblClick|ContextMenu|Select|Submit|Input|Change|Drop)(?:=\$\{|: |\([^()]*\) \{)/;
 const CONTROL = new RegExp(`(${TAG.source})|${HANDLER.source}`, 'g');
 const COMMENT = /\/\*\*\s[^]*?\*\/|^\s*\/\/.*$/gm;
 
@@ -55,6 +55,7 @@ export function marked(file, source) {
         controls.push({ id, file, line, text });
         const start = match.index + match[0].length;
         if (match[1]) insertions.push([start, ` data-control-${id}=""`]);
+        else if (match[0].endsWith(') {')) insertions.push([start, `globalThis.pressed({ id: '${id}' });`]);
         else insertions.push([start, `globalThis.watched('${id}', `], [endOfExpression(code, start), ')']);
     }
     insertions.sort(([one], [other]) => other - one);

@@ -3,7 +3,7 @@ import { strict as assert } from 'node:assert';
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { test } from 'node:test';
-import { chromium } from 'playwright-core';
+import { openBrowser } from './browser.mjs';
 
 /** Starts a dashboard, and returns its two links. @param {string} port */
 async function serve(port) {
@@ -21,14 +21,14 @@ async function serve(port) {
 }
 
 test('each tab keeps its link, and asks for a new one when the server has started again', async (context) => {
-    const browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium' });
-    context.after(() => browser.close());
     const first = await serve('0');
     context.after(first.stop);
-    const tabs = await browser.newContext({ locale: 'en-GB' });
-    const [owner, viewer] = [await tabs.newPage(), await tabs.newPage()];
+    const browser = await openBrowser({ link: new URL(first.full).origin });
+    context.after(browser.close);
+    // The test takes the token, the daemon and the server away.
+    browser.expects(/status of (401|403|50\d)|WebSocket connection|ERR_CONNECTION/);
+    const [owner, viewer] = [browser.page, await browser.page.context().newPage()];
 
-    await owner.goto(new URL(first.full).origin);
     await owner.getByLabel('Link or token').fill(first.full);
     assert.equal(await owner.getByText('The server does not answer.').count(), 0);
     await owner.getByRole('button', { name: 'Enter' }).click();

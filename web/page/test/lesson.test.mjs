@@ -1,98 +1,97 @@
 // Two lessons, solved by clicks alone: the cluster's in English, and in the same machines the services' in Spanish.
+// Each command that they offer runs in the real terminal, and must succeed. LessonIT goes through the other two.
 import { strict as assert } from 'node:assert';
-import { after, before, test } from 'node:test';
-import { end, hasNoBarriers, openBrowser } from './browser.mjs';
+import { after, afterEach, test } from 'node:test';
+import { apiOf, callsTo, eventually, handsOn, hasNoBarriers, openBrowser, type } from './browser.mjs';
 
-const PATIENCE_MS = 300_000;
+const PATIENCE_MS = 180_000;
+const MACHINES = ['manager1', 'manager2', 'manager3', 'worker1', 'worker2'];
+const PROFILE = '/etc/profile.d/zz-notes.sh';
+/** Makes a terminal's shell note in a file that a command began, whether it failed, and that the prompt is back. */
+const NOTES = `PS0='$(printf began >>/root/notes)'; trap 'printf failed >>/root/notes' ERR; PROMPT_COMMAND+=('printf prompt >>/root/notes')`;
+/** Commands that the text tells the student to repeat until they answer. */
+const REPEATED = /^docker node ls$|\| grep /;
 
-/** @typedef {import('playwright-core').Page} Page */
+const browser = await openBrowser({ viewport: { width: 1366, height: 768 } });
+const { page } = browser;
+const { button, click, choose, confirm } = handsOn(page);
+page.setDefaultTimeout(PATIENCE_MS);
+await click(/^A swarm of five machines/);
+await page.waitForURL(/\/s\//);
+const api = apiOf(page);
+const { run, until } = callsTo(browser, api);
 
-/** @type {Awaited<ReturnType<typeof openBrowser>>} */
-let browser;
-let waits = 0;
-
-before(async () => {
-    browser = await openBrowser();
-    browser.page.setDefaultTimeout(PATIENCE_MS);
-});
+afterEach(() => browser.hasNoErrors());
 after(async () => {
-    await end(browser.page);
+    await page.goto('about:blank');
+    await browser.ask('DELETE', api);
     await browser.close();
 });
 
-/** Clicks what there is to click in a step's text, from top to bottom. @param {Page} page */
-async function clickAll(page) {
-    const buttons = page.locator('.lesson-page > .lesson-text').getByRole('button').filter({ hasNot: page.locator('.unseen') });
-    for (const button of await buttons.all()) {
-        if (/^(Copy|Copiar)$/.test((await button.getAttribute('aria-label')) ?? '')) continue;
-        const code = await button.evaluate((own) => own.closest('.tools')?.previousElementSibling?.textContent);
-        if (code?.includes('rollback')) await isPaused(page);
-        await button.click();
-        // A check mark instead of the sign before: it was typed, or done.
-        await button.locator('path[d="M3 8.5l3.5 3.5L13 4.5"]').waitFor({ timeout: PATIENCE_MS });
+/** Clicks a command, and waits for its end. @param {import('playwright-core').Locator} control @param {string} machine */
+async function succeeds(control, machine) {
+    await control.click();
+    const notes = await run(`until grep -qs 'began.*prompt$' /root/notes; do sleep 0.2; done; cat /root/notes; rm /root/notes`, machine);
+    return !notes.includes('failed');
+}
+
+/** Clicks what a step's text and hint offer, from top to bottom. @param {string | undefined} refusing the machine that refuses, as the text says */
+async function clickAll(refusing) {
+    const hint = page.locator('.lesson-hint summary');
+    if (await hint.isVisible()) await hint.click();
+    for (const control of await page.locator('.lesson-page .lesson-text').locator('button:not(.bare), a[href*="/8000"]').all()) {
+        const { code, machine } = await control.evaluate((own) => ({ code: own.closest('.tools')?.previousElementSibling?.textContent, machine: own.textContent?.trim() ?? '' }));
+        if (await control.getAttribute('href')) {
+            const [opened] = await Promise.all([page.context().waitForEvent('page'), control.click()]);
+            await opened.getByText('Welcome to nginx!').waitFor();
+            await opened.close();
+        } else if (!code) {
+            await control.click();
+            await control.locator('path[d="M3 8.5l3.5 3.5L13 4.5"]').waitFor();
+        } else if (code === 'docker node ls' && machine === refusing) {
+            assert.ok(!(await succeeds(control, machine)), `${machine} does not refuse: ${code}`);
+        } else if (REPEATED.test(code)) {
+            // The text says to wait for this: a rollback at the moment in which the update pauses is out of sequence.
+            if (code.includes('UpdateStatus')) await until('/engine/services/nginx_server', (now) => now.UpdateStatus?.State === 'paused');
+            await eventually(async () => [await succeeds(control, machine), code], ([isGood]) => isGood);
+        } else {
+            // A click on the code itself runs it too.
+            const target = code === 'hostname' ? page.locator('pre.runs', { hasText: code }) : control;
+            assert.ok(await succeeds(target, machine), `failed in ${machine}: ${code}`);
+        }
     }
 }
 
-/** Waits as the text says: a rollback at the moment in which the update pauses is refused as out of sequence. @param {Page} page */
-async function isPaused(page) {
-    const service = page.url().replace(/\/s\/([^/]+).*/, '/api/sessions/$1/engine/services/nginx_server');
-    const end = Date.now() + PATIENCE_MS;
-    while ((await (await page.request.get(service)).json()).UpdateStatus?.State !== 'paused') {
-        assert.ok(Date.now() < end, 'the update does not pause');
-        await page.waitForTimeout(200);
-    }
-    waits++;
-}
-
-/** Asks again and again, as a student does who waits for the machines. @param {Page} page @param {{ check: string, done: RegExp }} words */
-async function passes(page, { check, done }) {
-    const end = Date.now() + PATIENCE_MS;
-    const answer = page.locator('.lesson-answer p');
-    let said = '';
-    while (!done.test(said)) {
-        assert.ok(Date.now() < end, 'not passed: ' + said);
-        await page.getByRole('button', { name: check, exact: true }).click();
-        await answer.waitFor({ timeout: PATIENCE_MS });
-        said = (await answer.textContent()) ?? '';
-    }
-}
-
-/** @param {Page} page @param {{ check: string, done: RegExp, next: string, steps: number }} lesson */
-async function solve(page, lesson) {
+/** @param {{ check: string, done: RegExp, next: string, steps: number, refusing: Record<number, string> }} lesson */
+async function solve({ check, done, next, steps, refusing }) {
     const title = page.locator('.lesson-page > h1');
-    for (let step = 1; step <= lesson.steps; step++) {
+    for (let step = 1; step <= steps; step++) {
         await page.locator(`.lesson-progress button:nth-child(${step})[aria-current]`).waitFor();
         const before = await title.textContent();
-        await clickAll(page);
-        const check = page.getByRole('button', { name: lesson.check, exact: true });
-        if (await check.isVisible()) await passes(page, lesson);
-        if (step === lesson.steps) break;
-        await page.getByRole('button', { name: lesson.next, exact: true }).click();
+        await clickAll(refusing[step]);
+        const answer = () => click(check).then(() => page.locator('.lesson-answer p').innerText());
+        if (await button(check).isVisible()) await eventually(answer, (said) => done.test(said));
+        if (step === steps) break;
+        await click(next);
         await page.waitForFunction((old) => document.querySelector('.lesson-page > h1')?.textContent !== old, before);
     }
-    assert.equal(await page.locator('.lesson-progress .done').count(), lesson.steps - 2);
+    assert.equal(await page.locator('.lesson-progress .done').count(), steps - 2);
 }
 
 test('a lesson is solved by clicks', async () => {
-    const { page } = browser;
-    await page.goto('/');
-    await page.getByRole('button', { name: /^A swarm of five machines/ }).click();
-    await page.waitForURL(/\/s\//);
-    await page.locator('.xterm').first().waitFor();
-    await page.locator('.top .spinner').waitFor({ state: 'detached' });
+    await until('', (now) => now.state === 'ready' && now.machines.length === 5);
+    for (const machine of MACHINES) await run(`cat >${PROFILE} <<'END'\n${NOTES}\nEND`, machine);
+    await type(page, `. ${PROFILE}; echo $((6 * 7))-noted`, /42-noted/);
     await hasNoBarriers(page, 'lesson');
-    await solve(page, { check: 'Check', done: /^\s*Correct/, next: 'Next', steps: 8 });
+    await solve({ check: 'Check', done: /^\s*Correct/, next: 'Next', steps: 8, refusing: { 1: 'manager1', 4: 'worker1', 6: 'manager3' } });
 });
 
 test('another one is solved in the same machines, in Spanish', async () => {
-    const { page } = browser;
-    await page.getByRole('button', { name: 'EN', exact: true }).click();
-    await page.getByRole('menuitemcheckbox', { name: 'Español' }).click();
-    await page.locator('.lesson').getByRole('button', { name: 'Más', exact: true }).click();
-    await page.getByRole('menuitem', { name: 'Otra lección' }).click();
-    await page.getByRole('button', { name: /^Servicios/ }).click();
-    await page.getByLabel('¿Qué máquinas?').selectOption({ label: 'Las actuales' });
-    await page.getByRole('button', { name: 'Empezar', exact: true }).click();
-    await solve(page, { check: 'Comprobar', done: /^\s*Hecho/, next: 'Siguiente', steps: 8 });
-    assert.equal(waits, 1, 'the lesson has one rollback');
+    await page.locator('.lesson').getByRole('button', { name: 'More', exact: true }).click();
+    await page.getByRole('menuitem', { name: 'Another lesson' }).click();
+    await choose('EN', 'Español');
+    await page.locator('aside.side').getByRole('button', { name: /^Servicios/ }).click();
+    await page.getByLabel('¿Qué máquinas?').selectOption('these');
+    await confirm('Empezar');
+    await solve({ check: 'Comprobar', done: /^\s*Hecho/, next: 'Siguiente', steps: 8, refusing: {} });
 });

@@ -1,32 +1,18 @@
-// A student's way through the playground: one session, from its template to its end.
+// A student's day in a session: terminals, files, ports, and a machine without power.
 import { strict as assert } from 'node:assert';
-import { after, before, test } from 'node:test';
-import { begin, end, openBrowser, sees, type } from './browser.mjs';
+import { test } from 'node:test';
+import { handsOn, openBrowser, sees, type } from './browser.mjs';
+import { page, run, session, until } from './shared.mjs';
 
-/** @type {Awaited<ReturnType<typeof openBrowser>>} */
-let browser;
-/** @type {import('playwright-core').Page} */
-let page;
+await page.goto(session);
 
-before(async () => {
-    browser = await openBrowser();
-    page = browser.page;
-    await begin(page, '3 Managers and 2 Workers');
-});
-after(async () => {
-    await end(page);
-    await browser.close();
-});
-
-test('the first template makes three managers and two workers', async () => {
-    const names = await page.locator('.machine-name').allInnerTexts();
-    assert.deepEqual(names.map((each) => each.split(',')[0]?.trim()), ['manager1', 'manager2', 'manager3', 'worker1', 'worker2']);
-    await page.locator('.machine .mark', { hasText: 'Leader' }).waitFor();
-    assert.equal(await page.locator('.machine .mark', { hasText: 'Worker' }).count(), 2);
+test('the machines are shown with their roles', async () => {
+    await page.locator('.machine', { hasText: 'manager1' }).locator('.mark', { hasText: 'Leader' }).waitFor();
+    await page.locator('.machine', { hasText: 'worker1' }).locator('.mark', { hasText: 'Worker' }).waitFor();
 });
 
 test('a terminal answers what is typed', async () => {
-    await type(page, 'docker node ls', /Leader[^]*worker2\s+Ready/);
+    await type(page, 'docker node ls', /Leader[^]*worker1\s+Ready/);
 });
 
 test('what was printed is there again after a reload', async () => {
@@ -53,7 +39,8 @@ test('a dropped file lies in the directory of the shell', async () => {
     });
     await page.locator('.pane.chosen').dispatchEvent('drop', { dataTransfer: transfer });
     await page.locator('.upload', { hasText: '100 %' }).waitFor();
-    await type(page, 'cat /root/here/a*.txt /root/a*.txt', /carried over/);
+    await page.locator('.upload').getByRole('button', { name: 'Dismiss' }).click();
+    await type(page, 'cat /root/here/a*.txt /root/a*.txt; cd', /carried over/);
 });
 
 test('the editor writes a file of YAML', async () => {
@@ -72,37 +59,52 @@ test('the editor writes a file of YAML', async () => {
     await page.getByRole('button', { name: 'Save', exact: true, disabled: true }).waitFor();
     await page.getByRole('tab', { name: 'manager1', exact: true }).click();
     await type(page, 'clear; wc -l /root/compose.yml', /3 \/root\/compose.yml/);
+    await run('rm /root/compose.yml');
+});
+
+test('the page works as it is shipped, without the marks of the tests', async (context) => {
+    const shipped = await openBrowser({ isAsShipped: true });
+    context.after(shipped.close);
+    await shipped.page.goto(session);
+    await type(shipped.page, 'touch /root/shipped.txt; echo $((4 * 4))-shipped', /16-shipped/);
+    await handsOn(shipped.page).choose('More for manager1', 'Files and editor');
+    await shipped.page.getByRole('treeitem').filter({ hasText: 'shipped.txt' }).click();
+    await shipped.page.locator('.cm-content').waitFor();
+    await shipped.page.goto(session + '/cluster/nodes');
+    await shipped.page.getByRole('link', { name: 'worker1' }).first().waitFor();
 });
 
 test("a service's port is opened by its link", async () => {
-    await type(page, 'docker service create --quiet --name web --publish 8000:80 nginx && echo $((9 * 9))-made', /81-made/);
+    await type(page, 'docker service create --detach --name shown --publish 8000:80 nginx && echo $((9 * 9))-made', /81-made/);
     const port = page.locator('.machine').first().getByRole('link', { name: '8000' });
     await port.waitFor({ timeout: 90_000 });
-    await page.locator('.machine').first().getByText('8000').waitFor();
+    await run('until curl --silent --fail --max-time 5 http://127.0.0.1:8000/; do sleep 0.3; done');
     const opened = page.waitForEvent('popup');
     await port.click();
     const service = await opened;
     await service.getByText('Welcome to nginx!').waitFor();
     await service.close();
+    await run('docker service rm shown');
 });
 
 test('what is typed goes to all terminals', async () => {
     // A terminal that is not in sight is not drawn.
     await page.setViewportSize({ width: 1600, height: 1000 });
     await page.getByRole('button', { name: 'Type in all terminals' }).click();
-    await page.locator('.pane .xterm-rows').nth(4).waitFor();
+    await page.locator('.pane .xterm-rows').nth(1).waitFor();
     await page.locator('.pane.chosen .xterm').click();
     await page.keyboard.type('clear; echo on-$(hostname)\n');
-    for (const name of ['manager1', 'manager3', 'worker2']) await page.locator('.xterm-rows', { hasText: 'on-' + name }).first().waitFor();
+    for (const name of ['manager1', 'worker1']) await page.locator('.xterm-rows', { hasText: 'on-' + name }).first().waitFor();
     await page.getByRole('button', { name: 'Type in all terminals' }).click();
 });
 
 test('a machine that lost its power is switched on again', async () => {
-    const machine = page.locator('.machine', { hasText: 'worker2' });
-    await page.getByRole('button', { name: 'Faults of worker2' }).click();
+    const machine = page.locator('.machine', { hasText: 'worker1' });
+    await page.getByRole('button', { name: 'Faults of worker1' }).click();
     await page.getByRole('menuitemcheckbox', { name: 'Cut the power' }).click();
     await machine.getByText('no power').waitFor();
     await page.locator('.machine[data-state=stopped]').waitFor();
     await machine.getByText('no power').click();
-    await page.locator('.machine[data-state=running]', { hasText: 'worker2' }).waitFor({ timeout: 60_000 });
+    await page.locator('.machine[data-state=running]', { hasText: 'worker1' }).waitFor();
+    await until('/engine/nodes/worker1', (node) => node.Status.State === 'ready');
 });

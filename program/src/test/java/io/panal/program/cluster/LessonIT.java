@@ -6,6 +6,9 @@ import io.panal.machines.model.MachineLimits;
 import io.panal.web.lesson.Courses;
 import io.panal.web.lesson.LessonCourse;
 import io.panal.web.lesson.LessonCourse.Scripts;
+import io.panal.web.lesson.LessonCourse.Step;
+import io.panal.web.lesson.MachineShell;
+import io.panal.web.lesson.Script.Part;
 import io.panal.web.lesson.Tutor;
 import io.panal.web.lesson.Tutor.Verdict;
 import io.panal.web.play.Allowance;
@@ -18,16 +21,24 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// The lab's lessons on real machines: each check fails before its step is done, and passes after the step's
-/// solution.
+/// solution; and the commands that its text and hint offer succeed.
 ///
 /// Those that the page's own tests do not solve by clicks (`web/page/test/lesson.test.mjs`); both go through the same
 /// machines, as a student may who keeps them from one lesson to the next.
 class LessonIT {
     private static final List<String> LESSONS = List.of("managing", "challenge");
     private static final String LEFT_BEHIND = "docker service ls -q | xargs -r docker service rm";
+    private static final Pattern OFFERED = Pattern.compile("```\\w*\n([^`]*)```\\{\\{exec (\\w+)}}");
+    /// What a solution adds to a command of the text.
+    private static final Pattern HASTE =
+            Pattern.compile(" --detach| --quiet| --update-parallelism \\d+| \\|\\| exit|\"");
 
     @Test
     void eachCheckSeesWhetherItsStepIsDone() throws Exception {
@@ -71,6 +82,31 @@ class LessonIT {
             }
             tutor.solve(step);
             assertThat(tutor.verify(step, "en")).as("after " + name).isEqualTo(new Verdict(true, ""));
+            runOffered(lesson.steps().get(step), new LessonMachines(session));
         }
+    }
+
+    /// Runs the commands of a step's text and hint, except for the lines that its solution has just run.
+    private static void runOffered(Step step, MachineShell shell) throws IOException {
+        List<String> solved = step.scripts().solution().stream()
+                .flatMap(script -> script.parts().stream())
+                .flatMap(part ->
+                        part instanceof Part.Commands commands ? commands.text().lines() : Stream.empty())
+                .map(LessonIT::essence)
+                .toList();
+        Matcher offered = OFFERED.matcher(
+                step.text().in("en") + step.hint().map(hint -> hint.in("en")).orElse(""));
+        while (offered.find()) {
+            String commands = offered.group(1)
+                    .lines()
+                    .filter(line -> !solved.contains(essence(line)))
+                    .collect(Collectors.joining("\n"));
+            MachineShell.Ran ran = shell.run(offered.group(2), "set -e\n" + commands);
+            assertThat(ran.status()).as("%s: %s", commands, ran.output()).isZero();
+        }
+    }
+
+    private static String essence(String command) {
+        return HASTE.matcher(command).replaceAll("");
     }
 }

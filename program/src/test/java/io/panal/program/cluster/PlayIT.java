@@ -14,8 +14,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
 /// The playground, used by its commands and by a real browser.
@@ -27,16 +27,22 @@ class PlayIT {
     private static final Pattern GREETING =
             Pattern.compile("The playground is open: (http://127\\.0\\.0\\.1:\\d+/\\?token=[\\w-]{22})");
 
-    private Path directory;
+    /// The browser tests find the session by this name (`web/page/test/shared.mjs`).
+    private static final String SHARED = "shared by the tests";
 
-    @BeforeEach
-    void prepare() throws IOException {
+    private static Path directory;
+    private static String number;
+
+    @BeforeAll
+    static void prepare() throws IOException {
         Path _ = Distribution.launcher();
         directory = Scratch.directory("play-");
+        number = play("create", "--quiet", "--template", "1-manager-1-worker", "--name", SHARED)
+                .must();
     }
 
-    @AfterEach
-    void clear() throws IOException {
+    @AfterAll
+    static void clear() throws IOException {
         play("rm", "--all").must();
         assertThat(Commands.run("ip", "-o", "link").must()).doesNotContain(directory.toString());
         try (Stream<Path> left = Files.walk(directory.resolve("sessions"))) {
@@ -46,7 +52,7 @@ class PlayIT {
         Commands.run("rm", "-r", directory.toString()).must();
     }
 
-    private Ran play(String... words) {
+    private static Ran play(String... words) {
         List<String> line = new ArrayList<>(List.of(LAUNCHER.toString(), "play", "--directory", directory.toString()));
         line.addAll(List.of(words));
         return Commands.run(Map.of(), line);
@@ -54,10 +60,7 @@ class PlayIT {
 
     @Test
     void aScriptMakesASessionWorksInItAndRemovesIt() throws IOException {
-        String number = play("create", "--quiet", "--template", "1-manager-1-worker", "--name", "from a script")
-                .must();
-
-        assertThat(play("ls").must()).contains("from a script", "manager1 (leader)", "worker1 (worker)");
+        assertThat(play("ls").must()).contains(SHARED, "manager1 (leader)", "worker1 (worker)");
         assertThat(play("exec", number, "manager1", "docker", "node", "ls", "-q")
                         .must()
                         .lines())
@@ -72,24 +75,16 @@ class PlayIT {
         assertThat(play("exec", "none", "worker1", "true").err()).contains("there is no session \"none\"");
     }
 
-    /// Runs the browser tests of the page in Chromium. Between two of them the server is killed.
+    /// Runs the browser tests of the page in Chromium, which must press every control. Then the server is killed.
     @Test
     void thePageDoesWhatItsOwnTestsSayAndSessionsOutliveTheServer() throws Exception {
         Path log = directory.resolve("server.log");
         Process server = serve(log);
-        String number;
         try {
             String url = awaitGreeting(log);
             Ran tests = Commands.run(
-                    Map.of("PANAL_PLAY", url),
-                    List.of(
-                            "sh",
-                            "-c",
-                            "cd \"$0\" && exec node --test --test-concurrency=1 test/*.test.mjs",
-                            PAGE.toString()),
-                    WHOLE_LESSONS);
+                    Map.of("PANAL_PLAY", url), List.of("npm", "--prefix", PAGE.toString(), "test"), WHOLE_LESSONS);
             assertThat(tests.status()).as(tests.out() + tests.err()).isZero();
-            number = play("create", "--quiet", "--template", "1-manager").must();
         } finally {
             // The launcher's process becomes the server.
             server.destroyForcibly();
@@ -105,7 +100,7 @@ class PlayIT {
                     .contains("only a teacher");
             assertThat(Commands.run("curl", "-s", url.replace("/?", "/api/sessions?"))
                             .must())
-                    .contains("\"name\":\"session %s\"".formatted(number), "\"state\":\"running\"");
+                    .contains("\"name\":\"%s\"".formatted(SHARED), "\"state\":\"running\"");
         } finally {
             again.destroy();
             assertThat(again.waitFor(20, TimeUnit.SECONDS)).isTrue();
