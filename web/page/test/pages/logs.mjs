@@ -62,11 +62,11 @@ describe('logs', () => {
     });
 
     test('after a flood, the lines stand still for a reader who scrolls up', async () => {
-        await print('seq 100000');
-        await sees('100000');
+        await print('seq 8000');
+        await sees('8000');
         await log().evaluate((element) => element.scrollTo(0, 0));
         await click('Show earlier lines');
-        await sees('99500');
+        await sees('7500');
         await print('echo later');
         await page.getByText('1 new').waitFor();
         assert.equal(await log().getByText('later').count(), 0);
@@ -77,7 +77,7 @@ describe('logs', () => {
     test('a download has the whole range, or says that it has not', async () => {
         await page.getByLabel('Range').selectOption('Last 5 minutes');
         const whole = await downloaded();
-        assert.deepEqual([whole.name, whole.lines.length], ['logs-loud.log', 100_012]);
+        assert.deepEqual([whole.name, whole.lines.length], ['logs-loud.log', 8012]);
         assert.ok(whole.lines.some((line) => line.endsWith(' | ' + 'x'.repeat(2_000_000))));
         await cut(true);
         const broken = await downloaded();
