@@ -11,14 +11,17 @@ import io.panal.web.play.Playground;
 import io.panal.web.server.PlayServer;
 import io.panal.web.server.PortRange;
 import java.io.IOException;
+import java.lang.System.Logger.Level;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 
 /// `panal play` without a subcommand: serves until it is interrupted.
 final class Serving {
+    private static final System.Logger LOG = System.getLogger(Serving.class.getName());
     /// Directory for images built from Debian's packages, shared with the lab.
     private static final Path IMAGE_CACHE = Path.of("/var/cache/panal/images");
 
@@ -49,7 +52,10 @@ final class Serving {
                 var mirror = new Mirror(directory.resolve("images"), IMAGE_CACHE)) {
             playground.provide(mirror);
             greet(entrance, server.port());
-            over.await();
+            // `panal play create` makes networks too, and their first machine needs more than a second.
+            while (!over.await(1, TimeUnit.SECONDS)) {
+                provideAgain(mirror);
+            }
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
@@ -63,6 +69,15 @@ final class Serving {
             throw arguments.invalid("ports", text, "FIRST-LAST, such as 8881-8899");
         }
         return range;
+    }
+
+    private void provideAgain(Mirror mirror) {
+        try {
+            playground.provide(mirror);
+        } catch (IOException unreadable) {
+            // The server's check for expired sessions reports this.
+            LOG.log(Level.DEBUG, () -> "sessions not read reason=" + unreadable.getMessage());
+        }
     }
 
     /// This is for the courses' authors; students see only valid courses.

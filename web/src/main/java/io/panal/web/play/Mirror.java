@@ -12,6 +12,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.NetworkInterface;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.HashSet;
@@ -28,6 +29,7 @@ public final class Mirror implements Closeable {
     private final RegistryClient client = new RegistryClient("panal-play");
     private final RegistryServer server;
     private final Set<MachineSubnet> served = new HashSet<>();
+    private final Set<MachineSubnet> reported = new HashSet<>();
 
     /// @param directory for its content
     /// @param cache     for images built from Debian's packages, shared with the lab
@@ -41,18 +43,23 @@ public final class Mirror implements Closeable {
         client.use((_, push) -> Optional.of(server.permit(push)));
     }
 
-    /// Serves a network whose bridge exists.
+    /// Serves a network if its bridge exists.
     synchronized void serve(MachineSubnet subnet) {
         // If a network was removed and created again, the old socket still works, because the address is the same.
         if (served.contains(subnet)) {
             return;
         }
         try {
-            server.listen(new InetSocketAddress(subnet.gateway().toString(), PORT));
-            served.add(subnet);
+            var address = new InetSocketAddress(subnet.gateway().toString(), PORT);
+            if (NetworkInterface.getByInetAddress(address.getAddress()) != null) {
+                server.listen(address);
+                served.add(subnet);
+            }
         } catch (IOException taken) {
             // The machines then use the public registry directly.
-            LOG.log(Level.WARNING, () -> "no mirror for %s reason=%s".formatted(subnet.cidr(), taken.getMessage()));
+            if (reported.add(subnet)) {
+                LOG.log(Level.WARNING, () -> "no mirror for %s reason=%s".formatted(subnet.cidr(), taken.getMessage()));
+            }
         }
     }
 

@@ -71,13 +71,12 @@ public final class Playground {
         return templates;
     }
 
-    /// Provides images to all sessions, existing and future ones.
+    /// Provides images to all sessions, existing and future ones. Those that other processes create need
+    /// another call.
     public void provide(Mirror mirror) throws IOException {
         networks = mirror::serve;
         for (PlaySession session : all()) {
-            if (!session.view().machines().isEmpty()) {
-                mirror.serve(session.subnet());
-            }
+            mirror.serve(session.subnet());
         }
     }
 
