@@ -17,6 +17,18 @@ ${more}
 secrets:
   key: {environment: KEY}
 `;
+/** It has many keys, because the page must write them back from the service. */
+const EXTRA = `  extra:
+    image: busybox
+    depends_on: [web]
+    healthcheck: {test: "true", interval: 2s, retries: 2}
+    extra_hosts: ["a:1.2.3.4"]
+    ulimits: {nofile: {soft: 100, hard: 200}}
+    shm_size: 32m
+    ports: ["127.0.0.1:9701:80", "9702:53/udp", {target: 81, published: 9703, mode: host}]
+    volumes: ["/etc/localtime:/etc/localtime:ro", /anonymous]
+    networks: {default: {aliases: [other]}}
+    deploy: {replicas: 0, update_config: {parallelism: 0, monitor: 1s}, resources: {limits: {cpus: "0.05", memory: 50000000}}}`;
 const GREETS = 'echo $$WORD $$(cat /run/secrets/key); sleep 900';
 
 /** @param {string} text */
@@ -38,7 +50,7 @@ test('a new stack is reviewed and deployed, and a reload does not break that', a
     await click('Review the changes');
     await shows(/the page has no other files/);
 
-    await write(fileOf(GREETS, '  extra: {image: busybox, deploy: {replicas: 0}}'));
+    await write(fileOf(GREETS, EXTRA));
     await page.getByLabel('Variables').fill('WORD=hello\nKEY=sesame');
     await click('Review the changes');
     await shows('+ service stacks_web');
