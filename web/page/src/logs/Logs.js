@@ -110,8 +110,8 @@ export function Logs({ scope, picture, of }) {
     }
     async function save() {
         isSaving.value = true;
-        const gap = await download(wanted, of.name, (from) => authorOf(from).name, leaving.signal).finally(() => (isSaving.value = false));
-        if (gap) tell(say('logs.incomplete', { why: explained(gap) }), 'bad');
+        const gap = await download(wanted, of.name, { whose: (from) => authorOf(from).name, explained }, leaving.signal).finally(() => (isSaving.value = false));
+        if (gap) tell(say('logs.incomplete', { why: gap }), 'bad');
     }
     const mayLack = span.value.choice === 'latest' && lines.length >= FIRST_LINES;
     const first = hasDropped || lines.length === MOST_LINES ? say('logs.newestOnly', { count: MOST_LINES }) : mayLack ? say('logs.tailOnly', { count: FIRST_LINES }) : '';

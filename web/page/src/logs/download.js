@@ -12,18 +12,18 @@ const BYTES_OF_A_LINE = 200;
 /**
  * @param {import('./reading.js').Wanted} wanted
  * @param {string} name
- * @param {(from: import('./lines.js').Origin) => string} whose
+ * @param {{ whose: (from: import('./lines.js').Origin) => string, explained: (reason: string) => string }} wording
  * @param {AbortSignal} signal
  * @returns {Promise<string>} why the file is incomplete, which its name and first line say too; empty if it is complete
  */
-export async function download(wanted, name, whose, signal) {
+export async function download(wanted, name, { whose, explained }, signal) {
     const joining = openLines(Infinity);
     /** @type {import('./lines.js').Line[]} */
     const lines = [];
     const gaps = new Set();
     let bytes = 0;
     await readOnce(wanted, '', signal, (message) => {
-        if (!message.from) return void (message.alive || gaps.add(message.missing));
+        if (!message.from) return void (message.alive || gaps.add(explained(message.missing)));
         const line = joining.take(message);
         if (line) lines.push(line);
         bytes += message.text.length + BYTES_OF_A_LINE;

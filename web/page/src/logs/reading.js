@@ -33,7 +33,7 @@ const sleep = (milliseconds) => new Promise((wake) => setTimeout(wake, milliseco
 export async function readOnce({ scope, sources, since, until }, more, signal, take) {
     const stop = new AbortController();
     const watch = () => setTimeout(() => stop.abort(), SILENCE_MS);
-    // Engines ignore `until` for services.
+    // Docker's API has no `until` for services.
     const last = until ? stamp(until) : '9';
     let silence = watch();
     try {
