@@ -22,8 +22,8 @@ describe('volumes', () => {
     });
     after(async () => {
         await run('docker service rm volumes-db');
-        await run('until docker volume rm -f volumes-data; do sleep 0.2; done', 'manager1');
-        await run('until docker volume rm -f volumes-data; do sleep 0.2; done', 'worker1');
+        await run('until docker volume rm -f volumes-data; do sleep 0.2; done; rm -rf /var/backups/volumes', 'manager1');
+        await run('until docker volume rm -f volumes-data; do sleep 0.2; done; rm -rf /var/backups/volumes', 'worker1');
         await run('docker secret rm volumes-backups');
     });
 
