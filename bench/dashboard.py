@@ -18,7 +18,7 @@ options = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.
 options.add_argument("--services", type=int, default=200)
 options.add_argument("--tasks", type=int, default=1000)
 options.add_argument("--nodes", type=int, default=20)
-options.add_argument("--seconds", type=int, default=60, help="of each measurement of the cost")
+options.add_argument("--seconds", type=int, default=120, help="of each measurement of the cost; the dashboard reads all lists again every 120 s")
 options.add_argument("--delays", default="1.2,3,10", help="in seconds")
 options.add_argument("--steps", default="load,change,cost,slow,faults")
 chosen = options.parse_args()

@@ -1,6 +1,6 @@
 // How old the picture is. The server tells each second; if it falls silent, the picture ages all the same.
 
-/** A picture is at most a second old while all is well. */
+/** A picture is at most two seconds old while all is well. */
 const LIVE_MS = 3000;
 const SLOW_ANSWER_MS = 1000;
 /** Beyond the time of two answers, which is the age that slow answers alone explain. */

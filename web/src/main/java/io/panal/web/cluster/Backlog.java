@@ -14,6 +14,7 @@ final class Backlog {
     private final PicturePart part;
     private final Set<String> services = new HashSet<>();
     private boolean isAll;
+    private boolean isUrgent;
     private Optional<Duration> dueSince = Optional.empty();
     private Optional<Asked> open = Optional.empty();
     private Optional<Duration> readAt = Optional.empty();
@@ -27,10 +28,16 @@ final class Backlog {
 
     void addAll(Duration now) {
         isAll = true;
+        isUrgent = true;
         dueSince = Optional.of(dueSince.orElse(now));
     }
 
     void add(String service, Duration now) {
+        isUrgent = true;
+        addLater(service, now);
+    }
+
+    void addLater(String service, Duration now) {
         services.add(service);
         dueSince = Optional.of(dueSince.orElse(now));
     }
@@ -42,6 +49,10 @@ final class Backlog {
 
     boolean isDue() {
         return dueSince.isPresent();
+    }
+
+    boolean isUrgent() {
+        return isDue() && isUrgent;
     }
 
     /// What is due; of nodes at least the managers. Whatever is added from now on needs another question.
@@ -56,6 +67,7 @@ final class Backlog {
         open = Optional.of(new Asked(now, dueSince.orElse(now)));
         services.clear();
         isAll = false;
+        isUrgent = false;
         dueSince = Optional.empty();
         return question;
     }

@@ -31,6 +31,12 @@ final class ClusterCopy {
         return services.containsKey(id);
     }
 
+    /// As of the last sighting.
+    boolean isCrashing(String service) {
+        Drawn own = drawn.get(service);
+        return own != null && own.service().path("condition").asString().equals(ServiceCondition.CRASHING.word());
+    }
+
     /// @return the services that were not known before
     Set<String> accept(Question question, List<JsonObject> answer) {
         switch (question.part()) {

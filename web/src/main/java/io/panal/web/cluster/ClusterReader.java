@@ -166,6 +166,8 @@ final class ClusterReader {
                 current.isListening = true;
                 current.plan.begin(isPanal, now);
             }
+            case News.Changed(PicturePart part, String service)
+            when part == PicturePart.TASKS && current.copy.isCrashing(service) -> current.plan.hearOfLoop(service, now);
             case News.Changed(PicturePart part, String service) -> current.plan.hear(part, service, now);
             case News.Answered(Question question, List<JsonObject> answer) -> accept(current, question, answer, now);
             case News.Missed(Question.OfServices question) -> {

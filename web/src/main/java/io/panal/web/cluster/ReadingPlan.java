@@ -13,10 +13,10 @@ import java.util.function.Predicate;
 /// Decides what to ask one manager and when, and knows how old the answers are. All times count from the same
 /// arbitrary start.
 ///
-/// It asks for the managers each second, and for everything else after an event. Docker has no events for tasks, so
+/// It asks for the managers every two seconds, and for everything else after an event. Docker has no events for
+/// tasks, so
 /// there it asks for all tasks up to five times a second.
 final class ReadingPlan {
-    private static final Duration BEAT = Duration.ofSeconds(1);
     private static final Duration POLL = Duration.ofMillis(200);
     private static final Duration AFTER_EVENT = Duration.ofMillis(100);
     private static final Duration LONGEST = Duration.ofSeconds(2);
@@ -41,6 +41,11 @@ final class ReadingPlan {
         // A proxy may hide the engine's name.
         hasTaskEvents |= part == PicturePart.TASKS;
         add(part, service, now);
+    }
+
+    /// A task of a service in a crash loop has changed. These never rest, so they are read every two seconds.
+    void hearOfLoop(String service, Duration now) {
+        backlog(PicturePart.TASKS).addLater(service, now);
     }
 
     /// @param service empty for the whole list
@@ -115,10 +120,10 @@ final class ReadingPlan {
         if (isPolled(part)) {
             return Optional.of(within(work.multipliedBy(10), POLL));
         }
-        if (backlog(part).isDue()) {
+        if (backlog(part).isUrgent()) {
             return Optional.of(within(work.multipliedBy(4), AFTER_EVENT));
         }
-        return part == PicturePart.NODES ? Optional.of(BEAT) : Optional.empty();
+        return part == PicturePart.NODES || backlog(part).isDue() ? Optional.of(LONGEST) : Optional.empty();
     }
 
     private static Duration within(Duration pause, Duration least) {

@@ -137,7 +137,7 @@ class ClusterWatchTest {
         next("picture", _ -> true);
         engine.delay = Duration.ofHours(1);
 
-        next("fresh", fresh -> fresh.path("age").asLong() > 2000);
+        next("fresh", fresh -> fresh.path("age").asLong() > 3000);
         try (var other = new FakeEngine()) {
             other.set("nodes", List.of(node("a", "down", false), node("b", "ready", true)));
             managers.add(other.endpoint());

@@ -42,6 +42,16 @@ class ReadingPlanTest {
     }
 
     @Test
+    void aCrashLoopIsReadEveryTwoSeconds() {
+        plan.begin(true, Duration.ZERO);
+        exchange(Duration.ZERO, ofMillis(10));
+        plan.hearOfLoop("web", ofMillis(500));
+
+        assertThat(ask(ofMillis(1900))).isEmpty();
+        assertThat(ask(ofSeconds(2))).containsExactly(BEAT, new Question.OfServices(TASKS, Set.of("web")));
+    }
+
+    @Test
     void dockerIsAskedForAllTasksAgainAndAgain() {
         plan.begin(false, Duration.ZERO);
         exchange(Duration.ZERO, ofMillis(10));
