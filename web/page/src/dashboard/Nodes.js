@@ -34,7 +34,7 @@ export function Nodes({ cluster }) {
     for (const task of picture.tasks.values()) if (task.state === 'running' && task.wanted !== 'shutdown') counts.set(task.node, (counts.get(task.node) ?? 0) + 1);
     /** @type {import('./Table.js').Column<ClusterNode>[]} */
     const columns = [
-        { label: say('picture.name'), value: (node) => node.name, words: (node) => [node.name, ...labelsOf(node)].join(' '), cell: (node) => html`<a class="name" href=${link('nodes', node.id)}>${node.name}</a>` },
+        { label: say('picture.name'), value: (node) => node.name, words: (node) => [node.name, ...labelsOf(node)].join(' '), cell: (node) => html`<a href=${link('nodes', node.id)}>${node.name}</a>` },
         { label: say('picture.state'), value: stateOf, cell: (node) => html`<${NodeMark} node=${node} />` },
         { label: say('dashboard.role'), value: roleOf },
         { label: say('picture.tasksHead'), isNumber: true, value: (node) => counts.get(node.id) ?? 0 },

@@ -26,7 +26,7 @@ export function ServiceTable({ cluster, services, searchable }) {
     const { link } = cluster;
     /** @type {import('./Table.js').Column<ClusterService>[]} */
     const columns = [
-        { label: say('picture.name'), value: (service) => service.name, cell: (service) => html`<a class="name" href=${link('services', service.name)}>${service.name}</a>` },
+        { label: say('picture.name'), value: (service) => service.name, cell: (service) => html`<a href=${link('services', service.name)}>${service.name}</a>` },
         { label: say('picture.state'), value: urgencyOf, words: (service) => conditionOf(service)[1], cell: (service) => html`<${ServiceMark} service=${service} />` },
         { label: say('picture.tasksHead'), isNumber: true, value: (service) => service.wanted, cell: tasksOf },
         { label: say('picture.image'), isMinor: true, value: (service) => service.image, cell: (service) => html`<code class="cut" title=${service.image}>${service.image}</code>` },

@@ -46,7 +46,7 @@ export function TaskTable({ cluster, label, tasks, empty, isOfNode }) {
     /** @param {ClusterTask} task */
     function nameCell(task) {
         const service = isOfNode && picture.services.get(task.service);
-        return service ? html`<a class="name" href=${link('services', service.name)}>${nameOf(picture, task)}</a>` : html`<span class="name" title=${task.id}>${nameOf(picture, task)}</span>`;
+        return service ? html`<a href=${link('services', service.name)}>${nameOf(picture, task)}</a>` : html`<span title=${task.id}>${nameOf(picture, task)}</span>`;
     }
     /** @param {ClusterTask} task */
     function stateCell(task) {

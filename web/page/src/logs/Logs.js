@@ -115,7 +115,7 @@ export function Logs({ scope, picture, of }) {
     }
     const mayLack = span.value.choice === 'latest' && lines.length >= FIRST_LINES;
     const first = hasDropped || lines.length === MOST_LINES ? say('logs.newestOnly', { count: MOST_LINES }) : mayLack ? say('logs.tailOnly', { count: FIRST_LINES }) : '';
-    const empty = lines.length ? say('logs.noMatch', { words: filter.value }) : state === 'loading' ? say('parts.loading') : say('logs.empty');
+    const empty = lines.length ? say('logs.noMatch', { words: filter.value }) : state === 'loading' ? say('parts.loading') : say(state === 'whole' ? 'logs.empty' : 'logs.notYet');
     return html`<div class="logs">
         <div class="logs-tools">
             <input class="input" type="search" placeholder=${say('logs.filter')} aria-label=${say('logs.filter')} value=${filter.value} onInput=${(/** @type {any} */ event) => (filter.value = event.currentTarget.value)} />

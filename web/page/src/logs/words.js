@@ -19,6 +19,7 @@ addWords({
     'logs.download': ['Download', 'Descargar'],
     'logs.downloadTip': ['All lines of the range, without the filter', 'Todas las líneas del periodo, sin el filtro'],
 
+    'logs.notYet': ['No lines have come so far.', 'Todavía no ha llegado ninguna línea.'],
     'logs.empty': ['Nothing was printed in this range.', 'No se escribió nada en este periodo.'],
     'logs.noMatch': ['No line contains “{words}”.', 'Ninguna línea contiene «{words}».'],
     'logs.newestOnly': ['The page keeps the newest {count} lines. A download has all of the range.', 'La página guarda las {count} líneas más recientes. La descarga contiene todo el periodo.'],

@@ -35,6 +35,11 @@ export function Ports({ session, machine }) {
                     event.preventDefault();
                     openPort(session, machine, port);
                 }}
+                onAuxClick=${(/** @type {MouseEvent} */ event) => {
+                    if (event.button !== 1) return;
+                    event.preventDefault();
+                    openPort(session, machine, port);
+                }}
                 >${port}<${Icon} name="link"
             /></a>`,
         )}
