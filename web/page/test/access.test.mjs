@@ -59,6 +59,8 @@ test('a keyboard alone does everything', async () => {
     await tabTo(/^1 Manager$/);
     await tabTo(/^shared by the tests$/);
     await page.keyboard.press('Enter');
+    await page.waitForURL('**' + session);
+    await page.reload();
     await page.locator('.xterm').waitFor();
 
     await tabTo(/^manager1, running$/);

@@ -56,7 +56,8 @@ export async function openBrowser({ link = process.env.PANAL_PLAY, isAsShipped, 
     await page.goto(link);
 
     function hasNoErrors() {
-        const excuses = expected.splice(0);
+        // Chromium breaks off its requests when any session's bridge appears, and the page asks again.
+        const excuses = [/ERR_NETWORK_CHANGED/, ...expected.splice(0)];
         assert.deepEqual(errors.splice(0).filter((error) => !excuses.some((excuse) => excuse.test(error))), []);
     }
     return {

@@ -189,9 +189,6 @@ step('the picture changes a service', async () => {
     await choose('Change', 'Restart');
     await confirm('Restart');
     await until(service, (now) => now.Spec.TaskTemplate.ForceUpdate === 1);
-    await choose('Change', 'Restart');
-    await confirm('Restart');
-    await until(service, (now) => now.Spec.TaskTemplate.ForceUpdate === 1);
     await choose('Change', 'Remove');
     await confirm('Remove');
     await until('/engine/services', (services) => services.length === 0);
