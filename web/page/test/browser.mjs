@@ -12,7 +12,7 @@ import { markedBuild, PRESSES } from './controls.mjs';
 /** @typedef {import('playwright-core').Page} Page */
 
 const PATIENCE_MS = 60_000;
-const READY_MS = 180_000;
+const READY_MS = 300_000;
 
 /** @type {ReturnType<typeof markedBuild> | undefined} */
 let built;

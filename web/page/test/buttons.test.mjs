@@ -143,14 +143,15 @@ step('the picture changes a node', async () => {
     await confirm('Change');
     await until('/engine/nodes/node2', (node) => node.Spec.Labels.zone === 'a' && !node.ManagerStatus);
 
-    await choose('Faults of node2', 'Shut down');
+    await page.locator('.lists').getByRole('button', { name: 'node1' }).click();
+    await choose('Faults of node1', 'Shut down');
     await page.locator('.details', { hasText: 'Does not answer' }).waitFor();
     await choose('Change', 'Remove');
     await confirm('Remove');
     await until('/engine/nodes', (nodes) => nodes.length === 2);
     await click('Close');
     await page.locator('.details').waitFor({ state: 'detached' });
-    await remove('node2');
+    await remove('node1');
 });
 
 step('the picture changes a service', async () => {
@@ -213,19 +214,19 @@ step('each fault is caused and undone', async () => {
     /** @param {string} kinds */
     const suffers = (kinds) => until('', (now) => String(now.machines.flatMap((/** @type {Machine} */ each) => each.faults.map(({ kind }) => kind))) === kinds);
     for (const [item, kind] of [['Freeze', 'pause'], ['Unplug', 'unplug'], ['Slow network', 'slow'], ['Lossy network', 'lossy'], ['Full disk', 'full']]) {
-        await choose('Faults of node1', item);
+        await choose('Faults of node2', item);
         if (item.endsWith('network')) await confirm('Apply');
         await suffers(kind);
-        await card('node1').locator('.fault').waitFor();
-        await choose('Faults of node1', item);
+        await card('node2').locator('.fault').waitFor();
+        await choose('Faults of node2', item);
         await suffers('');
-        await card('node1').locator('.fault').waitFor({ state: 'detached' });
+        await card('node2').locator('.fault').waitFor({ state: 'detached' });
     }
-    await card('node1').locator('.machine-name').click();
-    await choose('Faults of node1', 'Cut the power');
+    await card('node2').locator('.machine-name').click();
+    await choose('Faults of node2', 'Cut the power');
     await click('Switch on');
-    await has('manager1:manager:running', 'node1:worker:running');
-    await remove('node1');
+    await has('manager1:manager:running', 'node2:worker:running');
+    await remove('node2');
 });
 
 step('the tools of terminals work', async () => {
