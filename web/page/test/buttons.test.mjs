@@ -127,6 +127,13 @@ step('instances are added with a role', async () => {
 
 step('the picture changes a node', async () => {
     await click('Table');
+    await page.locator('.lists').getByRole('button', { name: 'node1' }).click();
+    await choose('Change', 'Make it a manager');
+    await until('/engine/nodes/node1', (node) => node.ManagerStatus?.Reachability === 'reachable');
+    await choose('Change', 'Make it a worker');
+    await confirm('Make it a worker');
+    await until('/engine/nodes/node1', (node) => node.Spec?.Role === 'worker' && !node.ManagerStatus);
+
     await page.locator('.lists').getByRole('button', { name: 'node2' }).click();
     for (const [item, key, value] of [
         ['Accept no new tasks', 'Availability', 'pause'],

@@ -79,11 +79,11 @@ test("a service's port is opened by its link", async () => {
     const port = page.locator('.machine').first().getByRole('link', { name: '8000' });
     await port.waitFor({ timeout: 90_000 });
     await run('until curl --silent --fail --max-time 5 http://127.0.0.1:8000/; do sleep 0.3; done');
-    const opened = page.waitForEvent('popup');
-    await port.click();
-    const service = await opened;
-    await service.getByText('Welcome to nginx!').waitFor();
-    await service.close();
+    for (const button of /** @type {const} */ (['left', 'middle'])) {
+        const [service] = await Promise.all([page.context().waitForEvent('page'), port.click({ button })]);
+        await service.getByText('Welcome to nginx!').waitFor();
+        await service.close();
+    }
     await run('docker service rm shown');
 });
 

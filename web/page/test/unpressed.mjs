@@ -4,7 +4,10 @@ import { existsSync, readFileSync } from 'node:fs';
 import { PRESSES, unpressed } from './controls.mjs';
 
 /** What the tests need not press: the file, a part of the line or the label, and why. @type {[string, string, string][]} */
-const EXCEPTIONS = [];
+const EXCEPTIONS = [
+    ['home/Lessons.js', 'Services', 'the title of a lesson, which would make five machines; its neighbour is pressed'],
+    ['lesson/Choice.js', 'Services', 'it is pressed in Spanish'],
+];
 
 const folders = process.argv.slice(2);
 const lines = existsSync(PRESSES) ? readFileSync(PRESSES, 'utf8').split('\n').filter(Boolean) : [];

@@ -96,9 +96,10 @@ test('a stack that does not run is not called deployed, and is removed with its 
     await write(fileOf('exit 3'));
     await page.getByLabel('Remove what the file no longer has').check();
     await page.getByLabel('Look for newer images').check();
+    await run('docker service update --detach --label-add by=third stacks_web');
     await click('Review the changes');
     await shows('- service stacks_extra');
-    await click('Deploy');
+    await click('Deploy anyway');
     await shows('The deployment failed');
     await page.locator('.deployment .failure', { hasText: /stacks_web.*non-zero exit \(3\)/ }).waitFor();
     await follow('Summary');
