@@ -333,6 +333,11 @@ public final class Consensus implements AutoCloseable {
         return changes.add(joiner, newestKey);
     }
 
+    /// Whether [#addMember] is at work on a node, which may thus become a member at any moment.
+    public boolean isAdding(String nodeId) {
+        return changes.isAdding(nodeId);
+    }
+
     /// Removes a node, which may be this one. Blocks for up to a minute; may be repeated.
     public ChangeResult removeMember(String nodeId) throws InterruptedException {
         return changes.remove(nodeId);

@@ -348,10 +348,11 @@ public final class ManagerRole implements AutoCloseable {
 
         @Override
         public boolean needs(Id<Node> node) {
-            return consensus()
-                    .membership()
-                    .filter(settled -> !settled.holdsNode(node.value()))
-                    .isEmpty();
+            return consensus().isAdding(node.value())
+                    || consensus()
+                            .membership()
+                            .filter(settled -> !settled.holdsNode(node.value()))
+                            .isEmpty();
         }
     }
 

@@ -52,6 +52,8 @@ public final class ManagerRuntime implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ManagerRuntime.class.getName());
     private static final int KEY_SEED_BYTES = 32;
     private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration MEMBERS_LOOK = Duration.ofMillis(20);
+    private static final Duration TIME_TO_ANSWER = Duration.ofSeconds(1);
 
     /// From a proposal on: so short that a leader hardly ever loses its majority within it.
     private static final Duration BUSY = Duration.ofMillis(100);
@@ -209,14 +211,43 @@ public final class ManagerRuntime implements AutoCloseable {
         waiting.put(request, answer);
         try {
             Deadline end = Deadline.after(patience);
+            Optional<Id<Node>> demoted = demotedBy(command);
             if (!loop.offer(new ManagerEvent.Asked(request, command), 0, patience)) {
                 return new Answer.Unavailable(OVERLOADED);
             }
             Optional<Answer> given = Optional.ofNullable(answer.poll(end.left().toNanos(), TimeUnit.NANOSECONDS));
-            return given.orElseGet(() -> new Answer.Unavailable("context deadline exceeded"));
+            Answer said = given.orElseGet(() -> new Answer.Unavailable("context deadline exceeded"));
+            return said instanceof Answer.Done && demoted.isPresent() && !hasLeftTheLog(demoted.get(), end)
+                    ? stillVotes(demoted.get())
+                    : said;
         } finally {
             waiting.remove(request);
         }
+    }
+
+    private static Answer stillVotes(Id<Node> node) {
+        return new Answer.Unavailable(
+                "node %s is being demoted, but may still have a vote among the managers: keep it running until its `docker info` says \"Is Manager: false\""
+                        .formatted(node));
+    }
+
+    private Optional<Id<Node>> demotedBy(Command command) {
+        return command instanceof Command.UpdateNode update && update.spec().role() == Node.Role.WORKER
+                ? state.view().nodes().find(update.id()).filter(Node::isManager).map(Node::id)
+                : Optional.empty();
+    }
+
+    /// Whoever has demoted a node may switch it off next. If it still had a vote, the other one of two managers
+    /// would
+    /// be left without a majority. A leader that demotes itself stops leading when it has left.
+    private boolean hasLeftTheLog(Id<Node> node, Deadline end) throws InterruptedException {
+        while (log.needs(node)) {
+            if (!isLeading() || end.left().compareTo(TIME_TO_ANSWER) < 0) {
+                return node.equals(self) && !isLeading();
+            }
+            Thread.sleep(MEMBERS_LOOK);
+        }
+        return true;
     }
 
     /// Handles a node's message; messages of one session come in order. Waits while the leader is behind, which
