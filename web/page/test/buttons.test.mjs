@@ -181,7 +181,7 @@ step('the picture changes a service', async () => {
         await page.locator('.details').getByRole('button', { name: 'Close' }).click();
         await page.getByRole('group', { name: 'Ways to show the cluster' }).getByRole('button', { name: drawing }).click();
         await page.locator(part).first().click();
-        await page.locator('.details h3', { hasText: 'web' }).waitFor();
+        await page.locator('.details h2', { hasText: 'web' }).waitFor();
     }
     await choose('Change', 'Scale');
     await page.getByLabel('Replicas').fill('0');
