@@ -18,7 +18,9 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -30,8 +32,12 @@ public record TypedFile(String stack, String text, String variables) {
     private static final String DIRECTORY = "/(page)";
     private static final String FILE = DIRECTORY + "/compose.yaml";
     private static final String VARIABLES = DIRECTORY + "/.env";
+    private static final String PROJECT_NAME = "COMPOSE_PROJECT_NAME";
     private static final String NO_FILES = "the page has no other files: write variables under `environment`, a"
             + " config as `content` and a secret as `environment: VARIABLE`, or use `panal stack deploy`";
+
+    /// The server shares its memory among all users. This is enough for a range of 5,000 ports.
+    private static final long LARGEST = 4_000_000;
 
     /// An error or warning.
     ///
@@ -42,9 +48,16 @@ public record TypedFile(String stack, String text, String variables) {
     /// @param keptVariables those that are no secret's content
     record Planned(Optional<StackPlan> plan, List<Note> problems, List<Note> warnings, String keptVariables) {}
 
+    /// One file at a time, so that many requests together need no more memory than one. This waits for no manager.
     Planned plan(RunningStack running) {
+        synchronized (TypedFile.class) {
+            return planAlone(running);
+        }
+    }
+
+    private Planned planAlone(RunningStack running) {
         var request = new Request(DIRECTORY, List.of(FILE), List.of(), List.of(), Optional.of(stack), new TreeMap<>());
-        return switch (Projects.read(request, this::read)) {
+        return switch (Projects.read(request, this::read, LARGEST)) {
             case ReadResult.Read read -> plan(read, running);
             case ReadResult.Refused(List<Problem> problems) -> refused(problems, List.of());
         };
@@ -57,6 +70,7 @@ public record TypedFile(String stack, String text, String variables) {
             case Planning.Planned(StackPlan plan, List<Problem> remarks) -> {
                 List<Problem> warnings = new ArrayList<>(read.remarks());
                 warnings.addAll(remarks);
+                warnings.addAll(keptCopies(read));
                 List<Problem> builds = plan.builds().stream()
                         .map(build -> new Problem(
                                 build.place(),
@@ -100,14 +114,38 @@ public record TypedFile(String stack, String text, String variables) {
         return all.entries().isEmpty() ? read.project() : read.project().plus("secrets", kept);
     }
 
-    private String keptVariables(ReadResult.Read read) {
+    private static Set<String> secretVariables(ReadResult.Read read) {
         Mapping secrets = read.project().below("secrets");
+        return secrets.entries().keySet().stream()
+                .flatMap(key -> secrets.below(key).text("environment").stream())
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    /// `URL=db://me:${PASSWORD}@db` is kept with the password in it.
+    private static List<Problem> keptCopies(ReadResult.Read read) {
+        Set<String> secrets = secretVariables(read);
+        List<Problem> warnings = new ArrayList<>();
+        for (String secret : secrets) {
+            String content = read.environment().getOrDefault(secret, "");
+            read.environment().entrySet().stream()
+                    .filter(each ->
+                            !secrets.contains(each.getKey()) && !each.getKey().equals(PROJECT_NAME))
+                    .filter(each -> !content.isEmpty() && each.getValue().contains(content))
+                    .findFirst()
+                    .ifPresent(copy -> warnings.add(new Problem(
+                            read.project().below("secrets").place(),
+                            "secrets",
+                            ("the variable `%s` contains the secret `%s`, and the swarm keeps it in a config that"
+                                            + " others can read: make it a secret too")
+                                    .formatted(copy.getKey(), secret))));
+        }
+        return warnings;
+    }
+
+    private String keptVariables(ReadResult.Read read) {
         Map<String, String> kept = new LinkedHashMap<>(read.environment());
-        boolean hasSecret = kept.keySet()
-                .removeAll(secrets.entries().keySet().stream()
-                        .flatMap(key -> secrets.below(key).text("environment").stream())
-                        .toList());
-        kept.remove("COMPOSE_PROJECT_NAME");
+        boolean hasSecret = kept.keySet().removeAll(secretVariables(read));
+        kept.remove(PROJECT_NAME);
         return !hasSecret
                 ? variables
                 : kept.entrySet().stream()

@@ -11,6 +11,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -44,6 +46,49 @@ class TypedFileTest {
                 .anyMatch(note -> note.line() == 2)
                 .anyMatch(note -> note.text().contains(reason));
         assertThat(planned.problems().toString()).doesNotContain("marked");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            services: {a: {image: x, ports: [MANY]}}                                 | "1-65535:1-65535"
+            services: {a: {image: x, ports: [MANY]}}                                 | {target: #, published: 1-65535}
+            services: {a: {image: x, command: [MANY]}}                               | $LONG
+            {x-a: &a TEXT, services: {a: {image: x, command: [MANY]}}}               | *a
+            services: {a: {image: x, command: TEXT}, MANY}                           | s#: {extends: a}
+            services: {MANY}                                                         | s#: {image: x, env_file: .env}
+            services: {MANY}                                                         | s#: {image: x, environment: [LONG]}
+            {services: {a: {image: x}}, configs: {MANY}}                             | c#: {environment: LONG}
+            """)
+    void aFileThatWouldGrowBeyondTheServersMemoryIsRefused(String text, String item) {
+        String many = IntStream.rangeClosed(1, 200)
+                .mapToObj(number -> item.replace("#", String.valueOf(number)))
+                .collect(Collectors.joining(", "));
+        String word = "x".repeat(50_000);
+
+        var planned = new TypedFile("shop", text.replace("MANY", many).replace("TEXT", word), "LONG=" + word).plan(NEW);
+
+        assertThat(planned.problems()).anyMatch(note -> note.text().contains("too large for the page"));
+    }
+
+    @Test
+    void aRangeOfFiveThousandPortsIsAccepted() {
+        var planned = new TypedFile("shop", "services: {a: {image: x, ports: ['5000-9999:5000-9999']}}", "").plan(NEW);
+
+        assertThat(planned.plan()).isPresent();
+    }
+
+    @Test
+    void aKeptVariableThatContainsASecretIsNamed() {
+        var planned = new TypedFile("shop", WITH_SECRET, "KEY=sesame\nB=db://me:${KEY}@db").plan(NEW);
+
+        assertThat(planned.warnings().toString())
+                .contains("`B` contains the secret `KEY`")
+                .doesNotContain("sesame");
+        assertThat(new TypedFile("shop", WITH_SECRET, "KEY=sesame\nB=b")
+                        .plan(NEW)
+                        .warnings()
+                        .toString())
+                .doesNotContain("contains the secret");
     }
 
     @Test

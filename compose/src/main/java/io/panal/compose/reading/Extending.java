@@ -17,7 +17,7 @@ final class Extending {
     private static final int LONGEST_CHAIN = 100;
 
     /// The files of a project, so that each one is read only once.
-    private record FileSource(Function<String, Document> source, Map<String, Extending> known) {}
+    private record FileSource(Function<String, Document> source, Map<String, Extending> known, Growth growth) {}
 
     private final String path;
     private final Document document;
@@ -35,8 +35,9 @@ final class Extending {
     }
 
     /// Returns the file with all extended services merged. These may be in the same file or in others.
-    static Mapping extended(String path, Document document, Function<String, Document> others, Findings findings) {
-        FileSource files = new FileSource(others, new LinkedHashMap<>());
+    static Mapping extended(
+            String path, Document document, Function<String, Document> others, Findings findings, Growth growth) {
+        FileSource files = new FileSource(others, new LinkedHashMap<>(), growth);
         Extending file = new Extending(path, document, files, findings);
         files.known().put(path, file);
         return file.all();
@@ -92,7 +93,11 @@ final class Extending {
             findings.problem(place, trail, "there is no service `%s` in %s%s".formatted(base, other.path, question));
             return alone;
         }
-        Mapping earlier = document.remainderOf(other.service(base, chain), List.of("services", name));
+        Mapping inherited = other.service(base, chain);
+        if (!files.growth().admits(inherited)) {
+            return alone;
+        }
+        Mapping earlier = document.remainderOf(inherited, List.of("services", name));
         return TreeOverlay.of(Specification.SERVICE, earlier, alone) instanceof Mapping service ? service : alone;
     }
 

@@ -22,13 +22,15 @@ final class Models {
 
     private final Texts texts;
     private final Findings findings;
+    private final Growth growth;
     private final ServiceFiles serviceFiles;
     private final SequencedMap<String, List<Document>> raw = new LinkedHashMap<>();
     private final SequencedMap<Inclusion, Mapping> included = new LinkedHashMap<>();
     private final SequencedMap<String, String> variables = new LinkedHashMap<>();
     private int files;
 
-    Models(Texts texts, Findings findings, ServiceFiles serviceFiles) {
+    Models(Texts texts, Findings findings, Growth growth, ServiceFiles serviceFiles) {
+        this.growth = growth;
         this.texts = texts;
         this.findings = findings;
         this.serviceFiles = serviceFiles;
@@ -67,7 +69,8 @@ final class Models {
                     path,
                     document,
                     other -> longForm(other, surroundings.in(Surroundings.above(other)), asker),
-                    findings);
+                    findings,
+                    growth);
             List<String> chain = new ArrayList<>(above);
             chain.add(path);
             Mapping whole = including(extended, surroundings, chain);
@@ -92,6 +95,9 @@ final class Models {
         List<List<String>> forgets = new ArrayList<>();
         for (Document document : written(path, asker, Trail.of())) {
             Tree replaced = new Substitution(surroundings, findings).replaced(document.tree(), Trail.of());
+            if (!growth.admits(replaced)) {
+                break;
+            }
             Tree written = new LongForm(surroundings, findings).of(Specification.PROJECT, replaced, Trail.of());
             if (written instanceof Mapping mapping) {
                 all = over(document.remainderOf(all, List.of()), mapping);

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.SequencedMap;
 
@@ -20,8 +21,10 @@ public final class Projects {
     private final Request request;
     private final Findings findings = new Findings();
     private final Texts texts;
+    private final Growth growth;
 
-    private Projects(Request request, FileSource files) {
+    private Projects(Request request, FileSource files, long largest) {
+        this.growth = new Growth(largest, findings);
         this.request = request;
         this.texts = new Texts(files, findings);
     }
@@ -30,7 +33,12 @@ public final class Projects {
     ///
     /// The result does not contain services whose profiles are not selected.
     public static ReadResult read(Request request, FileSource files) {
-        Projects projects = new Projects(request, files);
+        return read(request, files, Long.MAX_VALUE);
+    }
+
+    /// @param largest roughly the most characters that all steps together may write out
+    public static ReadResult read(Request request, FileSource files, long largest) {
+        Projects projects = new Projects(request, files, largest);
         Optional<ReadResult> answer = projects.read();
         return projects.findings.hasProblems()
                 ? new ReadResult.Refused(projects.findings.problems())
@@ -44,12 +52,12 @@ public final class Projects {
         }
         Surroundings surroundings = selection.surroundings();
         Profiles profiles = new Profiles(profiles(surroundings));
-        Models models = new Models(texts, findings, new ServiceFiles(texts, findings, profiles));
+        Models models = new Models(texts, findings, growth, new ServiceFiles(texts, findings, growth, profiles));
         String name = name(selection, models);
         Surroundings named = surroundings.named(NAME, name);
         Place start = new Place(selection.files().getFirst(), 1, 1);
         Mapping model = models.read(selection.files(), named, start, List.of());
-        if (findings.hasProblems()) {
+        if (findings.hasProblems() || !growth.admits(model)) {
             return Optional.empty();
         }
         Mapping project = ordered(new ImpliedParts(name).written(profiles.applied(model)), Scalar.quoted(start, name));
@@ -58,7 +66,19 @@ public final class Projects {
         new Contradictions(project, findings).check();
         SequencedMap<String, String> environment =
                 named.extendedBy(models.includedVariables()).environment();
+        countContents(project.below("configs"), environment);
+        countContents(project.below("secrets"), environment);
         return Optional.of(new ReadResult.Read(project, environment, findings.remarks()));
+    }
+
+    /// Each config or secret gets its own copy of the variable that it names.
+    private void countContents(Mapping objects, Map<String, String> environment) {
+        for (String key : objects.entries().keySet()) {
+            Mapping object = objects.below(key);
+            object.text("environment")
+                    .map(environment::get)
+                    .ifPresent(text -> growth.add(text.length(), object.place()));
+        }
     }
 
     private List<String> profiles(Surroundings surroundings) {

@@ -13,9 +13,11 @@ import java.util.SequencedMap;
 final class ServiceFiles {
     private final Texts texts;
     private final Findings findings;
+    private final Growth growth;
     private final Profiles profiles;
 
-    ServiceFiles(Texts texts, Findings findings, Profiles profiles) {
+    ServiceFiles(Texts texts, Findings findings, Growth growth, Profiles profiles) {
+        this.growth = growth;
         this.texts = texts;
         this.findings = findings;
         this.profiles = profiles;
@@ -49,12 +51,14 @@ final class ServiceFiles {
             if (item instanceof Scalar path) {
                 // Labels do not get values from the environment.
                 texts.read(path.text(), path.place(), trail.at("label_file"))
+                        .filter(text -> growth.admits(Scalar.quoted(path.place(), text)))
                         .ifPresent(text ->
                                 new EnvironmentFile(path.text(), text, _ -> Optional.empty(), findings).addTo(labels));
             }
         }
+        Mapping read = below(below(Mapping.empty(service.place()), "environment", variables), "labels", labels);
         Mapping resolved = service.without("env_file").without("label_file");
-        return below(below(resolved, "environment", variables), "labels", labels);
+        return growth.admits(read) ? below(below(resolved, "environment", variables), "labels", labels) : resolved;
     }
 
     private void add(Mapping file, SequencedMap<String, String> variables, Surroundings surroundings, Trail trail) {
@@ -64,6 +68,7 @@ final class ServiceFiles {
             return;
         }
         Optional<EnvironmentFile> read = texts.read(path, file.place(), trail)
+                .filter(text -> growth.admits(Scalar.quoted(file.place(), text)))
                 .map(text -> new EnvironmentFile(path, text, surroundings::variable, findings));
         if (file.text("format").isPresent()) {
             read.ifPresent(raw -> raw.addRawTo(variables));
