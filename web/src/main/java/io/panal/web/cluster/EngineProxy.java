@@ -20,9 +20,12 @@ public final class EngineProxy {
     /// The HTTP methods of the Engine API.
     public static final List<String> METHODS = List.of("GET", "HEAD", "POST", "PUT", "DELETE");
 
-    /// All that a reader may ask of the engine. The picture shows the rest, field by field: the engine's own objects
+    /// All that a reader may ask of the engine. The picture shows the rest, field by field: the engine's own
+    /// objects
     /// contain the environment of services, in their specs, previous specs, tasks and labels.
-    private static final Pattern LOGS = Pattern.compile("(/v[0-9.]+)?/(services|tasks)/\\w[\\w.-]*/logs(\\?.*)?");
+    /// Logs with `details` contain the variables that the log option `env` names.
+    private static final Pattern LOGS = Pattern.compile("(/v[0-9.]+)?/(services|tasks)/\\w[\\w.-]*/logs"
+            + "(\\?((stdout|stderr|since|until|tail|follow|timestamps)=[\\w.:%+-]*+&?+)*+)?");
 
     private static final List<String> REQUEST_HEADERS =
             List.of("Accept", "Content-Type", "X-Registry-Auth", "X-Registry-Config");

@@ -105,6 +105,11 @@ class DashboardServerTest {
         token = shown;
 
         assertThat(ask("GET", "/api/cluster/engine/services/web/logs").body()).startsWith("GET /services/web/logs");
+        for (String query : List.of("details=1", "stdout=1&%64etails=1", "tail=1;details=1")) {
+            assertThat(ask("GET", "/api/cluster/engine/services/web/logs?" + query)
+                            .statusCode())
+                    .isEqualTo(403);
+        }
         for (String path : List.of("services", "services/web", "tasks", "tasks/a1", "containers/a1/json")) {
             assertThat(ask("GET", "/api/cluster/engine/" + path).statusCode()).isEqualTo(403);
         }
