@@ -62,6 +62,7 @@ class StrangersFilesTest {
                         "FileArchive.unpack", // creates a new file, and fails if the name exists
                         "StepImages.isEmpty", // the container has ended
                         "VolumeCopy.isEmpty", // the volume's own directory, which no container can replace
+                        "Bundle.readOnly", // lists the host's /proc/sys
                         // The daemon's own files:
                         "StepImages.files",
                         "HostMounts.isMounted",
