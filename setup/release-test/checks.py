@@ -65,8 +65,8 @@ def install():
 def swarm():
     """The line of `panal swarm invite` installs Panal and joins, through ufw and beside Docker."""
     start_dockers(TWO, "before", 8081)
-    # With the usual 5 s, a busy emulated node is marked down.
-    ONE.sh(f"docker swarm init --advertise-addr {ONE.address} --dispatcher-heartbeat 60s")
+    # With the usual 5 s, a busy emulated node is marked down. Like a join, an init can miss its 20 seconds there.
+    eventually(lambda: ONE.sh(f"docker swarm init --advertise-addr {ONE.address} --dispatcher-heartbeat 60s"))
     THREE.sh("apt-get purge -y tini rsync; nft -f -", input=RULES)
     join(THREE, ONE, "--manager")
     eventually(lambda: same(THREE.docker("node inspect -f {{.ManagerStatus.Reachability}} server-1 server-3").split(), ["reachable"] * 2, "the managers"))

@@ -115,7 +115,7 @@ public final class SwarmInitialization {
         Answer answer = alone.submit(
                 new Command.ForceNewCluster(begun.nodeId(), begun.details().advertiseAddress()), PATIENCE);
         if (!(answer instanceof Answer.Done)) {
-            throw new HttpRefusal(500, "could not restart the swarm: " + answer);
+            throw new HttpRefusal(500, "could not restart the swarm: " + reasonOf(answer));
         }
         begun.awaitOrders(SHOWN_PATIENCE);
     }
@@ -202,7 +202,7 @@ public final class SwarmInitialization {
                             founding.cluster(), SwarmEntry.self(details, begun.description(), order.availability())),
                     PATIENCE);
             if (!(answer instanceof Answer.Done)) {
-                throw new HttpRefusal(500, "could not create the swarm: " + answer);
+                throw new HttpRefusal(500, "could not create the swarm: " + reasonOf(answer));
             }
             membership.keep(details, identity.credentials());
             begun.work();
@@ -213,5 +213,11 @@ public final class SwarmInitialization {
                 membership.delete();
             }
         }
+    }
+
+    private static String reasonOf(Answer answer) {
+        return answer instanceof Answer.Unavailable(String why)
+                ? why + ". If the host or its disk is very busy, try again"
+                : answer.toString();
     }
 }
