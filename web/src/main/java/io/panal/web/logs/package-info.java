@@ -1,6 +1,6 @@
 /// The logs of services and tasks, as the page reads them.
 ///
-/// Invariant: output is never held beyond a fixed size, and an answer that lacks lines says so.
+/// **Invariant:** output is never held beyond a fixed size, and an answer that lacks lines says so.
 @NullMarked
 package io.panal.web.logs;
 

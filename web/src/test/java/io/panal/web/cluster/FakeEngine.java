@@ -24,7 +24,9 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 
 /// An Engine API over HTTP with the test's lists.
 public final class FakeEngine implements Closeable {
@@ -32,6 +34,9 @@ public final class FakeEngine implements Closeable {
     final List<String> asked = new CopyOnWriteArrayList<>();
     /// How long each list takes.
     volatile Duration delay = Duration.ZERO;
+
+    /// Ends the delay of all answers.
+    private final CountDownLatch closed = new CountDownLatch(1);
 
     private final List<BlockingQueue<String>> listeners = new CopyOnWriteArrayList<>();
     private final HttpServer server;
@@ -64,7 +69,7 @@ public final class FakeEngine implements Closeable {
                 .filter(object -> !wanted.has("service") || filters.contains(object.get("ServiceID") + "\""))
                 .toList();
         try {
-            Thread.sleep(delay);
+            boolean _ = closed.await(delay.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException();
@@ -139,6 +144,7 @@ public final class FakeEngine implements Closeable {
 
     @Override
     public void close() throws IOException {
+        closed.countDown();
         server.close();
     }
 }
