@@ -104,6 +104,7 @@ step('a session whose creation failed is tried again', async () => {
     /** @param {string} verdict */
     async function decide(verdict) {
         await until('', (now) => now.step?.kind === 'run');
+        await page.getByRole('button', { name: 'Add new instance', disabled: true }).waitFor();
         await run(`echo ${verdict} > /root/verdict`);
     }
     await page.locator('.waiting-choices').getByRole('button', { name: 'Undecided' }).click();

@@ -48,7 +48,7 @@ export const Missing = ({ text }) => html`<p class="page-empty soft">${text}</p>
  * @param {{ answer: import('./answers.js').Answer<T>, children: (value: T) => unknown }} given
  */
 export function Answered({ answer: { value, failure }, children }) {
-    return html`${failure && html`<p class="notice bad" role="alert">${failure}${value !== undefined && ' ' + say('dashboard.earlierAnswer')}</p>`}
+    return html`${failure && html`<p class="notice bad" role="alert">${failure}${value !== undefined && html`<br />${say('dashboard.earlierAnswer')}`}</p>`}
     ${value !== undefined ? children(value) : !failure && html`<${Loading} />`}`;
 }
 

@@ -6,8 +6,8 @@ addWords({
     'lesson.broken': ['This course has an error: {problem}', 'Este curso tiene un error: «{problem}»'],
     'lesson.machines': ['Machines for “{title}”', 'Máquinas para «{title}»'],
     'lesson.machines.text': [
-        'The lesson starts with new machines. This deletes your current machines and everything on them.',
-        'La lección empieza con máquinas nuevas. Se borran tus máquinas actuales y todo lo que hay en ellas.',
+        'Choosing new machines deletes your current machines and everything on them.',
+        'Si eliges máquinas nuevas, se borran las actuales y todo lo que hay en ellas.',
     ],
     'lesson.machines.which': ['Which machines?', '¿Qué máquinas?'],
     'lesson.machines.new': ['New ones', 'Nuevas'],

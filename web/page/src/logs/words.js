@@ -12,7 +12,7 @@ addWords({
     'logs.between': ['From – to', 'Desde – hasta'],
     'logs.since': ['From', 'Desde'],
     'logs.until': ['To', 'Hasta'],
-    'logs.live': ['following', 'en directo'],
+    'logs.live': ['following', 'siguiendo'],
     'logs.follow': ['Follow', 'Seguir'],
     'logs.new': ['{count} new', 'nuevas: {count}'],
     'logs.earlier': ['Show earlier lines', 'Mostrar líneas anteriores'],

@@ -19,6 +19,8 @@ export function Machines({ session, live, desk, children }) {
     const templates = useTemplates();
     const { machines, limit, key } = session;
     const isFull = machines.length >= limit;
+    // The server refuses a second change while one is in progress.
+    const isBusy = isAdding.value || session.state === 'making';
     const hasSwarm = machines.some((machine) => machine.role);
 
     /** @param {Role} role */
@@ -42,9 +44,9 @@ export function Machines({ session, live, desk, children }) {
 
     return html`<aside class="machines" aria-label=${say('session.machines')}>
         <div class="machines-head">
-            <${Button} class="grow" icon="add" kind=${machines.length ? undefined : 'main'} label=${say('session.add')} busy=${isAdding.value}
+            <${Button} class="grow" icon="add" kind=${machines.length ? undefined : 'main'} label=${say('session.add')} busy=${isBusy}
                 disabled=${isFull} tip=${isFull ? say('session.full', { limit }) : undefined} onClick=${() => add('')} />
-            <${Menu} icon="down" bare label=${say('session.addAs')} disabled=${isFull} items=${roles} />
+            <${Menu} icon="down" bare label=${say('session.addAs')} disabled=${isFull || isBusy} items=${roles} />
             <${Menu} icon="wrench" bare label=${say('session.templates')} items=${[title, ...forms]} />
         </div>
         <h2 class="unseen">${say('session.machines')} ${machines.length}/${limit}</h2>

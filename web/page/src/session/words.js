@@ -102,7 +102,7 @@ addWords({
     'machine.port': ['Open port {port}', 'Abrir el puerto {port}'],
     'machine.blocked': ['The browser blocked the new window: {url}', 'El navegador bloqueó la ventana nueva: {url}'],
 
-    'fault.title': ['Faults of {machine}', 'Fallos de {machine}'],
+    'fault.title': ['Faults of {machine}', 'Averías de {machine}'],
     'fault.do': ['Apply', 'Aplicar'],
     'fault.mend': ['Undo', 'Deshacer'],
     'fault.kill': ['Cut the power', 'Cortar la corriente'],
