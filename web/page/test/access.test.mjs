@@ -41,7 +41,7 @@ test('axe finds no barrier', async () => {
 
 test('a keyboard alone does everything', async () => {
     /** Presses Tab until something of this name has the keyboard. @param {RegExp} name */
-    async function tabTo(name) {
+    async function tabTo(name, key = 'Tab') {
         for (let i = 0; i < 60; i++) {
             const now = await page.evaluate(() => {
                 const at = document.activeElement;
@@ -50,7 +50,7 @@ test('a keyboard alone does everything', async () => {
             if (name.test(now.trim())) return;
             // In a terminal Tab is the shell's: there is another way out.
             const isTyping = await page.evaluate(() => document.activeElement?.tagName === 'TEXTAREA');
-            await page.keyboard.press(isTyping ? 'Control+Shift+ArrowUp' : 'Tab');
+            await page.keyboard.press(isTyping ? 'Control+Shift+ArrowUp' : key);
         }
         assert.fail('Tab never comes to ' + name);
     }
@@ -63,7 +63,8 @@ test('a keyboard alone does everything', async () => {
     await page.reload();
     await page.locator('.xterm').waitFor();
 
-    await tabTo(/^manager1, running$/);
+    // The machines come before the terminal, which takes the keyboard when it opens.
+    await tabTo(/^manager1, running$/, 'Shift+Tab');
     await page.keyboard.press('Enter');
     await page.waitForFunction(() => document.activeElement?.tagName === 'TEXTAREA');
     await page.keyboard.type('echo $((5 * 5))-typed\n');
