@@ -42,14 +42,14 @@ function Summary({ cluster, service }) {
     ];
     return html`${isTroubled(service) && html`<${ServiceTrouble} cluster=${cluster} service=${service} isOnItsPage />`}
         <${Facts} of=${facts} />
-        <${Usage} cluster=${cluster} of=${{ kind: 'service', id: service.id }} />
         ${(current.length > 0 || !isJob) &&
         html`<${Section} title=${say('picture.tasksHead')}><${TaskTable} cluster=${cluster} label=${say('picture.tasksHead')} tasks=${current} empty=${say('dashboard.noTasks')} /><//>`}
         <${Section} title=${say('dashboard.earlierTasks')}>
             <${Answered} answer=${all}>
                 ${(/** @type {ClusterTask[]} */ tasks) => html`<${TaskTable} cluster=${cluster} label=${say('dashboard.earlierTasks')} tasks=${tasks.filter(hasEnded)} empty=${say('dashboard.noEarlierTasks')} />`}
             <//>
-        <//>`;
+        <//>
+        <${Usage} cluster=${cluster} of=${{ kind: 'service', id: service.id }} />`;
 }
 
 /** What `panal service why` prints. @param {Given} given */

@@ -1,6 +1,6 @@
 // Takes the content of a new secret or config, or of a new version.
 import { useSignal } from '@preact/signals';
-import { useEffect } from 'preact/hooks';
+import { useEffect, useRef } from 'preact/hooks';
 import { size } from '../dashboard/formats.js';
 import { Button } from '../parts/Button.js';
 import { html } from '../parts/html.js';
@@ -42,7 +42,10 @@ export function Form({ cluster, kind, former }) {
     const isBusy = useSignal(false);
     const failure = useSignal('');
     const made = useSignal('');
-    useUnsaved(!made.value && text.value !== first ? former?.stored.Spec.Name || name.value || say(kind + '.new') : '');
+    // The new version is in the list before the rotation ends, and must not count as the former one.
+    const shown = useRef(former);
+    if (!isBusy.value) shown.current = former;
+    useUnsaved(!isBusy.value && text.value !== first ? former?.stored.Spec.Name || name.value || say(kind + '.new') : '');
     useEffect(() => void (made.value && go(cluster.link(kind, made.value))), [made.value]);
 
     async function create() {
@@ -65,7 +68,7 @@ export function Form({ cluster, kind, former }) {
     }
     return html`<form class="secret-form card" onSubmit=${submit}>
         ${former
-            ? html`<${Consequences} kind=${kind} ...${former} />`
+            ? html`<${Consequences} kind=${kind} ...${shown.current} />`
             : html`<label class="field">
                   <span>${say('picture.name')}</span>
                   <input class="input" required autocomplete="off" maxlength="64" pattern=${'[A-Za-z0-9]([\\w.\\-]*[A-Za-z0-9])?'} title=${say('secrets.nameRule')} value=${name.value} onInput=${(/** @type {any} */ event) => (name.value = event.currentTarget.value)} />

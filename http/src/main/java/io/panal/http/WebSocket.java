@@ -129,13 +129,21 @@ public final class WebSocket implements Closeable {
                     yield Optional.empty();
                 }
                 case CloseWebSocketFrame _ -> {
-                    write(new CloseWebSocketFrame(1000, ""));
+                    answerClose();
                     yield Optional.empty();
                 }
                 default -> Optional.empty();
             };
         } finally {
             ReferenceCountUtil.release(frame);
+        }
+    }
+
+    private void answerClose() {
+        try {
+            end();
+        } catch (IOException _) {
+            // The client has said its last word, and need not wait for this one.
         }
     }
 
