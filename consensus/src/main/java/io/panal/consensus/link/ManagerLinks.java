@@ -199,7 +199,7 @@ public final class ManagerLinks implements AutoCloseable {
         Thread.ofVirtual().name("announce").start(() -> {
             Set<String> told = new TreeSet<>();
             Duration pause = RETRY;
-            while (!closed && !announced(consensus, told, generations)) {
+            while (!closed && !consensus.isClosed() && !announced(consensus, told, generations)) {
                 try {
                     Thread.sleep(pause);
                 } catch (InterruptedException _) {
@@ -282,6 +282,10 @@ public final class ManagerLinks implements AutoCloseable {
             LinkProtocol.writeBytes(out, proof);
         });
         LinkClient.Answer answer = answered(address, LinkProtocol.ANNOUNCE, announcement, CALL_LIMIT);
+        if (consensus.isClosed()) {
+            // The node may have another log by now, of which the answer says nothing.
+            throw new IOException("the log is closed");
+        }
         DataInputStream in = LinkProtocol.reader(answer.content());
         long said = in.readLong();
         Map<String, String> addresses = addresses(in);

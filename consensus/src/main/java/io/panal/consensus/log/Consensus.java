@@ -56,6 +56,7 @@ public final class Consensus implements AutoCloseable {
     private final Snapshots snapshots;
     private final LogAccess access;
     private volatile Retention retention;
+    private volatile boolean closed;
 
     /// Creates a new log with this node as its only member.
     ///
@@ -402,6 +403,7 @@ public final class Consensus implements AutoCloseable {
     /// Returns when the files are free, also if another thread has begun to close them.
     @Override
     public synchronized void close() {
+        closed = true;
         watch.end();
         elections.close();
         try {
@@ -411,6 +413,11 @@ public final class Consensus implements AutoCloseable {
         } finally {
             MemberNames.forget(addressBook);
         }
+    }
+
+    /// Whether [#close] has begun.
+    public boolean isClosed() {
+        return closed;
     }
 
     Optional<RaftServer.Division> division() {

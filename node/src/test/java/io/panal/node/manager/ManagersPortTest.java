@@ -258,6 +258,22 @@ class ManagersPortTest {
     }
 
     @Test
+    void aClosedLogDoesNotEndTheRoleThatItsNodeHasLater() throws Exception {
+        Managers.Member second = managers.join(first);
+        ManagerRole former = second.manager();
+        first.manager().consensus().removeOthers();
+        first.manager().close();
+        former.close();
+        first.sit(new ManagerRole.Beginning.Restart());
+        Managers.await("its lead", () -> Managers.leads(first.manager()));
+        second.leftOut.clear();
+
+        boolean _ = former.compareGeneration(first.address());
+
+        assertThat(second.leftOut).isEmpty();
+    }
+
+    @Test
     void onlyALogThatWasPutAsideIsReopened() throws Exception {
         assertThat(Consensus.bringBack(first.settings(), directory.resolve("aside")))
                 .isFalse();

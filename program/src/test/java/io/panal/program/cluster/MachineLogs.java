@@ -3,6 +3,7 @@ package io.panal.program.cluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 /// JUnit finds this class through `META-INF/services`.
 public final class MachineLogs implements TestExecutionExceptionHandler {
     private static final int LINES = 40;
+    private static final int REPEAT_DISTANCE = 5;
     /// Storages of machines, each with the thread that made it. A class runs on one thread.
     private static final Map<Path, Thread> OWNERS = new ConcurrentHashMap<>();
 
@@ -40,11 +42,23 @@ public final class MachineLogs implements TestExecutionExceptionHandler {
     }
 
     private static void print(ExtensionContext context, Path machine) throws IOException {
-        List<String> lines = Files.readAllLines(machine.resolve("panal.log"));
+        List<String> lines = withoutRepeats(Files.readAllLines(machine.resolve("panal.log")));
         System.err.printf(
                 "The log of %s when %s failed:%n%s%n",
                 machine.getFileName(),
                 context.getDisplayName(),
                 String.join("\n", lines.subList(Math.max(0, lines.size() - LINES), lines.size())));
+    }
+
+    /// Omits a line whose text, after its time, one of the last few lines has: retries would hide their cause.
+    private static List<String> withoutRepeats(List<String> lines) {
+        List<String> kept = new ArrayList<>();
+        for (String line : lines) {
+            String text = line.substring(line.indexOf(' ') + 1);
+            if (kept.reversed().stream().limit(REPEAT_DISTANCE).noneMatch(former -> former.endsWith(text))) {
+                kept.add(line);
+            }
+        }
+        return kept;
     }
 }
