@@ -23,7 +23,9 @@ public interface ByteStream extends AutoCloseable {
     /// @param why reason for the peer
     void abort(String why);
 
-    /// Ends this side, and aborts the stream if the peer has not ended its side.
+    /// Ends this side if the peer has ended its own, and otherwise aborts the stream: a peer that still waits
+    /// must not
+    /// take half of something for the whole.
     @Override
     void close();
 }

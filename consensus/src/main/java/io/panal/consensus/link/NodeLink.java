@@ -223,7 +223,7 @@ public final class NodeLink implements AutoCloseable {
             stream.send(LinkProtocol.bytes(out -> LinkProtocol.writeText(out, open.stream())));
             Optional<byte[]> request = stream.receive();
             if (request.isPresent()) {
-                services.streamOpened(open.kind(), request.get(), stream);
+                serve(open.kind(), request.get(), stream);
                 awaitPeer(stream);
             }
         } catch (IOException e) {
@@ -234,6 +234,15 @@ public final class NodeLink implements AutoCloseable {
             Thread.currentThread().interrupt();
         } finally {
             streams.remove(open.stream());
+        }
+    }
+
+    private void serve(String kind, byte[] request, ClientStream stream) {
+        try {
+            services.streamOpened(kind, request, stream);
+        } catch (RuntimeException | Error fault) {
+            stream.abort("the node failed: " + fault);
+            throw fault;
         }
     }
 

@@ -182,6 +182,9 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
         lock.lock();
         try {
             isEarly = !peerEnded && broken == null;
+            if (isEarly && !selfEnded) {
+                fail(Status.ABORTED.withDescription("closed"));
+            }
             end();
             peerEnded = true;
             complete();

@@ -72,7 +72,7 @@ final class Sessions {
         open.add(session);
         String why = "the node ended it";
         boolean accepted = false;
-        try (stream) {
+        try {
             accepted = received(session);
             while (accepted) {
                 stream.awaitMessage();
@@ -93,6 +93,7 @@ final class Sessions {
             why = "this manager stops";
             Thread.currentThread().interrupt();
         } finally {
+            session.end();
             open.remove(session);
             if (accepted) {
                 services.sessionClosed(session, why);
@@ -225,6 +226,11 @@ final class Sessions {
         @Override
         public void close(String why) {
             sendFrame(new Frame.GoTo("", why));
+            end();
+        }
+
+        void end() {
+            stream.end();
             stream.close();
         }
     }

@@ -313,6 +313,7 @@ class LinkTest {
                 while (stream.receive().isPresent()) {
                     count++;
                 }
+                heard.add("input whole");
                 stream.send(bytes("read " + count));
                 stream.end();
             } catch (IOException e) {
@@ -624,6 +625,54 @@ class LinkTest {
         }
 
         await("the node's writer", () -> agent.heard.contains("stream broke"));
+    }
+
+    @Test
+    void aStreamWhoseSessionEndsIsBrokenForItsSlowReader() throws Exception {
+        var agent = connect(worker(), List.of(first.address()));
+        await("the session", () -> !first.sessions.isEmpty());
+        NodeSession session = first.sessions.getFirst();
+
+        try (ByteStream stream = session.open("lines", bytes("2000000000"))) {
+            assertThat(stream.receive()).isPresent();
+            session.close("this manager is no longer the leader");
+            await("the node's writer", () -> agent.heard.contains("stream broke"));
+
+            assertThatThrownBy(() -> drain(stream)).isInstanceOf(IOException.class);
+        }
+    }
+
+    @Test
+    void aStreamWhoseWriterFailsIsBroken() throws Exception {
+        connect(worker(), List.of(first.address()));
+        await("the session", () -> !first.sessions.isEmpty());
+
+        try (ByteStream stream = first.sessions.getFirst().open("lines", bytes("no number"))) {
+            stream.end();
+
+            assertThatThrownBy(() -> drain(stream)).isInstanceOf(IOException.class);
+        }
+    }
+
+    @Test
+    void aStreamThatAManagerClosesWithoutEndingItIsBroken() throws Exception {
+        var agent = connect(worker(), List.of(first.address()));
+        await("the session", () -> !first.sessions.isEmpty());
+
+        try (ByteStream stream = first.sessions.getFirst().open("exec", bytes("psql"))) {
+            assertThat(stream.receive()).isPresent();
+            stream.send(bytes("the first half"));
+        }
+
+        await("the node's reader", () -> agent.heard.contains("stream broke") || agent.heard.contains("input whole"));
+        assertThat(agent.heard).doesNotContain("input whole");
+    }
+
+    private static void drain(ByteStream stream) throws IOException, InterruptedException {
+        boolean isOpen = true;
+        while (isOpen) {
+            isOpen = stream.receive().isPresent();
+        }
     }
 
     @Test

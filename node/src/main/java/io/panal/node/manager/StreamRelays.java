@@ -101,7 +101,7 @@ public final class StreamRelays {
             Thread back = Thread.ofVirtual().name("relay-back").start(() -> relayBack(sink, source));
             pass(source, sink, MESSAGE_BYTES_MAX);
             back.join();
-        } catch (IOException broken) {
+        } catch (IOException | InterruptedException | RuntimeException broken) {
             sink.abort(String.valueOf(broken.getMessage()));
             throw broken;
         }

@@ -247,7 +247,7 @@ public final class RemoteTasks {
                 answer.copy(client.output());
             } catch (ClientGoneException | InterruptedIOException gone) {
                 throw gone;
-            } catch (IOException broken) {
+            } catch (IOException | RuntimeException broken) {
                 String why = noteBreak(exchange, node, broken);
                 // A terminal's stream cannot say it.
                 if (answer.type().equals(LogFrames.MULTIPLEXED)) {
@@ -288,7 +288,7 @@ public final class RemoteTasks {
     }
 
     /// @return the message for the client
-    private String noteBreak(Exchange exchange, Id<Node> node, IOException broken) {
+    private String noteBreak(Exchange exchange, Id<Node> node, Exception broken) {
         String why = "the output is incomplete, because the connection to node %s broke: %s; see `docker node ls`"
                 .formatted(node, broken.getMessage());
         LOG.log(Level.INFO, () -> "relayed request broke request=\"%s\" reason=%s".formatted(exchange, why));

@@ -158,7 +158,7 @@ public final class ServiceLogCalls {
                     (stream, time, text) -> frames.send(stream, options.shown(time, attributes, text)));
         } catch (ClientGoneException | InterruptedIOException gone) {
             LOG.log(Level.DEBUG, () -> "the log's reader has left reason=" + gone);
-        } catch (IOException failure) {
+        } catch (IOException | RuntimeException failure) {
             LOG.log(Level.INFO, () -> "task log not read task=%s reason=%s".formatted(task.id(), failure.getMessage()));
             String node = String.valueOf(task.nodeId().orElseThrow());
             String why = "node %s is not available".formatted(node);
