@@ -283,7 +283,7 @@ public final class Exchange {
     }
 
     private OutboundBytes departing(Function<ByteBuf, Object> framing) {
-        var departing = new OutboundBytes(channel, framing);
+        var departing = new OutboundBytes(channel, limits.connections().areTrusted(), framing);
         output = departing;
         return departing;
     }

@@ -4,6 +4,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufUtil;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
+import io.panal.kernel.time.Pace;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.InterruptedIOException;
@@ -18,6 +19,11 @@ final class InboundBytes extends InputStream {
     /// A client that sends single bytes fills the memory with their buffers.
     private static final int PIECES_MAX = 256;
 
+    /// While a trusted client sends without a pause, its reader is woken for this much, or after a millisecond.
+    private static final int GATHERED_BYTES = 1 << 18;
+
+    private final Pace pace = new Pace();
+    private boolean isGathering;
     private final boolean isTrusted;
     private final int mostBytes;
     private final Channel channel;
@@ -53,7 +59,10 @@ final class InboundBytes extends InputStream {
             paused = true;
             channel.config().setAutoRead(false);
         }
-        notifyAll();
+        pace.tick();
+        if (!isGathering || paused || waitingBytes >= GATHERED_BYTES) {
+            notifyAll();
+        }
     }
 
     synchronized void end() {
@@ -122,14 +131,17 @@ final class InboundBytes extends InputStream {
             if (failure != null) {
                 throw failure;
             }
-            ByteBuf head = arrived.peek();
-            if (head == null) {
+            if (arrived.isEmpty()) {
                 return -1;
             }
-            int count = Math.min(length, head.readableBytes());
-            head.readBytes(target, offset, count);
-            if (!head.isReadable()) {
-                arrived.remove().release();
+            int count = 0;
+            for (ByteBuf head = arrived.peek(); head != null && count < length; head = arrived.peek()) {
+                int part = Math.min(length - count, head.readableBytes());
+                head.readBytes(target, offset + count, part);
+                count += part;
+                if (!head.isReadable()) {
+                    arrived.remove().release();
+                }
             }
             waitingBytes -= count;
             if (paused && waitingBytes < mostBytes / 4 && arrived.size() < PIECES_MAX / 4) {
@@ -159,7 +171,8 @@ final class InboundBytes extends InputStream {
                 throw new HttpRefusal(408, "the request's body did not arrive in time");
             }
             try {
-                wait(patienceNanos > 0 ? left / 1_000_000 + 1 : 0);
+                isGathering = isTrusted && pace.isQuick();
+                wait(isGathering ? Pace.GATHERING.toMillis() : patienceNanos > 0 ? left / 1_000_000 + 1 : 0);
             } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
                 throw new InterruptedIOException("interrupted while reading the request");

@@ -1,10 +1,10 @@
 package io.panal.http;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.buffer.Unpooled;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;
+import io.netty.channel.WriteBufferWaterMark;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
@@ -17,7 +17,12 @@ import org.jspecify.annotations.Nullable;
 final class OutboundBytes extends OutputStream {
     static final int BUFFER_BYTES = 1 << 15;
 
+    /// For a trusted client's response that comes in large pieces. With Netty's usual 64 KiB, writer and event loop
+    /// wake each other for every piece, which costs more than the copying.
+    private static final WriteBufferWaterMark BULK = new WriteBufferWaterMark(128 << 10, 512 << 10);
+
     private final Channel channel;
+    private final boolean isTrusted;
     private final Function<ByteBuf, Object> framing;
     private byte[] buffer = new byte[0];
     private int filled;
@@ -25,7 +30,8 @@ final class OutboundBytes extends OutputStream {
     private @Nullable ChannelFuture lastWrite;
 
     /// @param framing converts bytes to what is written to the channel
-    OutboundBytes(Channel channel, Function<ByteBuf, Object> framing) {
+    OutboundBytes(Channel channel, boolean isTrusted, Function<ByteBuf, Object> framing) {
+        this.isTrusted = isTrusted;
         this.channel = channel;
         this.framing = framing;
     }
@@ -47,8 +53,14 @@ final class OutboundBytes extends OutputStream {
             throw new IOException("the answer was already complete");
         }
         if (length >= BUFFER_BYTES) {
-            flush();
-            send(Unpooled.copiedBuffer(source, offset, length));
+            if (isTrusted) {
+                channel.config().setWriteBufferWaterMark(BULK);
+            }
+            queueBuffer();
+            for (int done = 0; done < length; done += BUFFER_BYTES) {
+                queue(source, offset + done, Math.min(BUFFER_BYTES, length - done));
+            }
+            channel.flush();
             return;
         }
         if (filled + length > BUFFER_BYTES) {
@@ -64,26 +76,30 @@ final class OutboundBytes extends OutputStream {
     @Override
     public synchronized void flush() throws IOException {
         if (filled > 0) {
-            ByteBuf bytes = Unpooled.copiedBuffer(buffer, 0, filled);
-            filled = 0;
-            send(bytes);
+            queueBuffer();
+            channel.flush();
         }
     }
 
-    private void send(ByteBuf bytes) throws IOException {
-        boolean handedOver = false;
-        try {
-            await(channel::isWritable);
-            if (!channel.isActive()) {
-                throw new ClientGoneException();
-            }
-            handedOver = true;
-        } finally {
-            if (!handedOver) {
-                bytes.release();
-            }
+    private void queueBuffer() throws IOException {
+        int length = filled;
+        filled = 0;
+        if (length > 0) {
+            queue(buffer, 0, length);
         }
-        lastWrite = channel.writeAndFlush(framing.apply(bytes)).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
+    }
+
+    /// Does not wake the event loop, unless it must wait for it.
+    private void queue(byte[] source, int offset, int length) throws IOException {
+        if (!channel.isWritable()) {
+            channel.flush();
+            await(channel::isWritable);
+        }
+        if (!channel.isActive()) {
+            throw new ClientGoneException();
+        }
+        ByteBuf bytes = channel.alloc().directBuffer(length).writeBytes(source, offset, length);
+        lastWrite = channel.write(framing.apply(bytes)).addListener(ChannelFutureListener.CLOSE_ON_FAILURE);
     }
 
     private synchronized void await(BooleanSupplier isReady) throws IOException {

@@ -2,6 +2,7 @@ package io.panal.containers.lifecycle;
 
 import io.panal.kernel.system.NamedPipes;
 import io.panal.kernel.time.Deadline;
+import io.panal.kernel.time.Pace;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.foreign.Arena;
@@ -11,11 +12,13 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
 /// The input of a process. Writing blocks while the pipe is full, and fails when the process has ended.
 final class InputPipe extends OutputStream {
     private static final int PIECE_BYTES = 64 << 10;
+    private static final int BULK_PIPE_BYTES = 1 << 20;
     private static final Duration LOOK_AGAIN = Duration.ofMillis(2);
     private static final Duration DRAIN_PATIENCE = Duration.ofSeconds(30);
 
@@ -31,6 +34,7 @@ final class InputPipe extends OutputStream {
     private final Semaphore writable = new Semaphore(0);
     private volatile boolean ended;
     private boolean closed;
+    private boolean isEnlarged;
 
     InputPipe(StreamPump pump, Path fifo, Closing closing) throws IOException {
         this.pump = pump;
@@ -60,7 +64,7 @@ final class InputPipe extends OutputStream {
     }
 
     private int writeSome(MemorySegment piece) throws IOException {
-        while (true) {
+        for (int attempt = 1; ; attempt++) {
             if (ended || closed) {
                 throw new IOException("the process's input is closed");
             }
@@ -68,8 +72,14 @@ final class InputPipe extends OutputStream {
             if (count != NamedPipes.WOULD_BLOCK) {
                 return count;
             }
-            pump.whenWritable(descriptor, writable::release);
-            await(writable);
+            isEnlarged = isEnlarged || NamedPipes.enlarge(descriptor, BULK_PIPE_BYTES);
+            if (isEnlarged && attempt == 1) {
+                // The kernel reports room as soon as the process has read one piece; a moment later there is more.
+                LockSupport.parkNanos(Pace.GATHERING.toNanos());
+            } else {
+                pump.whenWritable(descriptor, writable::release);
+                await(writable);
+            }
         }
     }
 

@@ -4,6 +4,7 @@ import io.panal.containers.logs.LogLines;
 import io.panal.kernel.system.Epoll;
 import io.panal.kernel.system.KernelException;
 import io.panal.kernel.system.NamedPipes;
+import io.panal.kernel.time.Pace;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.lang.foreign.Arena;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.locks.LockSupport;
 
 /// Reads the output of all containers from their pipes, on one thread.
 ///
@@ -27,6 +29,12 @@ final class StreamPump implements AutoCloseable {
 
     /// A pipe holds at most 1 MiB (`fs.pipe-max-size`).
     private static final int PIECES_OF_A_PIPE = (1 << 20) / PIECE_BYTES;
+
+    /// A read of this size shows a process that writes large amounts. Its pipe then grows, and fills for a moment
+    /// before the next read, so that four threads are not woken for each of its pieces.
+    private static final int BULK_BYTES = 16 << 10;
+
+    private static final int BULK_PIPE_BYTES = PIECES_AT_A_TIME * PIECE_BYTES;
 
     /// Receives bytes on the pump's thread, so it must not wait.
     interface Sink {
@@ -45,6 +53,7 @@ final class StreamPump implements AutoCloseable {
         private final Sink sink;
         private final CountDownLatch ended = new CountDownLatch(1);
         private boolean paused;
+        private boolean isEnlarged;
 
         private Source(int descriptor, Path path, Sink sink) {
             this.descriptor = descriptor;
@@ -62,7 +71,8 @@ final class StreamPump implements AutoCloseable {
             });
         }
 
-        /// Ends the source if the pipe has no writer. The kernel reports no end for a pipe that no writer has ever
+        /// Ends the source if the pipe has no writer. The kernel reports no end for a pipe that no writer
+        /// has ever
         /// opened.
         void look() {
             perform(() -> {
@@ -102,6 +112,10 @@ final class StreamPump implements AutoCloseable {
     private final LogLines lines = new LogLines();
     private final Thread thread;
     private volatile boolean closing;
+    /// Whether the last round has emptied an enlarged pipe, and whether it has left one that is still full.
+    private boolean isFilling;
+
+    private boolean isBehind;
 
     StreamPump() throws KernelException {
         thread = Thread.ofPlatform().daemon().name("container-output").start(this::run);
@@ -165,6 +179,11 @@ final class StreamPump implements AutoCloseable {
         var ready = new int[128];
         while (!closing) {
             try {
+                if (isFilling && !isBehind) {
+                    LockSupport.parkNanos(Pace.GATHERING.toNanos());
+                }
+                isFilling = false;
+                isBehind = false;
                 int count = epoll.await(ready);
                 for (var command = commands.poll(); command != null; command = commands.poll()) {
                     command.perform();
@@ -194,6 +213,7 @@ final class StreamPump implements AutoCloseable {
                 return;
             }
         }
+        isBehind |= !source.paused;
     }
 
     /// @return whether there may be more
@@ -211,6 +231,10 @@ final class StreamPump implements AutoCloseable {
         if (count == 0) {
             end(source);
             return false;
+        }
+        if (count >= BULK_BYTES) {
+            source.isEnlarged = source.isEnlarged || NamedPipes.enlarge(source.descriptor, BULK_PIPE_BYTES);
+            isFilling |= source.isEnlarged;
         }
         MemorySegment.copy(piece, ValueLayout.JAVA_BYTE, 0, bytes, 0, count);
         if (!source.sink.take(bytes, count)) {

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.math.BigDecimal;
 import java.nio.ByteBuffer;
 import java.time.Instant;
@@ -90,6 +91,16 @@ public final class TarReader {
                 position += count;
                 return count;
             }
+
+            @Override
+            public long transferTo(OutputStream out) throws IOException {
+                long all = left;
+                byte[] piece = new byte[(int) Math.min(all, TarWriter.PIECE)];
+                while (left > 0) {
+                    out.write(piece, 0, read(piece, 0, piece.length));
+                }
+                return all;
+            }
         };
     }
 
@@ -155,12 +166,26 @@ public final class TarReader {
         if ((block[start] & 0x80) != 0) {
             return ByteBuffer.wrap(block, start + length - 8, 8).getLong() & Long.MAX_VALUE;
         }
-        String digits =
-                new String(block, start, length, ISO_8859_1).replace('\0', ' ').strip();
-        if (!digits.matches("[0-7]*")) {
-            throw new IOException("archive/tar: invalid tar header");
+        int at = start;
+        int end = start + length;
+        while (at < end && isBlank(block[at])) {
+            at++;
         }
-        return digits.isEmpty() ? 0 : Long.parseLong(digits, 8);
+        while (at < end && isBlank(block[end - 1])) {
+            end--;
+        }
+        long number = 0;
+        for (; at < end; at++) {
+            if (block[at] < '0' || block[at] > '7') {
+                throw new IOException("archive/tar: invalid tar header");
+            }
+            number = number * 8 + (block[at] - '0');
+        }
+        return number;
+    }
+
+    private static boolean isBlank(byte letter) {
+        return letter == 0 || Character.isWhitespace(letter);
     }
 
     /// `LENGTH KEY=VALUE\n`, one after the other.
@@ -238,7 +263,7 @@ public final class TarReader {
 
     private static Instant modified(Map<String, String> extended, long seconds) {
         String exact = extended.getOrDefault("mtime", "");
-        if (!exact.matches("-?[0-9]{1,12}(\\.[0-9]{1,12})?")) {
+        if (exact.isEmpty() || !exact.matches("-?[0-9]{1,12}(\\.[0-9]{1,12})?")) {
             return Instant.ofEpochSecond(seconds);
         }
         BigDecimal nanos = new BigDecimal(exact).movePointRight(9);

@@ -14,7 +14,7 @@ import java.util.Map;
 /// Times are rounded to seconds, so that the same files give the same bytes. There is no need to close it: readers
 /// notice that an archive was not [finished][#finish].
 public final class TarWriter {
-    private static final int PIECE = 1 << 16;
+    static final int PIECE = 1 << 18;
 
     private final OutputStream out;
 
@@ -107,7 +107,8 @@ public final class TarWriter {
         for (byte each : block) {
             sum += each & 0xff;
         }
-        text(block, 148, 8, "%06o\0 ".formatted(sum));
+        number(block, 148, 7, sum);
+        block[155] = ' ';
         return block;
     }
 
@@ -124,7 +125,7 @@ public final class TarWriter {
     }
 
     private void copy(InputStream content, TarEntry entry) throws IOException {
-        byte[] piece = new byte[PIECE];
+        byte[] piece = new byte[(int) Math.min(PIECE, entry.sizeBytes())];
         long left = entry.sizeBytes();
         while (left > 0) {
             int count = content.read(piece, 0, (int) Math.min(piece.length, left));

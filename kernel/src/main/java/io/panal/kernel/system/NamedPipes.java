@@ -19,6 +19,7 @@ public final class NamedPipes {
     private static final int O_RDWR = 2;
     private static final int O_NONBLOCK = 0x800;
     private static final int O_CLOEXEC = 0x80000;
+    private static final int F_SETPIPE_SZ = 1031;
     private static final long FIONREAD = 0x541B;
 
     private static final MethodHandle MKFIFO =
@@ -32,6 +33,9 @@ public final class NamedPipes {
             Bindings.bind("write", FunctionDescriptor.of(JAVA_LONG, JAVA_INT, ADDRESS, JAVA_LONG));
     private static final MethodHandle IOCTL =
             Bindings.bindVariadic("ioctl", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_LONG, ADDRESS), 2);
+
+    private static final MethodHandle FCNTL =
+            Bindings.bindVariadic("fcntl", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT), 2);
 
     private NamedPipes() {}
 
@@ -86,6 +90,13 @@ public final class NamedPipes {
                     (_, state) -> (long) call.invokeExact(state, descriptor, buffer, buffer.byteSize()));
         } while (moved == -KernelException.EINTR);
         return moved == -KernelException.EAGAIN ? WOULD_BLOCK : Bindings.checked(name, moved);
+    }
+
+    /// Lets a pipe hold more than its usual 64 KiB.
+    ///
+    /// @return false if the kernel refuses, as it does for a user whose pipes are too large together
+    public static boolean enlarge(int descriptor, int bytes) {
+        return Bindings.attempt((_, state) -> (int) FCNTL.invokeExact(state, descriptor, F_SETPIPE_SZ, bytes)) >= 0;
     }
 
     /// The number of unread bytes in the pipe.

@@ -6,7 +6,7 @@ import java.io.OutputStream;
 
 /// Copies a client's input to a process.
 final class StreamCopies {
-    private static final int BUFFER_BYTES = 1 << 15;
+    private static final int BUFFER_BYTES = 1 << 16;
 
     private StreamCopies() {}
 
