@@ -59,9 +59,13 @@ record CopiedFiles(List<Source> sources, Manner manner) {
             for (Map.Entry<String, FileSet.Placed> each :
                     source.tree(manner.excluded()).entrySet()) {
                 TarEntry entry = each.getValue().entry();
-                hash.update(FileNames.bytes("%s %s %o %s %d\n"
-                        .formatted(
-                                each.getKey(), entry.kind(), entry.mode(), entry.link(), files.size(each.getValue()))));
+                hash.update(FileNames.bytes(String.join(
+                        " ",
+                        each.getKey(),
+                        entry.kind().toString(),
+                        Integer.toOctalString(entry.mode()),
+                        entry.link(),
+                        files.size(each.getValue()) + "\n")));
                 if (manner.keepsOwners()) {
                     hash.update(FileNames.bytes(entry.owner() + "\n"));
                 }

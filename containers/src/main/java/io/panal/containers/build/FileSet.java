@@ -8,12 +8,10 @@ import io.panal.images.archive.TarReader;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 import java.util.List;
 import java.util.Map;
@@ -73,7 +71,13 @@ final class FileSet implements AutoCloseable {
 
     /// Normalises a path: removes outer slashes and dots, and parts that lead above the root. The root is empty.
     static String clean(String name) {
-        return text(FileNames.path("/" + name).normalize());
+        boolean isClean = !name.startsWith("/")
+                && !name.startsWith(".")
+                && !name.endsWith("/")
+                && !name.contains("//")
+                && !name.contains("/.")
+                && name.indexOf(0) < 0;
+        return isClean ? name : text(FileNames.path("/" + name).normalize());
     }
 
     private static String text(Path whole) {
@@ -177,7 +181,10 @@ final class FileSet implements AutoCloseable {
     /// Adds a file's content to a hash.
     void update(MessageDigest hash, Placed placed) throws IOException {
         try (InputStream content = content(placed)) {
-            content.transferTo(new DigestOutputStream(OutputStream.nullOutputStream(), hash));
+            byte[] piece = new byte[Math.clamp(size(placed), 1, 1 << 16)];
+            for (int count = content.read(piece); count >= 0; count = content.read(piece)) {
+                hash.update(piece, 0, count);
+            }
         }
     }
 

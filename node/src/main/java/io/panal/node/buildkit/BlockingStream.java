@@ -18,10 +18,13 @@ import java.util.Optional;
 final class BlockingStream<Q, A> implements Closeable {
     /// Number of messages requested in advance: requesting them one by one would take as long as transferring
     /// them.
-    private static final int AHEAD = 32;
+    private static final int AHEAD = 128;
 
     private final ClientCall<Q, A> call;
     private final ArrayDeque<A> arrived = new ArrayDeque<>();
+    /// Messages that were read since the last request.
+    private int taken;
+
     private Optional<Status> end = Optional.empty();
 
     BlockingStream(Channel channel, MethodDescriptor<Q, A> method) {
@@ -45,7 +48,10 @@ final class BlockingStream<Q, A> implements Closeable {
                 return Optional.empty();
             }
         }
-        call.request(1);
+        if (++taken == AHEAD / 2) {
+            call.request(taken);
+            taken = 0;
+        }
         return Optional.of(next);
     }
 

@@ -12,7 +12,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.util.Optional;
 
-/// Compares a directory's files with the former context of the same directory, and copies unchanged contents from it.
+/// Compares a directory's files with the former context of the same directory, which has the entries of the
+/// unchanged ones.
 ///
 /// Both lists are sorted by path, so neither is held in memory.
 final class ContextChanges implements Closeable {
@@ -24,7 +25,8 @@ final class ContextChanges implements Closeable {
         private final FileChannel archive;
         /// Its first file that has not been compared; the path is empty after the last file.
         private Stat next = Stat.getDefaultInstance();
-        private long place;
+        private long start;
+        private long end;
 
         FormerContext(ContextStore.Context context) throws IOException {
             archive = FileChannel.open(context.archive());
@@ -33,11 +35,11 @@ final class ContextChanges implements Closeable {
         }
 
         private void advance() throws IOException {
-            if (list.available() > 0) {
-                place = list.readLong();
-                next = Stat.parseDelimitedFrom(list);
-            } else {
-                next = Stat.getDefaultInstance();
+            Stat read = Stat.parseDelimitedFrom(list);
+            next = read == null ? Stat.getDefaultInstance() : read;
+            if (read != null) {
+                start = list.readLong();
+                end = list.readLong();
             }
         }
 
@@ -46,7 +48,7 @@ final class ContextChanges implements Closeable {
             while (!next.getPath().isEmpty() && isBefore(next.getPath(), file.getPath())) {
                 advance();
             }
-            return next.equals(file);
+            return !file.getPath().isEmpty() && next.equals(file);
         }
 
         @Override
@@ -90,19 +92,20 @@ final class ContextChanges implements Closeable {
         return letter == '/' ? 0 : letter & 0xff;
     }
 
-    /// Records a file with content, and copies the content if the former context has it.
-    ///
-    /// @return whether the content is complete now
-    boolean take(Stat file, RandomAccessArchive archive, long place) throws IOException {
+    /// The file's entry in the former context, if it has not changed.
+    Optional<RandomAccessArchive.Range> unchanged(Stat file) throws IOException {
+        return former.isPresent() && former.get().finds(file)
+                ? Optional.of(new RandomAccessArchive.Range(former.get().archive, former.get().start, former.get().end))
+                : Optional.empty();
+    }
+
+    /// Records where the new archive has a file's entry, for the next build.
+    void record(Stat file, long start, long end) throws IOException {
         if (list.isPresent()) {
-            list.get().writeLong(place);
             file.writeDelimitedTo(list.get());
+            list.get().writeLong(start);
+            list.get().writeLong(end);
         }
-        if (former.isEmpty() || !former.get().finds(file)) {
-            return false;
-        }
-        archive.copy(former.get().archive, former.get().place, file.getSize(), place);
-        return true;
     }
 
     @Override

@@ -21,7 +21,7 @@ import java.util.function.LongConsumer;
 /// sends those of several files mixed. Source: tonistiigi/fsutil, `receive.go` and `send.go`.
 final class FileReceiver {
     /// Enough requests to keep the client busy; with thousands it would wait for us to read.
-    private static final int MOST_ASKED = 64;
+    private static final int MOST_ASKED = 128;
 
     private final BlockingStream<Packet, Packet> client;
     private final RandomAccessArchive archive;
@@ -68,15 +68,26 @@ final class FileReceiver {
     private void list() throws IOException, InterruptedException {
         int id = 0;
         for (Packet next = next(); next.hasStat(); next = next()) {
-            Optional<TarEntry> entry = entry(next.getStat());
-            if (entry.isPresent()) {
-                long place = archive.add(entry.get());
-                if (entry.get().sizeBytes() > 0 && !changes.take(next.getStat(), archive, place)) {
-                    wanted.add(new Wanted(id, entry.get(), place));
-                }
-            }
-            id++;
+            add(id++, next.getStat());
         }
+    }
+
+    private void add(int id, Stat file) throws IOException {
+        long start = archive.end();
+        Optional<RandomAccessArchive.Range> unchanged = changes.unchanged(file);
+        if (unchanged.isPresent()) {
+            archive.addAll(unchanged.get());
+        } else {
+            Optional<TarEntry> entry = entry(file);
+            if (entry.isEmpty()) {
+                return;
+            }
+            long place = archive.add(entry.get());
+            if (entry.get().sizeBytes() > 0) {
+                wanted.add(new Wanted(id, entry.get(), place));
+            }
+        }
+        changes.record(file, start, archive.end());
     }
 
     private Packet next() throws IOException, InterruptedException {
@@ -95,7 +106,9 @@ final class FileReceiver {
         Map<Integer, Wanted> open = new HashMap<>();
         int asked = 0;
         while (asked < wanted.size() || !open.isEmpty()) {
-            while (asked < wanted.size() && open.size() < MOST_ASKED) {
+            // Requests that go together cost both sides one wake-up.
+            boolean hasRoom = open.size() <= MOST_ASKED / 2;
+            while (hasRoom && asked < wanted.size() && open.size() < MOST_ASKED) {
                 Wanted file = wanted.get(asked++);
                 open.put(file.id, file);
                 client.write(Packet.newBuilder()
