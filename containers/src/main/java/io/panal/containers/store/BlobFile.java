@@ -4,6 +4,7 @@ import io.panal.containers.plan.ContainersException;
 import io.panal.core.Hashes;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.InterruptedIOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
@@ -14,6 +15,7 @@ import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.MessageDigest;
 import java.util.HexFormat;
+import java.util.Optional;
 
 /// Receives a blob in a file, which then becomes containerd's own file.
 ///
@@ -23,6 +25,8 @@ import java.util.HexFormat;
 /// this, and only one instance may write a file of this name.
 public final class BlobFile implements AutoCloseable {
     private static final int PIECE_BYTES = 1 << 20;
+    /// The disk gets the bytes while more arrive, so that little is left to wait for at the end.
+    private static final int FLUSH_BYTES = 16 << 20;
 
     private final ImageImport making;
     private final PartialBlobs partial;
@@ -31,6 +35,9 @@ public final class BlobFile implements AutoCloseable {
     private final FileChannel channel;
     private final MessageDigest hash = Hashes.sha256();
     private long offset;
+    private long flushed;
+    private Optional<Thread> flushing = Optional.empty();
+    private volatile Optional<IOException> flushFailure = Optional.empty();
 
     /// @param file taken from `partial`; if it exists, its content is continued
     /// @param blobs containerd's directory of complete blobs
@@ -62,6 +69,35 @@ public final class BlobFile implements AutoCloseable {
         while (bytes.hasRemaining()) {
             offset += channel.write(bytes, offset);
         }
+        if (offset - flushed >= FLUSH_BYTES && flushing.filter(Thread::isAlive).isEmpty()) {
+            flushed = offset;
+            flushing =
+                    Optional.of(Thread.ofPlatform().daemon().name("blob-flush").start(this::flush));
+        }
+    }
+
+    private void flush() {
+        try {
+            channel.force(false);
+        } catch (IOException failed) {
+            flushFailure = Optional.of(failed);
+        }
+    }
+
+    /// The kernel reports a failed write only once, so an earlier flush may have got the news.
+    private void flushRest() throws IOException {
+        try {
+            if (flushing.isPresent()) {
+                flushing.get().join();
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while a blob was written");
+        }
+        if (flushFailure.isPresent()) {
+            throw flushFailure.get();
+        }
+        channel.force(false);
     }
 
     /// Deletes what was written, because it is wrong. The next byte is the first one again.
@@ -97,7 +133,7 @@ public final class BlobFile implements AutoCloseable {
     }
 
     private void keep(String digest) throws IOException {
-        channel.force(false);
+        flushRest();
         try {
             link(file, blobs.resolve(digest.replace(':', '/')));
             try (var writer = making.write(digest, offset)) {

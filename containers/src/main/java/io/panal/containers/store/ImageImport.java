@@ -42,7 +42,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class ImageImport implements AutoCloseable {
     private static final String OCI_MANIFEST = "application/vnd.oci.image.manifest.v1+json";
     private static final String LEASE = "panal-import-";
-    private static final int PIECE_BYTES = 1 << 16;
+    private static final int PIECE_BYTES = 1 << 18;
     private static final Duration LONGEST = Duration.ofHours(24);
 
     private final Containerd containerd;

@@ -1,13 +1,17 @@
 package io.panal.node.images;
 
+import io.panal.containers.store.ImageImport;
+import io.panal.containers.store.ImageLayer;
+import io.panal.containers.store.ImageStore;
 import io.panal.images.archive.FileNames;
 import io.panal.images.archive.ListBudget;
 import io.panal.images.archive.TarEntry;
 import io.panal.images.archive.TarReader;
 import io.panal.images.manifest.Manifest;
-import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
@@ -16,35 +20,55 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 
-/// Finds files in an archive on disk by name.
-record ArchiveFiles(Path archive, Map<String, Place> places) {
+/// The files of a client's archive, by name.
+///
+/// Files that are too large for a document can only be layers. They go into the store while they arrive, so that each
+/// byte is written once. The others wait in one file.
+record ArchiveFiles(ImageStore store, Path smallFiles, Map<String, Place> places) {
     private static final int MOST_LINKS = 8;
 
-    /// Position of a file in the archive.
+    /// Where a file is.
     ///
+    /// @param start among the small files
     /// @param link name of the target if this is a link, otherwise empty
-    record Place(long start, long sizeBytes, String link) {}
+    /// @param stored a large file, as a blob in the store
+    record Place(long start, long sizeBytes, String link, Optional<ImageLayer> stored) {
+        static Place linkTo(String target) {
+            return new Place(0, 0, target, Optional.empty());
+        }
+    }
 
-    /// @throws IOException if the file is no archive
-    static ArchiveFiles index(Path archive) throws IOException {
+    /// @param holder keeps the large files in the store until it is closed
+    /// @param smallFiles is created
+    /// @throws IOException if the stream is no archive
+    static ArchiveFiles receive(InputStream archive, ImageStore store, ImageImport holder, Path smallFiles)
+            throws IOException {
         Map<String, Place> places = new HashMap<>();
-        try (InputStream in = new BufferedInputStream(Files.newInputStream(archive), 1 << 16)) {
+        try (OutputStream small = new BufferedOutputStream(Files.newOutputStream(smallFiles))) {
             var budget = new ListBudget();
-            TarReader reader = new TarReader(in);
+            long smallBytes = 0;
+            TarReader reader = new TarReader(archive);
             for (Optional<TarEntry> next = reader.next(); next.isPresent(); next = reader.next()) {
                 TarEntry entry = next.get();
+                long size = entry.sizeBytes();
                 budget.spend(entry.name(), entry.name(), entry.link());
                 switch (entry.kind()) {
-                    case FILE -> places.put(plain(entry.name()), new Place(reader.position(), entry.sizeBytes(), ""));
-                    case SYMBOLIC_LINK -> places.put(plain(entry.name()), new Place(0, 0, beside(entry)));
-                    case HARD_LINK -> places.put(plain(entry.name()), new Place(0, 0, plain(entry.link())));
+                    case FILE -> {
+                        Optional<ImageLayer> stored = size > Manifest.LARGEST_BYTES
+                                ? Optional.of(holder.layer(reader.content(), size, Optional.empty()))
+                                : Optional.empty();
+                        places.put(plain(entry.name()), new Place(smallBytes, size, "", stored));
+                        smallBytes += reader.content().transferTo(small);
+                    }
+                    case SYMBOLIC_LINK -> places.put(plain(entry.name()), Place.linkTo(beside(entry)));
+                    case HARD_LINK -> places.put(plain(entry.name()), Place.linkTo(plain(entry.link())));
                     case DIRECTORY, CHARACTER_DEVICE, BLOCK_DEVICE, PIPE -> {
                         // Images contain no other kinds of entries.
                     }
                 }
             }
         }
-        return new ArchiveFiles(archive, Map.copyOf(places));
+        return new ArchiveFiles(store, smallFiles, Map.copyOf(places));
     }
 
     private static String plain(String name) {
@@ -75,7 +99,10 @@ record ArchiveFiles(Path archive, Map<String, Place> places) {
 
     /// The caller must stop at the file's size.
     InputStream open(Place place) throws IOException {
-        FileChannel channel = FileChannel.open(archive);
+        if (place.stored().isPresent()) {
+            return store.open(place.stored().get().digest(), 0);
+        }
+        FileChannel channel = FileChannel.open(smallFiles);
         try {
             return Channels.newInputStream(channel.position(place.start()));
         } catch (IOException failed) {

@@ -16,6 +16,7 @@ import io.panal.images.reference.Reference;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -54,11 +55,21 @@ public final class ArchiveLoad {
         }
     }
 
-    /// @param archive uncompressed
+    /// @param archive uncompressed; is read to its end
+    /// @param scratch a file that this method creates, and the caller deletes
     /// @param platform selects one of several images
     /// @throws IOException if the archive contains no images, with a message for the user
-    public static List<Loaded> load(ImageStore store, Path archive, Platform platform) throws IOException {
-        ArchiveFiles files = ArchiveFiles.index(archive);
+    public static List<Loaded> load(ImageStore store, InputStream archive, Path scratch, Platform platform)
+            throws IOException {
+        try (ImageImport holder = store.begin()) {
+            ArchiveFiles files = ArchiveFiles.receive(archive, store, holder, scratch);
+            // A compressed archive's checksum comes after its last file.
+            archive.transferTo(OutputStream.nullOutputStream());
+            return load(store, files, platform);
+        }
+    }
+
+    private static List<Loaded> load(ImageStore store, ArchiveFiles files, Platform platform) throws IOException {
         ArchiveLoad load = new ArchiveLoad(store, files, platform);
         try {
             boolean isForHere = platform.equals(Platform.here());
@@ -205,6 +216,11 @@ public final class ArchiveLoad {
 
     private ImageLayer layer(ImageImport making, String path, Optional<String> unpacked) throws IOException {
         ArchiveFiles.Place place = files.require(path);
+        if (place.stored().isPresent()) {
+            ImageLayer stored = place.stored().get();
+            return new ImageLayer(
+                    stored.mediaType(), stored.digest(), unpacked.orElse(stored.digest()), stored.sizeBytes());
+        }
         try (InputStream in = files.open(place)) {
             return making.layer(in, place.sizeBytes(), unpacked);
         }

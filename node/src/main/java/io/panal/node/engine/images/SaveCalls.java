@@ -1,5 +1,6 @@
 package io.panal.node.engine.images;
 
+import io.panal.containers.lifecycle.PlainArchive;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.store.ImageStore;
 import io.panal.containers.store.StoredImage;
@@ -138,8 +139,9 @@ public final class SaveCalls {
         List<PlatformSpec> asked = platforms(call);
         Platform platform = asked.isEmpty() ? Platform.here() : RequestedPlatforms.platform(asked.getFirst());
         var lines = new ProgressLines(call.exchange());
-        try (UploadedArchive upload = uploads.of(call.exchange().body())) {
-            for (ArchiveLoad.Loaded loaded : ArchiveLoad.load(store, upload.archive(), platform)) {
+        try (UploadedArchive scratch = uploads.empty();
+                PlainArchive archive = PlainArchive.of(call.exchange().body())) {
+            for (ArchiveLoad.Loaded loaded : ArchiveLoad.load(store, archive, scratch.archive(), platform)) {
                 String id = loaded.image().configuration().id();
                 RequestedPlatforms.require(loaded.image(), id, asked);
                 for (Reference tag : loaded.tags()) {
@@ -152,9 +154,15 @@ public final class SaveCalls {
             }
             lines.close();
         } catch (ContainersException failed) {
-            lines.failInside(Refusals.of(failed));
+            fail(call, lines, Refusals.of(failed));
         } catch (IOException unreadable) {
-            lines.failInside(new HttpRefusal(400, String.valueOf(unreadable.getMessage())));
+            fail(call, lines, new HttpRefusal(400, String.valueOf(unreadable.getMessage())));
         }
+    }
+
+    /// A client that still sends would report a broken pipe in place of the reason.
+    private static void fail(Call call, ProgressLines lines, HttpRefusal why) throws IOException {
+        call.exchange().body().transferTo(OutputStream.nullOutputStream());
+        lines.failInside(why);
     }
 }
