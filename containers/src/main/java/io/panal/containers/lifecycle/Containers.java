@@ -529,7 +529,7 @@ public final class Containers implements AutoCloseable {
 
     /// The size of the files that a container has written over its image.
     public long writtenBytes(String id) throws IOException {
-        return files.writable(tracked.known(id).id()).sizeBytes();
+        return files.writable(tracked.known(id)).sizeBytes();
     }
 
     private static String top(StoredImage image) {

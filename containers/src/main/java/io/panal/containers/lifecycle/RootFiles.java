@@ -180,6 +180,14 @@ final class RootFiles {
         return writable(active(id).getFirst());
     }
 
+    /// As [#writable(String)], but asks containerd only once: the directories never change.
+    WritableLayer writable(TrackedContainer container) throws ContainersException {
+        if (container.mounts().isEmpty()) {
+            container.mountedBy(active(container.id()));
+        }
+        return writable(container.mounts().getFirst());
+    }
+
     static WritableLayer writable(Mount mount) {
         String upper = option(mount, "upperdir=");
         if (upper.isEmpty()) {

@@ -99,12 +99,11 @@ public final class ContainerCalls {
                 shown.add(container);
             }
         }
+        ContainerJson.Listing listing = containerJson.listing();
+        boolean isMeasured = call.query().isSet("size");
         JsonBodies.list(call, shown, container -> {
-            ObjectNode node = containerJson.listed(container);
+            ObjectNode node = listing.entry(container, isMeasured);
             aliases.getOrDefault(container.id(), List.of()).forEach(node.withArrayProperty("Names")::add);
-            if (call.query().isSet("size")) {
-                containerJson.measure(node, container);
-            }
             OlderContainers.list(node, call.version());
             return node;
         });

@@ -28,6 +28,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -97,10 +98,10 @@ public final class ContainerJson {
     }
 
     /// The container's command, beginning with the program.
-    private List<String> command(Container container) throws ContainersException {
+    private static List<String> command(Container container, Optional<StoredImage> made) {
         ProcessPlan process = container.plan().process();
         Optional<ImageConfiguration.ImageProcess> image =
-                image(container).map(stored -> stored.configuration().process());
+                made.map(stored -> stored.configuration().process());
         List<String> command = new ArrayList<>(process.entrypoint()
                 .orElseGet(() -> image.map(own -> own.entrypoint()).orElse(List.of())));
         boolean forgotten = process.entrypoint().isPresent();
@@ -118,18 +119,50 @@ public final class ContainerJson {
                 .collect(Collectors.joining(" "));
     }
 
-    /// An entry of `GET /containers/json`.
-    public ObjectNode listed(Container container) throws ContainersException {
-        ContainerDetails details = ContainerDetails.of(container);
+    /// Begins a list of containers.
+    public Listing listing() {
+        return new Listing();
+    }
+
+    /// The entries of one `GET /containers/json`. Looks each image up once, because most containers share theirs.
+    public final class Listing {
+        private final Map<List<Object>, ShownImage> images = new HashMap<>();
+
+        private Listing() {}
+
+        /// @param isMeasured whether to add the sizes, see [ContainerJson#measure]
+        public ObjectNode entry(Container container, boolean isMeasured) throws IOException {
+            ContainerDetails details = ContainerDetails.of(container);
+            List<Object> key = List.of(
+                    container.image(), container.plan().image(), ContainerDetails.image(container), details.isOfUser());
+            ShownImage image = images.get(key);
+            if (image == null) {
+                Optional<StoredImage> made = image(container);
+                String id = imageId(container, made);
+                image = new ShownImage(made, id, called(container, details, id), manifest(made));
+                images.put(key, image);
+            }
+            ObjectNode node = listed(container, details, image);
+            if (isMeasured) {
+                measure(node, container, image.stored());
+            }
+            return node;
+        }
+    }
+
+    private record ShownImage(Optional<StoredImage> stored, String id, String called, Optional<ObjectNode> manifest) {}
+
+    private ObjectNode listed(Container container, ContainerDetails details, ShownImage image) {
         ObjectNode node = JsonBodies.object();
         node.put("Id", container.id());
         node.putArray("Names").add("/" + container.plan().name());
-        node.put("Image", called(container, details));
-        node.put("ImageID", imageId(container));
-        node.put("Command", line(command(container)));
+        node.put("Image", image.called());
+        node.put("ImageID", image.id());
+        node.put("Command", line(command(container, image.stored())));
         node.put("Created", container.createdAt().getEpochSecond());
-        node.set("Ports", ports(container, details).listed());
-        node.set("Labels", Codec.JSON.tree(container.plan().labels()));
+        node.set("Ports", ports(container, details, image.stored()).listed());
+        ObjectNode labels = node.putObject("Labels");
+        new TreeMap<>(container.plan().labels()).forEach(labels::put);
         node.put("State", status(container));
         node.put("Status", statusLine(container));
         node.putObject("HostConfig").put("NetworkMode", details.shownMode());
@@ -138,20 +171,19 @@ public final class ContainerJson {
             node.withObjectProperty("HostConfig").set("Annotations", Codec.JSON.tree(annotations));
         }
         node.set("Health", ContainerHealth.summary(container));
-        addManifest(node, container);
+        image.manifest().ifPresent(manifest -> node.set("ImageManifestDescriptor", manifest));
         node.putObject("NetworkSettings").set("Networks", networks.shown(container, details));
         node.set("Mounts", mounts(container.plan(), details));
         return node;
     }
 
-    private String imageId(Container container) throws ContainersException {
-        return image(container).map(stored -> stored.configuration().id()).orElse(container.image());
+    private static String imageId(Container container, Optional<StoredImage> image) {
+        return image.map(stored -> stored.configuration().id()).orElse(container.image());
     }
 
     /// The image's name as its user wrote it, or its id if the name means another image now.
-    private String called(Container container, ContainerDetails details) throws ContainersException {
+    private String called(Container container, ContainerDetails details, String id) throws ContainersException {
         String asked = ContainerDetails.image(container);
-        String id = imageId(container);
         ImageNames names = new ImageNames(containers.images());
         boolean isSame = !names.isDamaged(asked)
                 && names.find(asked)
@@ -160,18 +192,18 @@ public final class ContainerJson {
         return isSame || !details.isOfUser() ? asked : id;
     }
 
-    /// Omitted if the image has been removed.
-    private void addManifest(ObjectNode node, Container container) throws ContainersException {
-        Optional<StoredImage> made = image(container);
-        if (made.isPresent()) {
-            node.set("ImageManifestDescriptor", ManifestJson.own(containers.images(), made.get()));
-        }
+    /// Empty if the image has been removed.
+    private Optional<ObjectNode> manifest(Optional<StoredImage> image) throws ContainersException {
+        return image.isEmpty() ? Optional.empty() : Optional.of(ManifestJson.own(containers.images(), image.get()));
     }
 
     /// Adds the size of the files that the container has written, and of these with its image.
     public void measure(ObjectNode node, Container container) throws IOException {
+        measure(node, container, image(container));
+    }
+
+    private void measure(ObjectNode node, Container container, Optional<StoredImage> image) throws IOException {
         long written = writtenBytes(container);
-        Optional<StoredImage> image = image(container);
         node.put("SizeRw", written);
         node.put("SizeRootFs", written + image.map(StoredImage::sizeBytes).orElse(0L));
     }
@@ -189,10 +221,12 @@ public final class ContainerJson {
         }
     }
 
-    private ContainerPorts ports(Container container, ContainerDetails details) throws ContainersException {
+    private ContainerPorts ports(Container container, ContainerDetails details, Optional<StoredImage> image) {
         List<String> ofImage =
-                image(container).map(stored -> stored.configuration().ports()).orElse(List.of());
-        return ContainerPorts.of(container, details, ofImage, networks.publishedOn(details));
+                image.map(stored -> stored.configuration().ports()).orElse(List.of());
+        boolean isPublishing = container.state().isRunning() && !details.ports().isEmpty();
+        return ContainerPorts.of(
+                container, details, ofImage, isPublishing ? networks.publishedOn(details) : Optional.empty());
     }
 
     /// For a task, shows the mounts of its service, but not its secrets and configs.
@@ -260,7 +294,8 @@ public final class ContainerJson {
     /// `GET /containers/X/json`.
     ObjectNode inspected(Container container, List<String> executions) throws ContainersException {
         ContainerDetails details = ContainerDetails.of(container);
-        List<String> command = command(container);
+        Optional<StoredImage> image = image(container);
+        List<String> command = command(container, image);
         ObjectNode node = JsonBodies.object();
         node.put("Id", container.id());
         node.set("Created", Codec.JSON.tree(container.createdAt()));
@@ -272,7 +307,7 @@ public final class ContainerJson {
         }
         container.health().ifPresent(health -> state.set("Health", ContainerHealth.shown(health)));
         node.set("State", state);
-        node.put("Image", imageId(container));
+        node.put("Image", imageId(container, image));
         Path log = containers.logPath(container.id());
         String folder = String.valueOf(log.getParent());
         node.put("ResolvConfPath", folder + "/resolv.conf");
@@ -292,13 +327,13 @@ public final class ContainerJson {
                 .shown(container)
                 .ifPresent(links -> node.withObjectProperty("HostConfig").set("Links", Codec.JSON.tree(links)));
         node.putObject("Storage").putObject("RootFS").putObject("Snapshot").put("Name", "overlayfs");
-        addManifest(node, container);
+        manifest(image).ifPresent(manifest -> node.set("ImageManifestDescriptor", manifest));
         node.set("Mounts", mounts(container.plan(), details));
         node.set("Config", config(container, details));
         ObjectNode network = node.putObject("NetworkSettings");
         network.put("SandboxID", networks.sandboxId(container));
         network.put("SandboxKey", networks.namespace(container));
-        network.set("Ports", ports(container, details).inspected());
+        network.set("Ports", ports(container, details, image).inspected());
         network.set("Networks", networks.shown(container, details));
         return node;
     }

@@ -186,9 +186,9 @@ public final class DiskUsageCalls {
 
     private ArrayNode containers(Call call) throws IOException {
         ArrayNode all = JsonBodies.object().putArray("all");
+        ContainerJson.Listing listing = containerJson.listing();
         for (Container container : containers.list()) {
-            ObjectNode one = containerJson.listed(container);
-            containerJson.measure(one, container);
+            ObjectNode one = listing.entry(container, true);
             one.put("SizeRw", one.path("SizeRw").asLong(0) + containers.logBytes(container.id()));
             OlderContainers.list(one, call.version());
             all.add(one);
@@ -220,6 +220,7 @@ public final class DiskUsageCalls {
 
     private ArrayNode volumes() throws IOException {
         ArrayNode all = JsonBodies.object().putArray("all");
+        List<Container> existing = containers.list();
         for (Volumes.Volume volume : volumes.list()) {
             ObjectNode one = all.addObject();
             one.put("Name", volume.name());
@@ -229,7 +230,7 @@ public final class DiskUsageCalls {
             one.set("CreatedAt", Codec.JSON.tree(volume.createdAt()));
             one.set("Labels", Codec.JSON.tree(volume.labels()));
             String data = volume.data().toString();
-            long users = containers.list().stream()
+            long users = existing.stream()
                     .filter(container -> ContainerVolumes.uses(container, data))
                     .count();
             one.putObject("UsageData").put("Size", volume.bytes()).put("RefCount", users);
