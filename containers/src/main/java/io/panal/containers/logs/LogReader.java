@@ -102,6 +102,7 @@ public final class LogReader {
         long position = reached;
         long missedFiles = 0;
         try {
+            receiver.pause();
             for (var next = file.next(part, position); next.isPresent(); next = file.next(part, position)) {
                 long step = next.get().generation() - part.map(Part::generation).orElse(-1L);
                 if (step > 0) {
@@ -112,6 +113,7 @@ public final class LogReader {
                 }
                 part = next;
                 position = read(part.get().channel(), position);
+                receiver.pause();
             }
         } finally {
             close(part);

@@ -11,4 +11,7 @@ public interface LogReceiver {
     ///     during the call
     /// @throws IOException to stop reading
     void line(LogStream stream, Instant time, ByteBuffer text) throws IOException;
+
+    /// The next line may take a while: a receiver that collects lines passes them on now.
+    default void pause() throws IOException {}
 }

@@ -12,22 +12,28 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskStatus;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.Optional;
 
 /// Reads tasks' logs, from this host or from the task's node.
 ///
-/// On a link each message is one line: stream (1 byte), seconds (8), nanoseconds (4), text.
+/// On a link a line is: stream (1 byte, 0 or 1), seconds (8), nanoseconds (4), text. A message is one line, as 0.1.0
+/// sends and expects it, or a pack: the byte 2, and then lines, each after its length (4).
 public final class SwarmLogs implements TaskLogs {
     static final String KIND = "log";
     private static final System.Logger LOG = System.getLogger(SwarmLogs.class.getName());
     private static final int HEAD_BYTES = 1 + Long.BYTES + Integer.BYTES;
     /// Longer lines are stored in parts of 16 KiB. Each task's reader holds a line while the client is slow.
     private static final int LINE_BYTES_MAX = 64 << 10;
+    private static final byte PACK = 2;
+    private static final int PACK_BYTES = 1 + Integer.BYTES + LINE_BYTES_MAX;
+    private static final String NO_LINE = "the node sent something that is no line of a log";
     /// The last second of the year 9999.
     private static final long LAST_SECOND = 253_402_300_799L;
     private static final Duration LOOK_AGAIN = Duration.ofMillis(200);
@@ -36,7 +42,8 @@ public final class SwarmLogs implements TaskLogs {
     private final Containers containers;
 
     /// @param container id of the container whose log is read
-    private record Wanted(String container, LogQuery query) {}
+    /// @param takesPacks false for a manager of 0.1.0
+    record Wanted(String container, LogQuery query, boolean takesPacks) {}
 
     public SwarmLogs(SwarmNode swarm, Containers containers) {
         this.swarm = swarm;
@@ -51,13 +58,14 @@ public final class SwarmLogs implements TaskLogs {
         }
         Id<Node> node = task.nodeId().get();
         if (swarm.nodeId().filter(node::equals).isPresent()) {
-            read(containers, new Wanted(container.get(), query), receiver);
+            read(containers, new Wanted(container.get(), query, true), receiver);
             return;
         }
-        byte[] request = Codec.BINARY.write(new Wanted(container.get(), query));
+        byte[] request = Codec.BINARY.write(new Wanted(container.get(), query, true));
         try (ByteStream stream = swarm.open(node, KIND, request)) {
             for (Optional<byte[]> line = stream.receive(); line.isPresent(); line = stream.receive()) {
-                pass(ByteBuffer.wrap(line.get()), receiver);
+                unpack(ByteBuffer.wrap(line.get()), receiver);
+                receiver.pause();
             }
         }
     }
@@ -78,11 +86,30 @@ public final class SwarmLogs implements TaskLogs {
         }
     }
 
-    static void pass(ByteBuffer line, LogReceiver receiver) throws IOException {
+    static void unpack(ByteBuffer message, LogReceiver receiver) throws IOException {
+        if (!message.hasRemaining() || message.get(0) != PACK) {
+            pass(message, receiver);
+            return;
+        }
+        if (message.remaining() > PACK_BYTES) {
+            throw new IOException(NO_LINE);
+        }
+        for (int at = 1; at < message.limit(); ) {
+            int length = message.limit() - at < Integer.BYTES ? -1 : message.getInt(at);
+            at += Integer.BYTES;
+            if (length < 0 || length > message.limit() - at) {
+                throw new IOException(NO_LINE);
+            }
+            pass(message.slice(at, length), receiver);
+            at += length;
+        }
+    }
+
+    private static void pass(ByteBuffer line, LogReceiver receiver) throws IOException {
         if (line.remaining() < HEAD_BYTES
                 || line.remaining() > LINE_BYTES_MAX
                 || Long.compareUnsigned(line.getLong(1), LAST_SECOND) > 0) {
-            throw new IOException("the node sent something that is no line of a log");
+            throw new IOException(NO_LINE);
         }
         LogStream stream = line.get() == 0 ? LogStream.STDOUT : LogStream.STDERR;
         Instant time = Instant.ofEpochSecond(line.getLong(), line.getInt());
@@ -97,7 +124,9 @@ public final class SwarmLogs implements TaskLogs {
         // A log may stay silent for ever, so a thread of its own notices that the reader is gone.
         Thread watch = Thread.ofVirtual().name("log-reader").start(() -> awaitBreak(stream, reader));
         try {
-            read(containers, wanted, (from, time, text) -> send(stream, from, time, text));
+            Sender sender = new Sender(stream, wanted.takesPacks());
+            read(containers, wanted, sender);
+            sender.pause();
         } finally {
             watch.interrupt();
         }
@@ -119,18 +148,55 @@ public final class SwarmLogs implements TaskLogs {
         reader.interrupt();
     }
 
-    private static void send(ByteStream stream, LogStream from, Instant time, ByteBuffer text) throws IOException {
-        byte[] line = new byte[HEAD_BYTES + text.remaining()];
-        ByteBuffer.wrap(line)
-                .put((byte) (from == LogStream.STDOUT ? 0 : 1))
-                .putLong(time.getEpochSecond())
-                .putInt(time.getNano())
-                .put(text.duplicate());
-        try {
-            stream.send(line);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-            throw new IOException("interrupted");
+    /// Collects lines until the log pauses, because a message costs far more than a line.
+    static final class Sender implements LogReceiver {
+        private final ByteStream stream;
+        private final boolean packs;
+        private final ByteArrayOutputStream pack = new ByteArrayOutputStream();
+
+        Sender(ByteStream stream, boolean packs) {
+            this.stream = stream;
+            this.packs = packs;
+        }
+
+        @Override
+        public void line(LogStream from, Instant time, ByteBuffer text) throws IOException {
+            byte[] counted = new byte[Integer.BYTES + HEAD_BYTES + text.remaining()];
+            ByteBuffer.wrap(counted)
+                    .putInt(counted.length - Integer.BYTES)
+                    .put((byte) (from == LogStream.STDOUT ? 0 : 1))
+                    .putLong(time.getEpochSecond())
+                    .putInt(time.getNano())
+                    .put(text.duplicate());
+            if (!packs) {
+                send(Arrays.copyOfRange(counted, Integer.BYTES, counted.length));
+                return;
+            }
+            if (pack.size() + counted.length > PACK_BYTES) {
+                pause();
+            }
+            if (pack.size() == 0) {
+                pack.write(PACK);
+            }
+            pack.writeBytes(counted);
+        }
+
+        @Override
+        public void pause() throws IOException {
+            if (pack.size() > 0) {
+                byte[] message = pack.toByteArray();
+                pack.reset();
+                send(message);
+            }
+        }
+
+        private void send(byte[] message) throws IOException {
+            try {
+                stream.send(message);
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+                throw new IOException("interrupted");
+            }
         }
     }
 }

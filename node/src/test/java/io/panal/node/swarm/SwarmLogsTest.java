@@ -1,8 +1,20 @@
 package io.panal.node.swarm;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIOException;
 
+import io.panal.consensus.link.ByteStream;
+import io.panal.containers.logs.LogQuery;
+import io.panal.containers.logs.LogStream;
+import io.panal.core.codec.Codec;
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -13,6 +25,72 @@ class SwarmLogsTest {
     void aMalformedLineFailsTheLog(int bytes, long second) {
         ByteBuffer line = ByteBuffer.allocate(bytes).putLong(1, second);
 
-        assertThatIOException().isThrownBy(() -> SwarmLogs.pass(line, (_, _, _) -> {}));
+        assertThatIOException().isThrownBy(() -> SwarmLogs.unpack(line, (_, _, _) -> {}));
+    }
+
+    @ParameterizedTest(name = "{0} bytes, the first line has {1}")
+    @CsvSource({"30, 26", "30, -1", "30, 24", "30, 2147483647", "100000, 20"})
+    void aMalformedPackFailsTheLog(int bytes, int length) {
+        ByteBuffer pack = ByteBuffer.allocate(bytes).put(0, (byte) 2).putInt(1, length);
+
+        assertThatIOException().isThrownBy(() -> SwarmLogs.unpack(pack, (_, _, _) -> {}));
+    }
+
+    @ParameterizedTest(name = "packs: {0}")
+    @CsvSource({"true, 3", "false, 5000"})
+    void allLinesArriveInTheirOrder(boolean packs, int messages) throws IOException {
+        var link = new Sent(new ArrayList<>());
+        var sender = new SwarmLogs.Sender(link, packs);
+        List<String> written = new ArrayList<>();
+        for (int i = 0; i < 5000; i++) {
+            LogStream stream = LogStream.values()[i % 2];
+            sender.line(stream, Instant.ofEpochSecond(i, i), UTF_8.encode("line %d\n".formatted(i)));
+            written.add("%s %s line %d\n".formatted(stream, Instant.ofEpochSecond(i, i), i));
+        }
+        sender.pause();
+
+        List<String> read = new ArrayList<>();
+        for (byte[] message : link.messages()) {
+            SwarmLogs.unpack(
+                    ByteBuffer.wrap(message),
+                    (stream, time, text) -> read.add("%s %s %s".formatted(stream, time, UTF_8.decode(text))));
+        }
+        assertThat(read).isEqualTo(written);
+        assertThat(link.messages()).hasSize(messages);
+    }
+
+    /// The request of 0.1.0.
+    record FirstWanted(String container, LogQuery query) {}
+
+    @Test
+    void theFirstReleaseAndThisOneUnderstandEachOthersRequests() {
+        var first = new FirstWanted("web", LogQuery.all());
+
+        assertThat(Codec.BINARY.read(Codec.BINARY.write(first), SwarmLogs.Wanted.class))
+                .isEqualTo(new SwarmLogs.Wanted("web", LogQuery.all(), false));
+        assertThat(Codec.BINARY.read(
+                        Codec.BINARY.write(new SwarmLogs.Wanted("web", LogQuery.all(), true)), FirstWanted.class))
+                .isEqualTo(first);
+    }
+
+    private record Sent(List<byte[]> messages) implements ByteStream {
+        @Override
+        public void send(byte[] message) {
+            messages.add(message);
+        }
+
+        @Override
+        public Optional<byte[]> receive() {
+            return Optional.empty();
+        }
+
+        @Override
+        public void end() {}
+
+        @Override
+        public void abort(String why) {}
+
+        @Override
+        public void close() {}
     }
 }

@@ -152,10 +152,8 @@ public final class ServiceLogCalls {
         String attributes = "com.docker.swarm.node.id=%s,com.docker.swarm.service.id=%s,com.docker.swarm.task.id=%s"
                 .formatted(task.nodeId().orElseThrow(), task.serviceId(), task.id());
         try {
-            logs.read(
-                    task,
-                    options.query(),
-                    (stream, time, text) -> frames.send(stream, options.shown(time, attributes, text)));
+            logs.read(task, options.query(), frames.lines(options, attributes));
+            frames.flush();
         } catch (ClientGoneException | InterruptedIOException gone) {
             LOG.log(Level.DEBUG, () -> "the log's reader has left reason=" + gone);
         } catch (IOException | RuntimeException failure) {

@@ -136,14 +136,7 @@ public final class AttachCalls {
         try (OutputStream out = call.exchange().stream(
                 200, LogFrames.mediaType(terminal, call.version().isAtLeast(42)))) {
             var frames = new LogFrames(out, terminal);
-            frames.report(() -> containers.logs(container.id(), options.query(), (stream, time, text) -> {
-                byte[] line = options.shown(time, attributes, text);
-                if (options.query().follow()) {
-                    frames.send(stream, line);
-                } else {
-                    frames.write(stream, line);
-                }
-            }));
+            frames.report(() -> containers.logs(container.id(), options.query(), frames.lines(options, attributes)));
         }
     }
 

@@ -1,12 +1,15 @@
 package io.panal.node.engine.formats;
 
+import io.panal.containers.logs.LogReceiver;
 import io.panal.containers.logs.LogStream;
 import io.panal.http.ClientGoneException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
+import java.nio.ByteBuffer;
 import java.nio.channels.ClosedByInterruptException;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 
 /// Writes output for Docker's clients: with a header of eight bytes before each piece, or unchanged for a terminal.
 ///
@@ -91,7 +94,24 @@ public final class LogFrames {
         out.write(bytes);
     }
 
-    synchronized void flush() throws IOException {
+    /// Writes the lines of a log, and sends them whenever it pauses.
+    ///
+    /// @param attributes see [LogOptions#shown]
+    public LogReceiver lines(LogOptions options, String attributes) {
+        return new LogReceiver() {
+            @Override
+            public void line(LogStream stream, Instant time, ByteBuffer text) throws IOException {
+                write(stream, options.shown(time, attributes, text));
+            }
+
+            @Override
+            public void pause() throws IOException {
+                flush();
+            }
+        };
+    }
+
+    public synchronized void flush() throws IOException {
         out.flush();
     }
 }
