@@ -285,7 +285,10 @@ public final class LocalImages implements TaskWork.ImageSource {
         try {
             Answer answer = answers.get(key);
             if (answer == null || !answer.isFresh()) {
-                answer = new Answer(Stopwatch.started(), refusal(name, registryAuth));
+                Stopwatch asked = Stopwatch.started();
+                Optional<String> refusal = refusal(name, registryAuth);
+                // A slow failure counts from its end, or each task that has waited for it would wait for its own.
+                answer = new Answer(refusal.isPresent() ? Stopwatch.started() : asked, refusal);
                 answers.put(key, answer);
             }
             return answer.refusal();
