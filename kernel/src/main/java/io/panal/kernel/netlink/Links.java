@@ -135,7 +135,12 @@ public final class Links {
     }
 
     /// Finds an interface by index.
+    ///
+    /// @param index 0 means none, as in a blackhole route or one with several next hops
     public static Optional<Link> find(Netlink netlink, int index) throws IOException {
+        if (index == 0) {
+            return Optional.empty();
+        }
         NetlinkMessage request = new NetlinkMessage("find link " + index, GET, 0);
         header(request, 0, index, 0).number32(DETAILS, WITHOUT_COUNTERS).accepting(KernelException.ENODEV);
         return netlink.ask(request).stream().map(Links::read).findFirst();

@@ -106,6 +106,8 @@ class TakenAddressTest {
 
     @Test
     void reportsAddressesAndRoutesThatOverlapPanalsSubnets() {
+        // It has no interface.
+        Hosts.in(1, "ip", "route", "add", "blackhole", "198.51.100.0/24");
         Hosts.in(1, "ip", "address", "add", "10.0.0.99/24", "dev", "eth0");
         Hosts.in(1, "ip", "route", "add", "172.16.135.0/24", "dev", "eth0");
         awaitProblems(2);
