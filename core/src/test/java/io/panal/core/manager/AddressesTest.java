@@ -3,6 +3,7 @@ package io.panal.core.manager;
 import static io.panal.core.manager.FakeCluster.replicated;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
 import io.panal.core.model.Id;
@@ -11,6 +12,7 @@ import io.panal.core.model.Node;
 import io.panal.core.model.Service;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -75,6 +77,41 @@ class AddressesTest {
         assertThat(cluster.view.nodes().all())
                 .allSatisfy(node -> assertThat(node.attachments())
                         .noneMatch(own -> own.network().equals(host.id())));
+    }
+
+    @Test
+    void theDefaultIngressNetworkDoublesWhenItIsFull() {
+        FakeCluster cluster = FakeCluster.of(0);
+        cluster.ask(network("between", "10.0.1.0/24"));
+
+        for (int i = 1; i < 1100; i++) {
+            cluster.ask(new Command.AdmitNode(new Id<>("late" + i), Node.Role.WORKER, "192.168.0.2", Optional.empty()));
+        }
+
+        assertThat(cluster.view
+                        .ingress()
+                        .flatMap(Network::allocation)
+                        .orElseThrow()
+                        .subnets())
+                .extracting(Network.Subnet::subnet)
+                .containsExactly("10.0.0.0/24", "10.0.2.0/24", "10.0.4.0/23", "10.0.8.0/22");
+        assertThat(cluster.view.nodes().all())
+                .extracting(node -> node.attachments().getFirst().addresses())
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void anIngressNetworkWithASubnetOfItsUserKeepsItsSize() {
+        FakeCluster cluster = FakeCluster.of(7);
+        cluster.ask(
+                new Command.RemoveNetwork(cluster.view.ingress().orElseThrow().id()));
+        byte[] spec = """
+                {"Name": "own", "Driver": "overlay", "Ingress": true, "IPAM": {"Config": [{"Subnet": "10.7.0.0/29"}]}}
+                """.getBytes(StandardCharsets.UTF_8);
+
+        cluster.ask(new Command.CreateNetwork(new Id<>("own"), Codec.JSON.read(spec, Network.NetworkSpec.class)));
+
+        assertThat(cluster.settle().view.nodesIn(new Id<>("own"))).hasSize(5);
     }
 
     @Test

@@ -12,11 +12,17 @@ import java.util.Optional;
 /// An interface that must be up, with its addresses and the routes to their subnets.
 ///
 /// @param where its owner, as in [Deviation#where]
-record HostDevice(String where, String name, List<Cidr> addresses) {
+/// @param onLink further IPv4 subnets, which it reaches directly from its first address
+record HostDevice(String where, String name, List<Cidr> addresses, List<Cidr> onLink) {
     static final String MISSING = "missing";
 
     HostDevice {
         addresses = List.copyOf(addresses);
+        onLink = List.copyOf(onLink);
+    }
+
+    HostDevice(String where, String name, List<Cidr> addresses) {
+        this(where, name, addresses, List.of());
     }
 
     /// The addresses and IPv4 routes of a namespace.
@@ -55,6 +61,13 @@ record HostDevice(String where, String name, List<Cidr> addresses) {
             }
             if (link.up() && hasAddress) {
                 matchRoute(route, link, address, existing, findings);
+            }
+        }
+        for (Cidr subnet : onLink) {
+            String what = "route " + subnet + " of " + name;
+            if (findings.mendsUnless(existing.hasRoute(link, subnet), where, what, MISSING, Deviations.PRESENT)) {
+                route.send(Routes.connectedRoute(
+                        link.index(), addresses.getFirst().address(), subnet.address(), subnet.prefix()));
             }
         }
         return found;

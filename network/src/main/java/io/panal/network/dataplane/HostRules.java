@@ -41,7 +41,10 @@ final class HostRules {
             addPublishing(table, scope, entry.ipv6());
         }
         addMeshSource(table, entry);
-        entry.ingress().ifPresent(subnet -> addReturnMark(table, subnet));
+        if (!entry.ingress().isEmpty()) {
+            table.chain("returning", "filter", Nftables.Hook.PREROUTING, -150);
+            entry.ingress().forEach(subnet -> addReturnMark(table, subnet));
+        }
         addMasquerading(table, entry.networks().bridges());
         addFilters(table, entry.networks().bridges());
         entry.tunnels().ifPresent(port -> addTunnelExceptions(table, port));
@@ -137,7 +140,6 @@ final class HostRules {
     /// Marks replies to clients outside the overlay whose addresses are in the ingress network's subnet, so that
     /// they take the route of [ReturnRoutes]. Replies to tasks have a destination on this node at this hook.
     private static void addReturnMark(Nftables table, Cidr ingress) {
-        table.chain("returning", "filter", Nftables.Hook.PREROUTING, -150);
         table.rule(
                 "returning",
                 all(

@@ -74,13 +74,13 @@ final class HostTable {
     /// What the rules depend on, apart from the published ports.
     ///
     /// @param address source address for clients on this node
-    /// @param ingress the ingress network's subnet, if this node is part of it
+    /// @param ingress the ingress network's IPv4 subnets, if this node is part of it
     /// @param networks the networks of this host
     /// @param ipv6 whether the kernel redirects IPv6 connections
     /// @param tunnels UDP port of VXLAN, if there are overlays
     record RuleInputs(
             InetAddress address,
-            Optional<Cidr> ingress,
+            List<Cidr> ingress,
             ContainerNetworks networks,
             boolean ipv6,
             Optional<Integer> tunnels) {}

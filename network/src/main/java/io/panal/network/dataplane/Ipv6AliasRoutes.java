@@ -3,6 +3,7 @@ package io.panal.network.dataplane;
 import io.panal.kernel.netlink.Links;
 import io.panal.kernel.netlink.Neighbours;
 import io.panal.kernel.netlink.Netlink;
+import io.panal.kernel.netlink.Routes;
 import io.panal.network.plan.Cidr;
 import io.panal.network.plan.OverlayNetwork;
 import io.panal.network.plan.TaskPlan;
@@ -26,6 +27,9 @@ final class Ipv6AliasRoutes {
     private final Ipv6Forwarding forwarding;
     /// The configured neighbour entries by interface.
     private final Map<String, Set<InetAddress>> configured = new HashMap<>();
+
+    /// The subnets that have routes, by the interface's index.
+    private Map<Integer, List<Cidr>> routed = Map.of();
 
     Ipv6AliasRoutes(Netlink host, KernelSettings settings, Ipv6Forwarding forwarding) {
         this.host = host;
@@ -54,6 +58,9 @@ final class Ipv6AliasRoutes {
                     .forEach(endpoint -> endpoints.add(endpoint.address().address()));
             endpoints.remove(own.address());
             match(HostTable.INGRESS, own, endpoints, findings);
+            if (findings.isMending()) {
+                addRoutes(own, mesh.otherSubnets());
+            }
         }
         if (gateway.isPresent()) {
             Set<InetAddress> endpoints = new HashSet<>();
@@ -63,6 +70,20 @@ final class Ipv6AliasRoutes {
                     .forEach(own -> endpoints.add(own.address()));
             match(HostTable.GATEWAY, gateway.get(), endpoints, findings);
         }
+    }
+
+    /// The kernel adds only the route to the subnet of the host's own alias.
+    private void addRoutes(Cidr own, List<Cidr> subnets) throws IOException {
+        Optional<Links.Link> link = subnets.isEmpty() ? Optional.empty() : Links.find(host, HostTable.INGRESS);
+        if (link.isEmpty() || routed.equals(Map.of(link.get().index(), subnets))) {
+            return;
+        }
+        for (Cidr subnet : subnets) {
+            Cidr aliases = Ipv6Aliases.of(subnet);
+            host.send(Routes.connectedRoute(
+                    link.get().index(), Ipv6Aliases.of(own.address()), aliases.address(), aliases.prefix()));
+        }
+        routed = Map.of(link.get().index(), subnets);
     }
 
     /// Adds a new task of the ingress network on this host.

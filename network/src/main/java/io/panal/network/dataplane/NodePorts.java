@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /// The published ports of this node, both of services and of single containers. Each is reserved by a socket and
 /// redirected by the host's table.
@@ -99,9 +100,7 @@ final class NodePorts implements Closeable {
                     new HostTable.RuleInputs(
                             InetAddress.ofLiteral(
                                     state.map(NetworkState::nodeAddress).orElse(NO_ADDRESS)),
-                            state.flatMap(NetworkState::ingress)
-                                    .flatMap(OverlayNetwork::hostAddress)
-                                    .map(own -> Cidr.of(own).network()),
+                            ingress.map(NodePorts::subnets).orElse(List.of()),
                             networks,
                             ipv6.isPresent() || hasIpv6Only,
                             state.map(NetworkState::dataPathPort)),
@@ -109,6 +108,13 @@ final class NodePorts implements Closeable {
         }
         table.remove();
         return Set.of();
+    }
+
+    private static List<Cidr> subnets(OverlayNetwork ingress) {
+        return Stream.concat(
+                        ingress.hostAddress().map(own -> Cidr.of(own).network()).stream(),
+                        ingress.otherSubnets().stream())
+                .toList();
     }
 
     /// The ports that the kernel cannot redirect for clients of some family, which therefore connect to this host.

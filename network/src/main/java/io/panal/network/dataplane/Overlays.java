@@ -180,7 +180,7 @@ final class Overlays implements Closeable {
                 .forEach(own -> local.add(own.address()));
         bridge.match(overlay, underlay, local, findings);
         if (overlay.ingress() && overlay.hostAddress().isPresent()) {
-            matchIngress(bridge, Cidr.of(overlay.hostAddress().get()), findings);
+            matchIngress(bridge, Cidr.of(overlay.hostAddress().get()), overlay.otherSubnets(), findings);
         }
     }
 
@@ -221,7 +221,8 @@ final class Overlays implements Closeable {
     }
 
     /// Connects the host itself to the ingress network.
-    private void matchIngress(OverlayBridge bridge, Cidr own, Deviations findings) throws IOException {
+    private void matchIngress(OverlayBridge bridge, Cidr own, List<Cidr> others, Deviations findings)
+            throws IOException {
         String mark = "panal ingress " + own;
         Optional<Links.Link> existing = Links.find(route, HostTable.INGRESS);
         boolean right = existing.filter(link -> link.alias().equals(mark) && link.mtu() == bridge.mtu())
@@ -238,7 +239,8 @@ final class Overlays implements Closeable {
                     Links.up(index), Routes.addAddress(index, own.address(), own.prefix()), Links.alias(index, mark));
             settings.write(SETTINGS);
         }
-        new HostDevice("node", HostTable.INGRESS, List.of(own)).match(route, HostDevice.Existing.of(route), findings);
+        new HostDevice("node", HostTable.INGRESS, List.of(own), others)
+                .match(route, HostDevice.Existing.of(route), findings);
         settings.match(SETTINGS, false, findings);
         if (findings.isMending()) {
             try {

@@ -84,6 +84,17 @@ public record OverlayNetwork(
                 published);
     }
 
+    /// The IPv4 subnets besides the one with the host's own address.
+    public List<Cidr> otherSubnets() {
+        return subnets.stream()
+                .map(subnet -> Cidr.of(subnet.cidr()))
+                .filter(subnet -> !subnet.isIpv6()
+                        && hostAddress
+                                .filter(own -> !subnet.contains(Cidr.of(own).address()))
+                                .isPresent())
+                .toList();
+    }
+
     private static <T> List<T> others(List<T> backends, Function<T, String> address, Set<String> avoided) {
         List<T> others = backends.stream()
                 .filter(backend -> !avoided.contains(address.apply(backend)))

@@ -49,7 +49,8 @@ final class Addresses {
             return pool.contains(address) && !reserved.contains(address) && !leases.isTaken(network, address);
         }
 
-        /// The next free address after the last allocated one. An address that has just become free is not reused
+        /// The next free address after the last allocated one. An address that has just become free is not
+        /// reused
         /// immediately, because others may still send packets to its former owner.
         Optional<String> free(Leases leases) {
             OptionalLong latest = leases.latest(network, pool.base(), last());
@@ -135,11 +136,23 @@ final class Addresses {
         return turn.view().leases();
     }
 
-    /// Returns a free address with its prefix length; empty if the network is full or has no subnet yet.
+    /// Returns a free address with its prefix length; empty if the network is full or has no subnet yet. Adds a
+    /// subnet
+    /// to a full network that [grows][Pools#grows].
     Optional<String> give(Id<Network> network) {
-        return space(network).ranges().stream()
-                .flatMap(range -> range.free(leases()).stream())
-                .findFirst();
+        Optional<Network> growing = turn.view().networks().find(network).filter(Pools::grows);
+        List<Range> ranges = space(network).ranges();
+        // The newest subnet has the most room.
+        Optional<String> free = (growing.isPresent() ? ranges.reversed() : ranges)
+                .stream().flatMap(range -> range.free(leases()).stream()).findFirst();
+        Optional<Network> grown =
+                free.isEmpty() ? growing.flatMap(full -> Pools.grown(full, turn.view())) : Optional.empty();
+        if (grown.isEmpty()) {
+            return free;
+        }
+        turn.put(grown.get());
+        spaces.remove(network);
+        return give(network);
     }
 
     /// Returns the requested IPv4 address and its IPv6 address, like [#giveAll].

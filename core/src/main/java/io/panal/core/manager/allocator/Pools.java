@@ -36,7 +36,7 @@ public final class Pools {
                 .toList();
         List<Network.Subnet> given = new ArrayList<>(ipv4);
         if (ipv4.isEmpty()) {
-            free(view)
+            free(view, bits(view))
                     .map(subnet -> withGateway(Network.Subnet.of(subnet.toString(), "", "")))
                     .ifPresent(given::add);
         }
@@ -53,6 +53,32 @@ public final class Pools {
                             : ipv6);
         }
         return Optional.of(new Allocation(vxlanId, given));
+    }
+
+    /// Whether a network gets another subnet when it is full: the ingress network, in which each node needs an
+    /// address,
+    /// unless its user has chosen its subnet.
+    static boolean grows(Network network) {
+        return network.spec().ingress()
+                && !network.departing()
+                && network.spec().ipam().map(Network.Ipam::config).orElse(List.of()).stream()
+                        .noneMatch(given -> Subnet.parse(given.subnet()).isPresent());
+    }
+
+    /// The network with twice its addresses, or with one more subnet of the usual size if the pools have no more.
+    static Optional<Network> grown(Network network, View view) {
+        return network.allocation().flatMap(known -> {
+            long size = parsed(known.subnets().stream().map(Network.Subnet::subnet)).stream()
+                    .mapToLong(Subnet::size)
+                    .sum();
+            return free(view, Integer.SIZE - Long.numberOfTrailingZeros(Long.highestOneBit(size)))
+                    .or(() -> free(view, bits(view)))
+                    .map(more -> withGateway(Network.Subnet.of(more.toString(), "", "")))
+                    .map(more -> network.allocated(new Allocation(
+                            known.vxlanId(),
+                            Stream.concat(known.subnets().stream(), Stream.of(more))
+                                    .toList())));
+        });
     }
 
     /// Chooses the first usable address as gateway, like Docker.
@@ -116,7 +142,7 @@ public final class Pools {
 
     /// The first subnet that overlaps neither another network, nor an address or route of any node. If routes
     /// cover all pools, such as a route to 10.0.0.0/8, only the nodes' own addresses are avoided.
-    private static Optional<Subnet> free(View view) {
+    private static Optional<Subnet> free(View view, int bits) {
         List<Subnet> taken = new ArrayList<>(parsed(subnets(view, true).stream()));
         taken.addAll(
                 parsed(view.nodes().all().stream().map(node -> node.status().addr())));
@@ -125,7 +151,7 @@ public final class Pools {
                 .flatMap(node -> node.description().stream())
                 .map(Node.Description::hostSubnets)
                 .flatMap(List::stream)));
-        return within(pools(view), bits(view), routed).or(() -> within(pools(view), bits(view), taken));
+        return within(pools(view), bits, routed).or(() -> within(pools(view), bits, taken));
     }
 
     private static List<Subnet> parsed(Stream<String> texts) {

@@ -1,0 +1,104 @@
+package io.panal.program.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/// The ingress network grows while its tasks run. Its first subnet has five addresses here.
+class IngressIT {
+    private static final String SERVE = "mkdir /www; hostname >/www/index.html; exec httpd -f -h /www";
+
+    private final Place place = Place.in("192.168.173.1/24");
+
+    @AfterEach
+    void clear() {
+        place.close();
+    }
+
+    @Test
+    void oldAndNewNodesReachOldAndNewTasks() throws IOException {
+        place.create("old", "new");
+        place.docker(
+                        "old",
+                        "swarm",
+                        "init",
+                        "--advertise-addr",
+                        place.address("old"),
+                        "--default-addr-pool-mask-length=29",
+                        "--default-addr-pool=10.0.0.0/8")
+                .must();
+        importImage("old");
+        importImage("new");
+        place.docker(
+                        "old",
+                        "service",
+                        "create",
+                        "-d",
+                        "--no-resolve-image",
+                        "--name=web",
+                        "--replicas=3",
+                        "-p8000:80",
+                        "web",
+                        "sh",
+                        "-c",
+                        SERVE)
+                .must();
+        Set<String> first = awaitAnswers("old", place.address("old"), 3);
+
+        String token =
+                place.docker("old", "swarm", "join-token", "-q", "worker").must();
+        place.docker("new", "swarm", "join", "--token", token, place.address("old") + ":2377")
+                .must();
+        place.docker("old", "service", "scale", "-d", "web=10").must();
+
+        for (String machine : List.of("old", "new")) {
+            for (String address : List.of(place.address("old"), place.address("new"), "127.0.0.1", "[::1]")) {
+                assertThat(awaitAnswers(machine, address, 10)).containsAll(first);
+            }
+        }
+        assertThat(place.docker(
+                                "old",
+                                "network",
+                                "inspect",
+                                "-f",
+                                "{{range .IPAM.Config}}{{.Subnet}} {{end}}",
+                                "ingress")
+                        .must()
+                        .strip())
+                .isEqualTo("10.0.0.0/29 10.0.0.8/29 10.0.0.16/28");
+    }
+
+    private void importImage(String machine) throws IOException {
+        Path archive = place.storage().resolve("web.tar");
+        if (!Files.exists(archive)) {
+            Commands.run("sh", "-ec", """
+                    mkdir -p "$0.d/bin"; cd "$0.d"; cp /bin/busybox bin
+                    for name in sh mkdir hostname httpd; do ln -s busybox bin/$name; done; tar -cf "$0" bin
+                    """, archive.toString()).must();
+        }
+        place.docker(machine, "import", archive.toString(), "web").must();
+    }
+
+    /// Waits until thirty requests in a row succeed, and all tasks answer some of them.
+    ///
+    /// @return the tasks' host names
+    private Set<String> awaitAnswers(String machine, String address, int tasks) {
+        Set<String> names = new HashSet<>();
+        Eventually.asserted(() -> {
+            String script = "for i in $(seq 30); do curl -gsSf --max-time 2 http://%s:8000/ || exit; done";
+            names.addAll(place.inside(machine, script.formatted(address))
+                    .must()
+                    .lines()
+                    .toList());
+            assertThat(names).as("%s from %s", address, machine).hasSize(tasks);
+        });
+        return names;
+    }
+}
