@@ -2,7 +2,9 @@ package io.panal.core.agent;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.function.Function;
 
 /// The difference between two lists. Both are sorted by key, and no key occurs twice.
@@ -15,7 +17,20 @@ public record Difference<T, K extends Comparable<K>>(List<T> put, List<K> gone) 
         gone = List.copyOf(gone);
     }
 
+    /// @param changes the new element for each key; empty removes it
+    public static <T, K extends Comparable<K>> Difference<T, K> of(NavigableMap<K, Optional<T>> changes) {
+        List<T> put = new ArrayList<>();
+        List<K> gone = new ArrayList<>();
+        changes.forEach((key, next) -> next.ifPresentOrElse(put::add, () -> gone.add(key)));
+        return new Difference<>(put, gone);
+    }
+
     static <T, K extends Comparable<K>> Difference<T, K> between(List<T> before, List<T> after, Function<T, K> key) {
+        Optional<Difference<T, K>> shared =
+                after instanceof SharedList<?, T> list ? list.since(before, key) : Optional.empty();
+        if (shared.isPresent()) {
+            return shared.get();
+        }
         if (before.equals(after)) {
             return new Difference<T, K>(List.of(), List.of());
         }

@@ -12,7 +12,17 @@ import java.util.function.UnaryOperator;
 /// A message lists the content of each secret and config once, and its tasks have the position in that list. Otherwise
 /// fifty tasks with a config of 1 MB would exceed the size of a message.
 public final class LastOrders {
+    private final boolean repeatsOverlays;
     private Optional<Assignments> last = Optional.empty();
+
+    public LastOrders() {
+        this(false);
+    }
+
+    /// @param repeatsOverlays for a node of 0.1.0; see [OrderChanges#settings]
+    public LastOrders(boolean repeatsOverlays) {
+        this.repeatsOverlays = repeatsOverlays;
+    }
 
     /// At the leader: the message that gives the node these orders.
     public Downward told(String session, Assignments next) {
@@ -22,7 +32,8 @@ public final class LastOrders {
         UnaryOperator<String> numbered =
                 content -> numbers.computeIfAbsent(content, _ -> Integer.toString(numbers.size()));
         if (former.isPresent()) {
-            OrderChanges changes = OrderChanges.between(former.get(), next).withFiles(numbered);
+            OrderChanges changes =
+                    OrderChanges.between(former.get(), next, repeatsOverlays).withFiles(numbered);
             return new Downward.Changes(session, changes, List.copyOf(numbers.keySet()));
         }
         Assignments whole = next.withFiles(numbered);

@@ -53,8 +53,8 @@ public record NetworkOrders(
             List<Named> named) {
         public Overlay {
             subnets = List.copyOf(subnets);
-            peers = List.copyOf(peers);
-            services = List.copyOf(services);
+            peers = SharedList.copyOf(peers);
+            services = SharedList.copyOf(services);
             named = List.copyOf(named);
         }
 

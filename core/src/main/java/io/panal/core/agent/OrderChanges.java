@@ -8,8 +8,11 @@ import io.panal.core.model.Network;
 import io.panal.core.model.Service;
 import io.panal.core.model.Task;
 import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -22,7 +25,9 @@ import java.util.function.UnaryOperator;
 /// @param since the generation of the orders to which the changes apply
 /// @param rest the new orders without tasks, volumes, known networks and the nodes' addresses, and without the
 ///   endpoints and services of overlays
-/// @param overlays the changed overlays
+/// @param overlays the overlays whose endpoints or services have changed
+/// @param settings the overlays that have come, gone or changed otherwise, without endpoints and services. If present,
+///   `rest` has no overlays: a node may be in a thousand. Nodes of 0.1.0 need them all there
 public record OrderChanges(
         long since,
         Assignments rest,
@@ -30,7 +35,8 @@ public record OrderChanges(
         Difference<VolumeOrder, String> volumes,
         Difference<Network, Id<Network>> known,
         List<Members> overlays,
-        Difference<String, String> nodes) {
+        Difference<String, String> nodes,
+        Optional<Difference<Overlay, Id<Network>>> settings) {
     public OrderChanges {
         nodes = nodes == null ? new Difference<String, String>(List.of(), List.of()) : nodes;
         overlays = List.copyOf(overlays);
@@ -44,11 +50,16 @@ public record OrderChanges(
         }
     }
 
-    static OrderChanges between(Assignments former, Assignments next) {
-        Map<Id<Network>, Overlay> known = overlays(former);
+    /// @param repeatsOverlays whether the node needs all overlays in `rest`
+    static OrderChanges between(Assignments former, Assignments next, boolean repeatsOverlays) {
+        List<Overlay> had = former.network().overlays();
+        Difference<Overlay, Id<Network>> changed =
+                Difference.between(had, next.network().overlays(), Overlay::id);
         List<Members> overlays = new ArrayList<>();
-        for (Overlay overlay : next.network().overlays()) {
-            Overlay before = known.getOrDefault(overlay.id(), bare(overlay));
+        List<Overlay> settings = new ArrayList<>();
+        for (Overlay overlay : changed.put()) {
+            int at = Collections.binarySearch(had, overlay, Comparator.comparing(Overlay::id));
+            Overlay before = at < 0 ? bare(overlay) : had.get(at);
             Members members = new Members(
                     overlay.id(),
                     Difference.between(before.peers(), overlay.peers(), Peer::ip),
@@ -56,21 +67,27 @@ public record OrderChanges(
             if (!members.isEmpty()) {
                 overlays.add(members);
             }
+            if (at < 0 || !bare(before).equals(bare(overlay))) {
+                settings.add(bare(overlay));
+            }
         }
+        List<Overlay> repeated = repeatsOverlays ? bare(next.network().overlays()) : List.of();
         return new OrderChanges(
                 former.generation(),
-                with(next, List.of(), List.of(), new Lists(List.of(), List.of()), OrderChanges::bare),
+                with(next, List.of(), List.of(), new Lists(repeated, List.of(), List.of())),
                 Difference.between(former.tasks(), next.tasks(), Assignment::task),
                 Difference.between(former.volumes(), next.volumes(), VolumeOrder::key),
                 Difference.between(former.network().known(), next.network().known(), Network::id),
                 overlays,
-                Difference.between(former.network().nodes(), next.network().nodes(), Function.identity()));
+                Difference.between(former.network().nodes(), next.network().nodes(), Function.identity()),
+                repeatsOverlays ? Optional.empty() : Optional.of(new Difference<>(settings, changed.gone())));
     }
 
     OrderChanges withFiles(UnaryOperator<String> change) {
         List<Assignment> put =
                 tasks.put().stream().map(task -> task.withFiles(change)).toList();
-        return new OrderChanges(since, rest, new Difference<>(put, tasks.gone()), volumes, known, overlays, nodes);
+        return new OrderChanges(
+                since, rest, new Difference<>(put, tasks.gone()), volumes, known, overlays, nodes, settings);
     }
 
     /// Applies the changes to the previous orders.
@@ -78,7 +95,20 @@ public record OrderChanges(
         Map<Id<Network>, Overlay> carried = overlays(former);
         Map<Id<Network>, Members> changed = new TreeMap<>();
         overlays.forEach(members -> changed.put(members.network(), members));
+        List<Overlay> next = new ArrayList<>();
+        for (Overlay overlay : settings.map(own -> own.on(former.network().overlays(), Overlay::id))
+                .orElse(rest.network().overlays())) {
+            Overlay before = carried.getOrDefault(overlay.id(), overlay);
+            Members members = changed.get(overlay.id());
+            next.add(
+                    members == null
+                            ? overlay.with(before.peers(), before.services())
+                            : overlay.with(
+                                    members.peers().on(before.peers(), Peer::ip),
+                                    members.services().on(before.services(), Balanced::id)));
+        }
         Lists lists = new Lists(
+                next,
                 known.on(former.network().known(), Network::id),
                 nodes.isEmpty()
                         ? former.network().nodes()
@@ -87,16 +117,11 @@ public record OrderChanges(
                 rest,
                 tasks.on(former.tasks(), Assignment::task),
                 volumes.on(former.volumes(), VolumeOrder::key),
-                lists,
-                overlay -> {
-                    Overlay before = carried.getOrDefault(overlay.id(), overlay);
-                    Members members = changed.get(overlay.id());
-                    return members == null
-                            ? overlay.with(before.peers(), before.services())
-                            : overlay.with(
-                                    members.peers().on(before.peers(), Peer::ip),
-                                    members.services().on(before.services(), Balanced::id));
-                });
+                lists);
+    }
+
+    private static List<Overlay> bare(List<Overlay> overlays) {
+        return overlays.stream().map(OrderChanges::bare).toList();
     }
 
     private static Map<Id<Network>, Overlay> overlays(Assignments orders) {
@@ -110,14 +135,10 @@ public record OrderChanges(
     }
 
     /// The lists of [NetworkOrders] that are sent as differences.
-    private record Lists(List<Network> known, List<String> nodes) {}
+    private record Lists(List<Overlay> overlays, List<Network> known, List<String> nodes) {}
 
     private static Assignments with(
-            Assignments orders,
-            List<Assignment> tasks,
-            List<VolumeOrder> volumes,
-            Lists lists,
-            Function<Overlay, Overlay> overlays) {
+            Assignments orders, List<Assignment> tasks, List<VolumeOrder> volumes, Lists lists) {
         NetworkOrders network = orders.network();
         return new Assignments(
                 orders.generation(),
@@ -126,7 +147,7 @@ public record OrderChanges(
                 new NetworkOrders(
                         network.nodeAddress(),
                         network.dataPathPort(),
-                        network.overlays().stream().map(overlays).toList(),
+                        lists.overlays(),
                         network.guests(),
                         lists.known(),
                         lists.nodes()),

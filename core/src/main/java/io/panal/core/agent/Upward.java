@@ -15,7 +15,13 @@ public sealed interface Upward {
     ///
     /// @param address at which other nodes reach this one; if empty, the leader uses the connection's address
     /// @param managerAddress its address for consensus, host:port; empty on a worker
-    record Hello(Node.Description description, String address, String managerAddress) implements Upward {
+    /// @param keepsOverlays whether it understands [OrderChanges#settings]; false for 0.1.0
+    record Hello(Node.Description description, String address, String managerAddress, boolean keepsOverlays)
+            implements Upward {
+        public Hello(Node.Description description, String address, String managerAddress) {
+            this(description, address, managerAddress, true);
+        }
+
         public Hello {
             Objects.requireNonNull(description.platform(), "a greeting needs the node's platform");
             Objects.requireNonNull(description.resources(), "a greeting needs the node's resources");

@@ -1,6 +1,7 @@
 package io.panal.core.manager;
 
 import io.panal.core.manager.dispatcher.Dispatcher;
+import io.panal.core.manager.endpoints.Touched;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Config;
 import io.panal.core.model.Guest;
@@ -44,7 +45,7 @@ final class Changed {
                     }
                     collector.everyNode |= object instanceof Node node
                             && before.nodes().find(node.id()).isEmpty();
-                    formerly(object, before, after, collector);
+                    formerly(object, before, collector);
                     collector.add(object, after);
                 }
                 case Change.Delete(String kind, String id) ->
@@ -62,20 +63,19 @@ final class Changed {
                 .flatMap(repository -> Stream.concat(
                         before.volumeSavedTo(repository).stream(), after.volumeSavedTo(repository).stream()))
                 .forEach(volume -> volume.nodes().forEach(collector::mark));
-        return new Dispatcher.Concern(collector.nodes, collector.networks, collector.services, collector.everyNode);
+        return new Dispatcher.Concern(collector.nodes, collector.networks, collector.everyNode);
     }
 
-    private static void formerly(Stored<?> object, View before, View after, Collector collector) {
+    private static void formerly(Stored<?> object, View before, Collector collector) {
         before.find(Kind.of(object).name(), object.id().value()).ifPresent(former -> {
             collector.add(former, before);
-            collector.compare(former, object, after);
+            collector.compare(former, object);
         });
     }
 
     private static final class Collector {
         private final Map<Id<Node>, List<Id<Task>>> nodes = new LinkedHashMap<>();
-        private final NavigableSet<Id<Network>> networks = new TreeSet<>();
-        private final NavigableSet<Id<Service>> services = new TreeSet<>();
+        private final Map<Id<Network>, Touched> networks = new LinkedHashMap<>();
         private final NavigableSet<Id<Secret>> repositories = new TreeSet<>();
         private boolean everyNode;
 
@@ -87,15 +87,14 @@ final class Changed {
                 }
                 case Node node -> {
                     // Templates in a task's files may use the node's description.
-                    mark(node.id())
-                            .addAll(view.tasksOn(node.id()).stream()
-                                    .map(Task::id)
-                                    .toList());
-                    networksOf(node.attachments());
+                    mark(node.id());
+                    view.tasksOn(node.id()).forEach(task -> add(task, view));
+                    view.guestsOn(node.id()).forEach(guest -> add(guest, view));
+                    node.attachments().forEach(own -> in(own.network()).nodes().add(node.id()));
                 }
                 case Guest guest -> {
                     mark(guest.node());
-                    networks.add(guest.network());
+                    in(guest.network()).guests().add(guest.id());
                 }
                 case Volume volume -> {
                     volume.nodes().forEach(this::mark);
@@ -105,13 +104,14 @@ final class Changed {
                     VolumeUse.all(service)
                             .flatMap(use -> view.volumeNamed(use.name()).stream())
                             .forEach(volume -> add(volume, view));
-                    services.add(service.id());
-                    service.endpoint().virtualIps().forEach(vip -> networks.add(vip.networkId()));
+                    service.endpoint()
+                            .virtualIps()
+                            .forEach(vip -> in(vip.networkId()).services().add(service.id()));
                     for (Task task : view.tasksOf(service.id())) {
                         add(task, view);
                     }
                 }
-                case Network network -> networks.add(network.id());
+                case Network network -> in(network.id());
                 case Revision revision -> view.tasksFrom(revision.id()).forEach(task -> add(task, view));
                 case Cluster _ -> everyNode = true;
                 // Their content never changes, and none can be deleted while a service uses it.
@@ -140,19 +140,14 @@ final class Changed {
         }
 
         private void endpointsOf(Task task) {
-            services.add(task.serviceId());
-            networksOf(task.networksAttachments());
+            task.networksAttachments().forEach(own -> in(own.network()).tasks().add(task.id()));
         }
 
-        /// All nodes must learn when a node's addresses change or it stops being a manager. Whether nodes
-        /// cut connections to stopped tasks depends on whether the tasks' node is down.
-        void compare(Stored<?> former, Stored<?> next, View view) {
+        /// All nodes must learn when a node's addresses change or it stops being a manager.
+        void compare(Stored<?> former, Stored<?> next) {
             if (former instanceof Node one && next instanceof Node other) {
                 everyNode |= !one.managerAddress().equals(other.managerAddress())
                         || !one.senderAddresses().equals(other.senderAddresses());
-                if (one.isDown() != other.isDown()) {
-                    view.tasksOn(other.id()).forEach(task -> networksOf(task.networksAttachments()));
-                }
             }
         }
 
@@ -161,8 +156,8 @@ final class Changed {
             return nodes.computeIfAbsent(node, _ -> new ArrayList<>());
         }
 
-        private void networksOf(List<Task.Attachment> attachments) {
-            attachments.forEach(attachment -> networks.add(attachment.network()));
+        private Touched in(Id<Network> network) {
+            return networks.computeIfAbsent(network, _ -> new Touched());
         }
     }
 }

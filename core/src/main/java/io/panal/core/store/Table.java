@@ -74,6 +74,11 @@ public final class Table<T extends Stored<T>> {
                         : own.id().value().compareTo(beginning)));
     }
 
+    /// The object with the highest id.
+    Optional<T> last() {
+        return rows.last();
+    }
+
     public int size() {
         return rows.size();
     }

@@ -75,7 +75,7 @@ public final class View {
 
     /// @return empty before `swarm init`
     public Optional<Cluster> cluster() {
-        return table(Kind.CLUSTER).all().stream().findFirst();
+        return table(Kind.CLUSTER).last();
     }
 
     public Table<Node> nodes() {

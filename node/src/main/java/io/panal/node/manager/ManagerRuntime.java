@@ -382,7 +382,7 @@ public final class ManagerRuntime implements AutoCloseable {
     private void openSession(NodeSession from, Id<Node> node, Upward.Hello hello, int bytes)
             throws InterruptedException {
         String session = Ids.fresh();
-        sessions.put(session, new SessionOrders(from, new LastOrders()));
+        sessions.put(session, new SessionOrders(from, new LastOrders(!hello.keepsOverlays())));
         opened.put(from, new Opened(node, session));
         // This manager led when the session was accepted, and lost the lead before the node's hello: the session
         // was not closed with the others.

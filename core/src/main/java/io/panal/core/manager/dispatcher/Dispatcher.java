@@ -8,13 +8,13 @@ import io.panal.core.manager.ManagerEvent.Reported;
 import io.panal.core.manager.ManagerEvent.SessionOpened;
 import io.panal.core.manager.control.GuestControl;
 import io.panal.core.manager.endpoints.Endpoints;
+import io.panal.core.manager.endpoints.Touched;
 import io.panal.core.manager.turn.Limits;
 import io.panal.core.manager.turn.Moment;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
-import io.panal.core.model.Service;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
 import io.panal.core.model.TaskStatus;
@@ -36,13 +36,8 @@ public final class Dispatcher {
     /// The objects whose change may affect the nodes' orders.
     ///
     /// @param nodes each with those of its tasks whose orders may have changed
-    /// @param services changed services, and services with changed tasks
     /// @param everyNode whether the change affects the orders of all nodes
-    public record Concern(
-            Map<Id<Node>, List<Id<Task>>> nodes,
-            NavigableSet<Id<Network>> networks,
-            NavigableSet<Id<Service>> services,
-            boolean everyNode) {}
+    public record Concern(Map<Id<Node>, List<Id<Task>>> nodes, Map<Id<Network>, Touched> networks, boolean everyNode) {}
 
     private static final String SILENT = "heartbeat failure";
 
@@ -339,7 +334,7 @@ public final class Dispatcher {
 
     /// Marks the nodes whose orders may have changed.
     public void changed(Concern concern, View view) {
-        stale(endpoints.changed(concern.networks(), concern.services(), view));
+        stale(endpoints.changed(concern.networks(), view));
         concern.nodes()
                 .forEach(
                         (node, tasks) -> Optional.ofNullable(sessions.get(node)).ifPresent(session -> {
@@ -353,7 +348,7 @@ public final class Dispatcher {
         version = view.version();
     }
 
-    private void stale(NavigableSet<Id<Node>> nodes) {
+    private void stale(List<Id<Node>> nodes) {
         for (Id<Node> node : nodes) {
             Optional.ofNullable(sessions.get(node)).ifPresent(session -> stale(node, session));
         }
@@ -375,11 +370,15 @@ public final class Dispatcher {
     public List<ManagerEffect> orders(View view, Instant now) {
         List<ManagerEffect> effects = new ArrayList<>(partings);
         partings.clear();
+        if (queue.firstAt().filter(at -> !at.isAfter(now)).isEmpty()) {
+            return effects;
+        }
         Departures departures = new Departures(view, endpoints, sessions, limits);
+        Orders.Common common = Orders.Common.of(view);
         for (Id<Node> id : queue.take(now)) {
             AgentSession session = sessions.get(id);
             if (session != null) {
-                orders(id, session, departures, new Moment(now, jumps), view).ifPresent(effects::add);
+                orders(id, session, departures, new Moment(now, jumps), common).ifPresent(effects::add);
                 queue.put(id, Optional.ofNullable(sessions.get(id)).flatMap(AgentSession::dueAt));
             }
         }
@@ -387,7 +386,8 @@ public final class Dispatcher {
     }
 
     private Optional<ManagerEffect> orders(
-            Id<Node> id, AgentSession session, Departures departures, Moment moment, View view) {
+            Id<Node> id, AgentSession session, Departures departures, Moment moment, Orders.Common common) {
+        View view = common.view();
         Optional<Node> node = view.nodes().find(id);
         if (node.isEmpty()) {
             sessions.remove(id);
@@ -406,7 +406,7 @@ public final class Dispatcher {
             awaiting.add(id);
         }
         Optional<Assignments> next =
-                session.tell(Orders.of(node.get(), view, endpoints, session.tasks()), view.version());
+                session.tell(Orders.of(node.get(), common, endpoints, session.tasks()), view.version());
         next.ifPresent(_ -> session.rest(queue.sent(moment.now(), limits.orderSpacing(), sessions.size())));
         return next.map(orders -> new ManagerEffect.Assign(id, session.name(), orders));
     }

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /// Computes a node's orders from the state.
 final class Orders {
@@ -36,19 +37,29 @@ final class Orders {
                 .orElse(DEFAULT_HEARTBEAT);
     }
 
-    static Assignments of(Node node, View view, Endpoints endpoints, TaskOrders tasks) {
-        List<String> managers = view.enlistedManagers().stream()
-                .flatMap(other -> other.managerAddress().stream())
-                .toList();
+    /// What the orders of all nodes have in common, in one state.
+    record Common(View view, List<String> managers, Duration heartbeat, Assignments.Trust trust) {
+        static Common of(View view) {
+            return new Common(
+                    view,
+                    view.enlistedManagers().stream()
+                            .flatMap(other -> other.managerAddress().stream())
+                            .collect(Collectors.toUnmodifiableList()),
+                    Orders.heartbeat(view),
+                    view.cluster().map(Cluster::authority).map(Orders::trust).orElse(Assignments.Trust.UNSAID));
+        }
+    }
+
+    static Assignments of(Node node, Common common, Endpoints endpoints, TaskOrders tasks) {
         return new Assignments(
                 0,
                 tasks.assignments(),
-                VolumeOrders.of(node.id(), view),
-                endpoints.of(node, tasks.networks(), view),
-                managers,
-                heartbeat(view),
+                VolumeOrders.of(node.id(), common.view()),
+                endpoints.of(node, tasks.networks(), common.view()),
+                common.managers(),
+                common.heartbeat(),
                 node.spec().role(),
-                view.cluster().map(Cluster::authority).map(Orders::trust).orElse(Assignments.Trust.UNSAID));
+                common.trust());
     }
 
     private static Assignments.Trust trust(Cluster.Authority authority) {

@@ -36,6 +36,7 @@ final class TaskOrders {
     /// Only tasks that have networks and have not ended.
     private final NavigableMap<Id<Task>, List<Task.Attachment>> attached = new TreeMap<>();
 
+    private final NavigableSet<Id<Network>> networks = new TreeSet<>();
     private List<Assignment> assignments = List.of();
     private Optional<Instant> nextStop = Optional.empty();
     private boolean isKnown;
@@ -58,6 +59,9 @@ final class TaskOrders {
 
     /// @param kept returns how long a task that should stop keeps running
     void update(View view, Instant now, Function<Task, Instant> kept) {
+        if (isKnown && changed.isEmpty() && leaving.isEmpty()) {
+            return;
+        }
         List<Task> present = new ArrayList<>();
         List<Id<Task>> gone = new ArrayList<>();
         if (isKnown) {
@@ -87,6 +91,8 @@ final class TaskOrders {
                 put.add(next);
             }
         }
+        networks.clear();
+        attached.values().forEach(all -> all.forEach(own -> networks.add(own.network())));
         if (!put.isEmpty() || !gone.isEmpty()) {
             assignments = List.copyOf(new Difference<>(put, gone).on(assignments, Assignment::task));
         }
@@ -144,10 +150,6 @@ final class TaskOrders {
 
     /// The networks of the tasks that have not ended.
     NavigableSet<Id<Network>> networks() {
-        NavigableSet<Id<Network>> networks = new TreeSet<>();
-        for (List<Task.Attachment> attachments : attached.values()) {
-            attachments.forEach(own -> networks.add(own.network()));
-        }
         return networks;
     }
 }

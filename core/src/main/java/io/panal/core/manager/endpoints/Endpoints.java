@@ -2,68 +2,50 @@ package io.panal.core.manager.endpoints;
 
 import io.panal.core.agent.NetworkOrders;
 import io.panal.core.agent.NetworkOrders.Overlay;
-import io.panal.core.agent.NetworkOrders.Peer;
+import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
-import io.panal.core.model.Service;
 import io.panal.core.store.View;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.NavigableMap;
+import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.TreeSet;
 
-/// Computes the wanted network configuration of each node's kernel. Computes only changed networks again.
+/// Computes the wanted network configuration of each node's kernel. Computes only what has changed again.
 public final class Endpoints {
     private static final int DEFAULT_DATA_PATH_PORT = 4789;
-    private static final String MTU_OPTION = "com.docker.network.driver.mtu";
 
-    private final NavigableMap<Id<Network>, Known> meshes = new TreeMap<>();
-    private final NavigableMap<Id<Network>, PeerLists> peers = new TreeMap<>();
+    private final Map<Id<Network>, Mesh> meshes = new LinkedHashMap<>();
     /// The same list for all nodes, so that their orders compare quickly.
     private Optional<List<String>> senders = Optional.empty();
 
-    /// @param network from which `mesh` was computed
-    private record Known(Network network, Mesh mesh) {}
-
-    /// Computes the changed networks again.
+    /// Follows a change of the state.
     ///
-    /// @param services changed services, and services with changed tasks
     /// @param view the state after the change
-    /// @return the nodes whose orders may have changed
-    public NavigableSet<Id<Node>> changed(
-            NavigableSet<Id<Network>> networks, NavigableSet<Id<Service>> services, View view) {
-        NavigableSet<Id<Node>> concerned = new TreeSet<>();
-        for (Id<Network> id : networks) {
-            Optional<Known> known = Optional.ofNullable(meshes.remove(id));
-            Optional<Mesh> former = known.map(Known::mesh);
-            Optional<Known> anew = view.networks()
-                    .find(id)
-                    .filter(network -> !network.isOfNode())
-                    .map(network -> new Known(
-                            network,
-                            Mesh.of(
-                                    network,
-                                    view,
-                                    known.map(own -> new Mesh.Former(own.network(), own.mesh(), services)))));
-            anew.ifPresent(mesh -> meshes.put(id, mesh));
-            Optional<Mesh> next = anew.map(Known::mesh);
-            if (!former.equals(next)) {
-                former.ifPresent(mesh -> concerned.addAll(mesh.nodes()));
-                next.ifPresent(mesh -> concerned.addAll(mesh.nodes()));
+    /// @return the nodes whose orders may have changed; some may be there twice
+    public List<Id<Node>> changed(Map<Id<Network>, Touched> networks, View view) {
+        List<Id<Node>> concerned = new ArrayList<>();
+        networks.forEach((id, touched) -> {
+            Optional<Mesh> known = Optional.ofNullable(meshes.get(id));
+            Optional<Network> network = view.networks().find(id).filter(own -> !own.isOfNode());
+            if (known.isPresent() && known.map(Mesh::network).equals(network)) {
+                concerned.addAll(known.get().update(touched, view));
+            } else {
+                meshes.remove(id);
+                known.ifPresent(former -> concerned.addAll(former.nodes()));
+                network.ifPresent(next -> concerned.addAll(mesh(next, view).nodes()));
             }
-            if (!former.map(Mesh::places).equals(next.map(Mesh::places))) {
-                peers.remove(id);
-            }
-        }
+        });
         return concerned;
     }
 
     public void forget() {
         meshes.clear();
-        peers.clear();
         forgetSenders();
     }
 
@@ -82,13 +64,12 @@ public final class Endpoints {
     }
 
     /// The nodes that may send packets to tasks in a network.
-    public List<Id<Node>> nodesOf(Network network, View view) {
+    public Collection<Id<Node>> nodesOf(Network network, View view) {
         return mesh(network, view).nodes();
     }
 
     private Mesh mesh(Network network, View view) {
-        return meshes.computeIfAbsent(network.id(), _ -> new Known(network, Mesh.of(network, view)))
-                .mesh();
+        return meshes.computeIfAbsent(network.id(), _ -> new Mesh(network, view));
     }
 
     /// @param ofTasks the networks of the node's tasks that have not ended
@@ -97,25 +78,17 @@ public final class Endpoints {
                 .map(cluster -> cluster.addressing().dataPathPort())
                 .filter(own -> own > 0)
                 .orElse(DEFAULT_DATA_PATH_PORT);
-        List<Network> networks = networks(node, ofTasks, view).stream()
-                .flatMap(id -> view.networks().find(id).stream())
-                .filter(network -> !network.isPredefined())
-                .toList();
-        List<Overlay> overlays = networks.stream()
-                .filter(network -> !network.isOfNode())
-                .filter(Endpoints::isSealedIfAsked)
-                .map(network -> overlay(node, network, view))
-                .toList();
-        return new NetworkOrders(
-                node.status().addr(),
-                port,
-                overlays,
-                List.copyOf(view.guestsOn(node.id())),
-                networks.stream()
-                        .filter(network -> !network.departing())
-                        .map(Network::unsealed)
-                        .toList(),
-                senders(view));
+        List<Guest> guests = List.copyOf(view.guestsOn(node.id()));
+        List<Overlay> overlays = new ArrayList<>();
+        List<Network> known = new ArrayList<>();
+        for (Id<Network> id : networks(node, ofTasks, guests)) {
+            Optional<Network> network = view.networks().find(id).filter(own -> !own.isPredefined());
+            Optional<Mesh> mesh = network.filter(own -> !own.isOfNode()).map(own -> mesh(own, view));
+            mesh.filter(own -> isSealedIfAsked(own.network())).ifPresent(own -> overlays.add(own.overlay(node)));
+            network.filter(own -> !own.departing())
+                    .ifPresent(own -> known.add(mesh.map(Mesh::unsealed).orElseGet(own::unsealed)));
+        }
+        return new NetworkOrders(node.status().addr(), port, overlays, guests, known, senders(view));
     }
 
     /// An encrypted network without keys is in no orders, so that no node sends its packets unencrypted.
@@ -124,39 +97,11 @@ public final class Endpoints {
     }
 
     /// The networks in which the node, its tasks or its guests have addresses.
-    private static NavigableSet<Id<Network>> networks(Node node, NavigableSet<Id<Network>> ofTasks, View view) {
+    private static NavigableSet<Id<Network>> networks(
+            Node node, NavigableSet<Id<Network>> ofTasks, List<Guest> guests) {
         NavigableSet<Id<Network>> networks = new TreeSet<>(ofTasks);
         node.attachments().forEach(own -> networks.add(own.network()));
-        view.guestsOn(node.id()).forEach(guest -> networks.add(guest.network()));
+        guests.forEach(guest -> networks.add(guest.network()));
         return networks;
-    }
-
-    private Overlay overlay(Node node, Network network, View view) {
-        Mesh mesh = mesh(network, view);
-        List<Peer> others = peers.computeIfAbsent(network.id(), _ -> new PeerLists(mesh.places()))
-                .of(node.id());
-        Optional<Network.Allocation> allocation = network.allocation();
-        return new Overlay(
-                network.id(),
-                network.spec().name(),
-                allocation.map(Network.Allocation::vxlanId).orElse(0),
-                allocation.map(Network.Allocation::subnets).orElse(List.of()),
-                mtu(network),
-                network.spec().ingress(),
-                network.spec().internal(),
-                mesh.sealing(),
-                node.attachments().stream()
-                        .filter(own -> own.network().equals(network.id()))
-                        .flatMap(own -> own.addresses().stream())
-                        .findFirst()
-                        .orElse(""),
-                others,
-                mesh.services(),
-                mesh.named());
-    }
-
-    private static int mtu(Network network) {
-        String text = network.spec().options().getOrDefault(MTU_OPTION, "");
-        return text.matches("\\d{1,5}") ? Integer.parseInt(text) : 0;
     }
 }

@@ -1,10 +1,12 @@
 package io.panal.core.manager.endpoints;
 
-import io.panal.core.agent.Difference;
 import io.panal.core.agent.NetworkOrders.Backend;
 import io.panal.core.agent.NetworkOrders.Balanced;
 import io.panal.core.agent.NetworkOrders.Named;
+import io.panal.core.agent.NetworkOrders.Overlay;
 import io.panal.core.agent.NetworkOrders.Peer;
+import io.panal.core.agent.Pages;
+import io.panal.core.agent.SharedList;
 import io.panal.core.manager.allocator.Attachments;
 import io.panal.core.model.ContainerSpec;
 import io.panal.core.model.Guest;
@@ -19,105 +21,224 @@ import io.panal.core.model.TaskStatus;
 import io.panal.core.model.TaskTemplate;
 import io.panal.core.store.View;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
-/// The configuration of one network that all its nodes share.
-///
-/// @param nodes in the order of their ids
-/// @param places the addresses of all tasks, guests and nodes, and their nodes; addresses are in alphabetical
-///     order
-/// @param services that have a name or port in the network, in the order of their ids
-/// @param named containers that belong to no service, in the order of their ids
-/// @param sealing the keys of an encrypted network
-record Mesh(
-        List<Id<Node>> nodes,
-        List<Place> places,
-        List<Balanced> services,
-        List<Named> named,
-        Optional<Network.Sealing> sealing) {
+/// The configuration of one network that all its nodes share. A change costs what it changes, not what the network has.
+final class Mesh {
     private static final int SHORT_ID = 12;
+    private static final String MTU_OPTION = "com.docker.network.driver.mtu";
+    private static final Function<Balanced, Optional<Balanced>> ALL = Optional::of;
 
-    record Place(Id<Node> node, Peer peer) {}
+    /// An address, and the node that has it.
+    private record Place(Id<Node> node, Peer peer) {}
 
-    /// The previous configuration, and what has changed since.
+    /// A node has no peers on itself.
+    private record Beyond(Id<Node> node) implements Function<Place, Optional<Peer>> {
+        @Override
+        public Optional<Peer> apply(Place place) {
+            return place.node().equals(node) ? Optional.empty() : Optional.of(place.peer());
+        }
+    }
+
+    /// What a task, a guest or a node itself has in the network.
+    private record Member(Id<Node> node, List<Place> places) {}
+
+    private final Network network;
+    private final Network unsealed;
+    private final int mtu;
+    private final Map<Id<?>, Member> members = new LinkedHashMap<>();
+
+    /// How many members each node has.
+    private final NavigableMap<Id<Node>, Integer> nodes = new TreeMap<>();
+
+    /// The tasks with a node, each with its backend if it takes connections.
+    private final Map<Id<Service>, Backends> backends = new LinkedHashMap<>();
+
+    private final Map<Id<Task>, Id<Service>> owners = new LinkedHashMap<>();
+    private Pages<Place> places = Pages.by(place -> place.peer().ip());
+    private Pages<Balanced> services = Pages.by(service -> service.id().value());
+    private List<Named> named = List.of();
+    private final Map<Id<Node>, Overlay> overlays = new LinkedHashMap<>();
+
+    private static final class Backends {
+        int tasks;
+        final NavigableMap<Id<Task>, Backend> ready = new TreeMap<>();
+    }
+
+    Mesh(Network network, View view) {
+        this.network = network;
+        this.unsealed = network.unsealed();
+        String text = network.spec().options().getOrDefault(MTU_OPTION, "");
+        this.mtu = text.matches("\\d{1,5}") ? Integer.parseInt(text) : 0;
+        Touched all = new Touched();
+        view.nodesIn(network.id()).forEach(node -> all.nodes().add(node.id()));
+        view.tasksIn(network.id()).forEach(task -> all.tasks().add(task.id()));
+        view.guestsIn(network.id()).forEach(guest -> all.guests().add(guest.id()));
+        view.servicesIn(network).forEach(service -> all.services().add(service.id()));
+        var _ = update(all, view);
+    }
+
+    /// From which this was computed.
+    Network network() {
+        return network;
+    }
+
+    /// The same object for all nodes, so that their orders compare quickly.
+    Network unsealed() {
+        return unsealed;
+    }
+
+    /// The nodes that have an address in the network, or a task or a guest with one.
+    NavigableSet<Id<Node>> nodes() {
+        return nodes.navigableKeySet();
+    }
+
+    /// The same object until the network changes, so that the orders of a node in many networks compare quickly.
+    Overlay overlay(Node node) {
+        return overlays.computeIfAbsent(node.id(), _ -> made(node));
+    }
+
+    private Overlay made(Node node) {
+        Optional<Network.Allocation> allocation = network.allocation();
+        Optional<Task.Attachment> own = attachment(node.attachments());
+        return new Overlay(
+                network.id(),
+                network.spec().name(),
+                allocation.map(Network.Allocation::vxlanId).orElse(0),
+                allocation.map(Network.Allocation::subnets).orElse(List.of()),
+                mtu,
+                network.spec().ingress(),
+                network.spec().internal(),
+                network.sealing(),
+                own.isEmpty() || own.get().addresses().isEmpty()
+                        ? ""
+                        : own.get().addresses().getFirst(),
+                new SharedList<>(places, new Beyond(node.id())),
+                new SharedList<>(services, ALL),
+                named);
+    }
+
+    /// Follows the state.
     ///
-    /// @param network before the change
-    /// @param services changed services, and services with changed tasks
-    record Former(Network network, Mesh mesh, NavigableSet<Id<Service>> services) {}
-
-    static Mesh of(Network network, View view) {
-        return of(network, view, Optional.empty());
+    /// @param view its network is still [#network]
+    /// @return the nodes whose orders may have changed; some may be there twice
+    @SuppressWarnings("ReferenceEquality") // unchanged pages are the same object
+    List<Id<Node>> update(Touched touched, View view) {
+        Map<Id<?>, Optional<Member>> next = new LinkedHashMap<>();
+        Set<Id<Service>> concerned = new LinkedHashSet<>(touched.services());
+        touched.nodes().forEach(id -> next.put(id, view.nodes().find(id).flatMap(this::member)));
+        touched.guests().forEach(id -> next.put(id, view.guests().find(id).flatMap(guest -> member(guest, view))));
+        touched.tasks().forEach(id -> next.put(id, follow(id, view, concerned)));
+        Pages<Place> formerPlaces = places;
+        Pages<Balanced> formerServices = services;
+        List<Named> formerNamed = named;
+        List<Id<Node>> moved = replace(next);
+        NavigableMap<String, Optional<Balanced>> balanced = new TreeMap<>();
+        concerned.forEach(id -> balanced.put(id.value(), balanced(id, view)));
+        services = services.with(balanced);
+        named = touched.guests().isEmpty() ? named : named(view);
+        if (places != formerPlaces || services != formerServices || !named.equals(formerNamed)) {
+            moved.addAll(nodes.keySet());
+        }
+        if (!moved.isEmpty()) {
+            overlays.clear();
+        }
+        return moved;
     }
 
-    static Mesh of(Network network, View view, Optional<Former> former) {
-        NavigableMap<Id<Node>, String> hosts = new TreeMap<>();
-        List<Place> places = new ArrayList<>();
-        for (Node node : view.nodesIn(network.id())) {
-            for (Task.Attachment own : node.attachments()) {
-                if (own.network().equals(network.id())) {
-                    hosts.put(node.id(), node.status().addr());
-                    own.addresses()
-                            .forEach(address -> places.add(new Place(
-                                    node.id(),
-                                    new Peer(bare(address), node.status().addr()))));
-                }
-            }
+    /// Removes first, because one member may get the address of another.
+    ///
+    /// @return the nodes of the members that have changed
+    private List<Id<Node>> replace(Map<Id<?>, Optional<Member>> next) {
+        next.entrySet().removeIf(each -> each.getValue().equals(Optional.ofNullable(members.get(each.getKey()))));
+        List<Id<Node>> moved = new ArrayList<>();
+        NavigableMap<String, Optional<Place>> changes = new TreeMap<>();
+        for (Id<?> id : next.keySet()) {
+            Optional.ofNullable(members.remove(id)).ifPresent(former -> {
+                former.places().forEach(place -> changes.put(place.peer().ip(), Optional.empty()));
+                nodes.computeIfPresent(former.node(), (_, count) -> count == 1 ? null : count - 1);
+                moved.add(former.node());
+            });
         }
-        NavigableMap<Id<Service>, List<Task>> members = new TreeMap<>();
-        for (Task task : view.tasksIn(network.id())) {
-            Optional<Node> node =
-                    task.isAssigned() ? task.nodeId().flatMap(at -> view.nodes().find(at)) : Optional.empty();
-            if (node.isPresent()) {
-                Id<Node> at = node.get().id();
-                String host = node.get().status().addr();
-                // If a network is full, a node may have tasks in it without having an address of its own.
-                hosts.put(at, host);
-                if (!isGivenUp(task, node.get())) {
-                    places.add(new Place(at, new Peer(address(task, network), host)));
-                }
-                members.computeIfAbsent(task.serviceId(), _ -> new ArrayList<>())
-                        .add(task);
-            }
-        }
-        List<Named> named = new ArrayList<>();
-        for (Guest guest : view.guestsIn(network.id())) {
-            Optional<Node> at = view.nodes().find(guest.node());
-            if (at.isPresent()) {
-                String host = at.get().status().addr();
-                String address = address(guest.attachment());
-                hosts.put(guest.node(), host);
-                places.add(new Place(guest.node(), new Peer(address, host)));
-                named.add(new Named(address, guest.attachment().aliases()));
-            }
-        }
-        places.sort(Comparator.comparing(place -> place.peer().ip()));
-        former.ifPresent(known -> reuse(known.mesh().places(), places));
-        List<Balanced> services = former.filter(known -> known.network().equals(network))
-                .map(known -> services(network, view, members, known))
-                .orElseGet(() -> services(network, view, members));
-        return new Mesh(
-                List.copyOf(hosts.keySet()), List.copyOf(places), services, List.copyOf(named), network.sealing());
+        next.forEach((id, found) -> found.ifPresent(member -> {
+            members.put(id, member);
+            member.places().forEach(place -> changes.put(place.peer().ip(), Optional.of(place)));
+            nodes.merge(member.node(), 1, Integer::sum);
+            moved.add(member.node());
+        }));
+        places = places.with(changes);
+        return moved;
     }
 
-    /// Replaces places by the equal former objects, so that each node's orders compare quickly.
-    private static void reuse(List<Place> former, List<Place> places) {
-        int old = 0;
-        for (int i = 0; i < places.size(); i++) {
-            Place place = places.get(i);
-            while (old < former.size()
-                    && former.get(old).peer().ip().compareTo(place.peer().ip()) < 0) {
-                old++;
-            }
-            if (old < former.size() && former.get(old).equals(place)) {
-                places.set(i, former.get(old));
-            }
+    private static Place place(Node node, String address) {
+        return new Place(node.id(), new Peer(address, node.status().addr()));
+    }
+
+    private Optional<Member> member(Node node) {
+        return attachment(node.attachments())
+                .map(own -> new Member(
+                        node.id(),
+                        own.addresses().stream()
+                                .map(address -> place(node, bare(address)))
+                                .toList()));
+    }
+
+    private Optional<Member> member(Guest guest, View view) {
+        return view.nodes()
+                .find(guest.node())
+                .filter(_ -> guest.network().equals(network.id()))
+                .map(node -> new Member(node.id(), List.of(place(node, address(guest.attachment())))));
+    }
+
+    private List<Named> named(View view) {
+        return view.guestsIn(network.id()).stream()
+                .filter(guest -> members.containsKey(guest.id()))
+                .map(guest -> new Named(
+                        address(guest.attachment()), guest.attachment().aliases()))
+                .collect(Collectors.toUnmodifiableList());
+    }
+
+    /// Replaces what is known of a task among its service's backends.
+    ///
+    /// @param concerned receives its service
+    private Optional<Member> follow(Id<Task> id, View view, Set<Id<Service>> concerned) {
+        Optional.ofNullable(owners.remove(id)).ifPresent(service -> {
+            concerned.add(service);
+            backends.computeIfPresent(service, (_, known) -> {
+                known.ready.remove(id);
+                return --known.tasks == 0 ? null : known;
+            });
+        });
+        Optional<Task> found = view.tasks().find(id).filter(task -> task.isAssigned() && !task.isReleased());
+        Optional<String> address =
+                found.flatMap(task -> attachment(task.networksAttachments())).map(Mesh::address);
+        Optional<Node> node = found.flatMap(Task::nodeId).flatMap(view.nodes()::find);
+        if (found.isEmpty() || address.isEmpty() || node.isEmpty()) {
+            return Optional.empty();
         }
+        Task task = found.get();
+        owners.put(id, task.serviceId());
+        concerned.add(task.serviceId());
+        Backends known = backends.computeIfAbsent(task.serviceId(), _ -> new Backends());
+        known.tasks++;
+        if (task.isWanted() && task.status().state() == TaskState.RUNNING) {
+            view.services()
+                    .find(task.serviceId())
+                    .ifPresent(service -> known.ready.put(
+                            id, new Backend(name(service, task), address.get(), others(service, task, view))));
+        }
+        return Optional.of(new Member(
+                node.get().id(), isGivenUp(task, node.get()) ? List.of() : List.of(place(node.get(), address.get()))));
     }
 
     /// Whether the task's node is down and other tasks have replaced it. Nodes then cut their connections to the
@@ -127,60 +248,35 @@ record Mesh(
         return node.isDown() && !task.isWanted();
     }
 
-    /// Takes over the unchanged services and computes the others again.
-    private static List<Balanced> services(
-            Network network, View view, NavigableMap<Id<Service>, List<Task>> members, Former former) {
-        List<Balanced> put = new ArrayList<>();
-        List<Id<Service>> gone = new ArrayList<>();
-        for (Id<Service> id : former.services()) {
-            seen(id, network, view, members).ifPresentOrElse(put::add, () -> gone.add(id));
-        }
-        return List.copyOf(new Difference<>(put, gone).on(former.mesh().services(), Balanced::id));
-    }
-
-    /// A service in this network; empty if it has no address or port here.
-    private static Optional<Balanced> seen(
-            Id<Service> id, Network network, View view, NavigableMap<Id<Service>, List<Task>> members) {
+    /// A service in this network; empty if it has no address or task here.
+    private Optional<Balanced> balanced(Id<Service> id, View view) {
         return view.services()
                 .find(id)
-                .filter(service -> members.containsKey(id) || hasVirtualIp(service, network))
-                .map(service -> balanced(service, network, members.getOrDefault(id, List.of()), view));
+                .filter(service -> backends.containsKey(id) || hasVirtualIp(service))
+                .map(this::balanced);
     }
 
-    private static boolean hasVirtualIp(Service service, Network network) {
+    private boolean hasVirtualIp(Service service) {
         return service.endpoint().virtualIps().stream()
                 .anyMatch(vip -> vip.networkId().equals(network.id()));
     }
 
-    private static List<Balanced> services(Network network, View view, NavigableMap<Id<Service>, List<Task>> members) {
-        NavigableSet<Id<Service>> named = new TreeSet<>(members.keySet());
-        for (Service service : view.servicesIn(network)) {
-            if (hasVirtualIp(service, network)) {
-                named.add(service.id());
-            }
-        }
-        return named.stream()
-                .flatMap(id -> seen(id, network, view, members).stream())
-                .toList();
-    }
-
-    private static Balanced balanced(Service service, Network network, List<Task> tasks, View view) {
+    private Balanced balanced(Service service) {
         String vip = service.endpoint().virtualIps().stream()
                 .filter(own -> own.networkId().equals(network.id()))
                 .map(own -> bare(own.addr()))
                 .findFirst()
                 .orElse("");
-        List<Backend> backends = tasks.stream()
-                .filter(task -> task.isWanted() && task.status().state() == TaskState.RUNNING)
-                .map(task -> new Backend(name(service, task), address(task, network), others(service, task, view)))
-                .toList();
+        List<Backend> ready = Optional.ofNullable(backends.get(service.id()))
+                .map(known -> List.copyOf(known.ready.values()))
+                .orElse(List.of());
         List<PortConfig> ports = network.spec().ingress()
                 ? service.endpoint().ports().stream()
                         .filter(port -> port.publishMode() == PortConfig.PublishMode.INGRESS)
                         .toList()
                 : List.of();
         List<String> aliases = Attachments.aliases(service.spec(), network);
-        return new Balanced(service.id(), service.spec().name(), aliases, vip, backends, ports);
+        return new Balanced(service.id(), service.spec().name(), aliases, vip, ready, ports);
     }
 
     /// Returns `web.1.ID`, or `web.NODE.ID` for a global service.
@@ -211,12 +307,13 @@ record Mesh(
                         .flatMap(description -> new TaskTemplate(service, task, at.id(), description).expand(name))));
     }
 
-    private static String address(Task task, Network network) {
-        return task.networksAttachments().stream()
-                .filter(own -> own.network().equals(network.id()))
-                .findFirst()
-                .map(Mesh::address)
-                .orElse("");
+    private Optional<Task.Attachment> attachment(List<Task.Attachment> all) {
+        for (Task.Attachment own : all) {
+            if (own.network().equals(network.id())) {
+                return Optional.of(own);
+            }
+        }
+        return Optional.empty();
     }
 
     /// The IPv4 address. The other addresses are derived from it.

@@ -1,0 +1,93 @@
+package io.panal.core.agent;
+
+import java.util.AbstractList;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+
+/// One node's part of [Pages] that all nodes of a network share. Immutable, but not thread-safe.
+///
+/// Making it reads no element, and comparing it with its former version reads only the changed ones. The leader
+/// needs all elements only for the first orders of a session.
+///
+/// @param <S> the shared elements
+public final class SharedList<S, T> extends AbstractList<T> {
+    private final Pages<S> pages;
+    private final Function<S, Optional<T>> part;
+    private Optional<List<T>> all = Optional.empty();
+
+    /// @param part gives the node's element, which has the same key, or none. Only lists whose functions are equal
+    ///     compare quickly
+    public SharedList(Pages<S> pages, Function<S, Optional<T>> part) {
+        this.pages = pages;
+        this.part = part;
+    }
+
+    /// As [List#copyOf], but keeps a list of this class.
+    static <T> List<T> copyOf(List<T> list) {
+        return list instanceof SharedList<?, ?> ? list : List.copyOf(list);
+    }
+
+    private List<T> all() {
+        if (all.isEmpty()) {
+            all = Optional.of(
+                    pages.stream().flatMap(each -> part.apply(each).stream()).toList());
+        }
+        return all.get();
+    }
+
+    @Override
+    public T get(int index) {
+        return all().get(index);
+    }
+
+    @Override
+    public int size() {
+        return all().size();
+    }
+
+    @SuppressWarnings("unchecked") // equal functions take the same elements
+    private Optional<Pages<S>> pagesOf(Object other) {
+        return other instanceof SharedList<?, ?> list && list.part.equals(part)
+                ? Optional.of((Pages<S>) list.pages)
+                : Optional.empty();
+    }
+
+    /// @return empty if the former list is of another kind, so that all elements must be compared
+    <K extends Comparable<K>> Optional<Difference<T, K>> since(List<T> former, Function<T, K> key) {
+        return pagesOf(former).map(known -> {
+            List<T> put = new ArrayList<>();
+            List<K> gone = new ArrayList<>();
+            for (Pages.Change<S> change : pages.since(known)) {
+                Optional<T> before = change.before().flatMap(part);
+                Optional<T> after = change.after().flatMap(part);
+                if (after.isEmpty()) {
+                    before.map(key).ifPresent(gone::add);
+                } else if (!after.equals(before)) {
+                    put.add(after.get());
+                }
+            }
+            return new Difference<>(put, gone);
+        });
+    }
+
+    @Override
+    public boolean equals(Object other) {
+        Optional<Pages<S>> known = pagesOf(other);
+        if (known.isEmpty()) {
+            return all().equals(other);
+        }
+        for (Pages.Change<S> change : pages.since(known.get())) {
+            if (!change.before().flatMap(part).equals(change.after().flatMap(part))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    @Override
+    public int hashCode() {
+        return all().hashCode();
+    }
+}
