@@ -9,6 +9,7 @@ import io.panal.core.manager.control.Answers;
 import io.panal.core.manager.control.Control;
 import io.panal.core.manager.dispatcher.Dispatcher;
 import io.panal.core.manager.keys.Secrets;
+import io.panal.core.manager.orchestrator.Rollouts;
 import io.panal.core.manager.turn.Agenda;
 import io.panal.core.manager.turn.Limits;
 import io.panal.core.manager.turn.Moment;
@@ -50,6 +51,7 @@ final class Leadership {
     private final Names names;
     private final Secrets secrets;
     private final Agenda agenda = new Agenda();
+    private final Rollouts rollouts = new Rollouts();
     private final SteadyTime time;
     private final Dispatcher dispatcher;
     private final Deque<Asked> requests = new ArrayDeque<>();
@@ -102,9 +104,15 @@ final class Leadership {
         Duration leap = time.clockJumped(by);
         dispatcher.leapt(leap, time.jumps());
         doubtful = doubtful.map(until -> until.plus(leap));
+        beginAnew();
+        overdue = Instant.EPOCH;
+    }
+
+    /// Examines everything again, because what earlier turns have seen may not hold.
+    private void beginAnew() {
         sweep.beginAnew();
         volumes.beginAnew();
-        overdue = Instant.EPOCH;
+        rollouts.forget();
     }
 
     Dispatcher dispatcher() {
@@ -141,8 +149,7 @@ final class Leadership {
         }
         if (doubtful.isPresent()) {
             doubtful = Optional.empty();
-            sweep.beginAnew();
-            volumes.beginAnew();
+            beginAnew();
             dispatcher.forgetOrders();
         } else {
             dispatcher.forgetTaken();
@@ -193,8 +200,7 @@ final class Leadership {
             dispatcher.takeAgain();
             overdue = Instant.EPOCH;
             batchChanges = refused.answers().isEmpty() ? batchChanges / 2 : 1;
-            sweep.beginAnew();
-            volumes.beginAnew();
+            beginAnew();
         });
     }
 
@@ -253,7 +259,7 @@ final class Leadership {
                 effects.add(new ManagerEffect.Reply(asked.request(), answer));
             }
         }
-        overdue = TurnSteps.run(turn, agenda, dispatcher, secrets, volumes);
+        overdue = TurnSteps.run(turn, new TurnSteps.Memory(agenda, rollouts, dispatcher, volumes), secrets);
         postponed = turn.isPostponed();
         if (turn.draft().isEmpty()) {
             reply(answers, effects);

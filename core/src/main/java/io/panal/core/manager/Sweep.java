@@ -4,6 +4,7 @@ import io.panal.core.manager.turn.Agenda;
 import io.panal.core.manager.turn.Limits;
 import io.panal.core.model.Id;
 import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec.Mode;
 import io.panal.core.model.Task;
 import io.panal.core.store.View;
 import java.time.Duration;
@@ -51,13 +52,17 @@ final class Sweep {
         }
         for (int looks = 0; isUnderWay() && looks < limits.sweepTasks(); looks++) {
             if (tasks.hasNext()) {
-                Task task = tasks.next();
-                agenda.wake(task.serviceId(), task.origin().slot());
+                agenda.wake(tasks.next());
                 continue;
             }
             Id<Service> next = services.next();
             Collection<Task> own = view.tasksOf(next);
-            if (own.size() > limits.sweepTasks()) {
+            // Only the whole of a job or a global service shows what it lacks.
+            boolean hasParts = view.services()
+                    .find(next)
+                    .filter(service -> !(service.spec().mode() instanceof Mode.Replicated))
+                    .isEmpty();
+            if (hasParts && own.size() > limits.sweepTasks()) {
                 tasks = own.iterator();
             } else {
                 agenda.wake(next);

@@ -6,6 +6,7 @@ import io.panal.core.manager.dispatcher.Dispatcher;
 import io.panal.core.manager.keys.NetworkKeys;
 import io.panal.core.manager.keys.Secrets;
 import io.panal.core.manager.orchestrator.Dependencies;
+import io.panal.core.manager.orchestrator.Rollouts;
 import io.panal.core.manager.orchestrator.Services;
 import io.panal.core.manager.scheduler.Scheduler;
 import io.panal.core.manager.turn.Agenda;
@@ -38,8 +39,14 @@ import java.util.Set;
 final class TurnSteps {
     private TurnSteps() {}
 
+    /// What a leader keeps from one turn to the next.
+    record Memory(Agenda agenda, Rollouts rollouts, Dispatcher dispatcher, VolumeSteps volumes) {}
+
     /// @return see [Dispatcher#overdueAt]
-    static Instant run(Turn turn, Agenda agenda, Dispatcher dispatcher, Secrets secrets, VolumeSteps volumes) {
+    static Instant run(Turn turn, Memory memory, Secrets secrets) {
+        Agenda agenda = memory.agenda();
+        Dispatcher dispatcher = memory.dispatcher();
+        VolumeSteps volumes = memory.volumes();
         dispatcher.reconcile(turn);
         ClusterControl.endRotation(turn);
         volumes.reconcile(turn, dispatcher.unclaimed());
@@ -54,7 +61,7 @@ final class TurnSteps {
                 break;
             }
             asked.add(look.get().service());
-            Services.reconcile(look.get(), turn, agenda);
+            Services.reconcile(look.get(), turn, agenda, memory.rollouts());
         }
         for (Id<Service> service : asked) {
             Plan plan = allocator.service(service);
@@ -75,17 +82,21 @@ final class TurnSteps {
             retried.forEach(revision ->
                     agenda.askAgain(allocated.revisions().require(revision).serviceId(), turn.now()));
         }
-        turn.draft().changes().forEach(change -> note(change, agenda));
+        turn.draft().changes().forEach(change -> note(change, turn.draft().base(), agenda));
         return dispatcher.overdueAt(allocated);
     }
 
     /// Changes made by this turn do not wake their service again. They are examined when something else wakes it.
-    private static void note(Change change, Agenda agenda) {
+    private static void note(Change change, View before, Agenda agenda) {
+        if (change instanceof Change.Delete(String kind, String id)
+                && before.find(kind, id).orElse(null) instanceof Task task
+                && before.services().find(task.serviceId()).isPresent()) {
+            agenda.note(task);
+        }
         if (change instanceof Change.Put(Stored<?> object)) {
             switch (object) {
                 case Service service -> agenda.note(service.id());
-                case Task task when task.isGlobal() -> agenda.note(task.serviceId());
-                case Task task -> agenda.note(task.serviceId(), task.origin().slot());
+                case Task task -> agenda.note(task);
                 case Cluster _, Node _, Network _, Revision _, Secret _, Config _, Guest _, Volume _ -> {}
             }
         }
@@ -113,11 +124,11 @@ final class TurnSteps {
     private static void wake(Stored<?> object, View view, Agenda agenda) {
         switch (object) {
             case Service service -> agenda.wake(service.id());
-            case Task task -> wake(task, agenda);
+            case Task task -> agenda.wake(task);
             case Revision revision -> agenda.wake(revision.serviceId());
             case Node node -> {
-                view.tasksOn(node.id()).forEach(task -> wake(task, agenda));
-                view.servicesEverywhere().forEach(service -> agenda.wake(service.id()));
+                view.tasksOn(node.id()).forEach(agenda::wake);
+                view.servicesEverywhere().forEach(service -> agenda.wake(service.id(), node.id()));
             }
             // A service may be waiting for a subnet.
             case Network network -> {
@@ -127,7 +138,7 @@ final class TurnSteps {
             // The limit of the task history may have changed.
             case Cluster _ -> view.services().all().forEach(service -> agenda.wake(service.id()));
             case Volume volume -> {
-                VolumeClaims.mounting(volume, view).forEach(task -> wake(task, agenda));
+                VolumeClaims.mounting(volume, view).forEach(agenda::wake);
                 view.servicesMounting(volume.name()).forEach(service -> agenda.wake(service.id()));
             }
             case Secret _, Config _, Guest _ -> {}
@@ -136,13 +147,5 @@ final class TurnSteps {
 
     private static Optional<Volume.Phase> phase(Volume volume) {
         return volume.transfer().map(Volume.Transfer::phase);
-    }
-
-    private static void wake(Task task, Agenda agenda) {
-        if (task.isGlobal()) {
-            agenda.wake(task.serviceId());
-        } else {
-            agenda.wake(task.serviceId(), task.origin().slot());
-        }
     }
 }

@@ -210,6 +210,11 @@ public record Task(
         return nodeId.isPresent() && status.state().compareTo(TaskState.ASSIGNED) >= 0;
     }
 
+    /// Ends a task whose node was deleted.
+    public Task orphaned(Instant now) {
+        return seen(TaskStatus.of(now, TaskState.ORPHANED, "Task belonged to a node that has been deleted"));
+    }
+
     /// Whether its addresses are free: the task ended, or the leader stopped it before a node had it.
     public boolean isReleased() {
         return isEnded() || (!isWanted() && !isAssigned());

@@ -3,6 +3,7 @@ package io.panal.core.manager;
 import static io.panal.core.manager.FakeCluster.replicated;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
 import io.panal.core.manager.turn.Limits;
 import io.panal.core.model.Id;
@@ -62,6 +63,23 @@ class BatchSizeTest {
                 .filteredOn(task -> !task.nodeId().orElseThrow().equals(FakeCluster.MANAGER))
                 .isNotEmpty()
                 .allMatch(task -> task.status().state() == TaskState.ORPHANED);
+    }
+
+    @Test
+    void aNodeWithManyTasksIsRemoved() {
+        Id<Node> crowded = new Id<>("node1");
+        cluster.nodes.keySet().forEach(node -> cluster.updateNode(node, Node.Availability.PAUSE));
+        cluster.updateNode(crowded, Node.Availability.ACTIVE);
+        Id<Service> web = cluster.create(replicated("web", 10 * CHANGES, "web:1"));
+        cluster.settle().updateNode(FakeCluster.MANAGER, Node.Availability.ACTIVE);
+        cluster.nodes.remove(crowded);
+
+        assertThat(cluster.ask(new Command.RemoveNode(crowded, true))).isInstanceOf(Answer.Done.class);
+
+        assertThat(cluster.settle().running(web))
+                .hasSize(10 * CHANGES)
+                .allMatch(task -> task.nodeId().orElseThrow().equals(FakeCluster.MANAGER));
+        assertThat(cluster.view.tasksOn(crowded)).allMatch(task -> task.status().state() == TaskState.ORPHANED);
     }
 
     @Test

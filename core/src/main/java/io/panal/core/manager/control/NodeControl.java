@@ -5,8 +5,6 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Node.Role;
 import io.panal.core.model.Task;
-import io.panal.core.model.TaskState;
-import io.panal.core.model.TaskStatus;
 import io.panal.core.model.Volume;
 import io.panal.core.store.Kind;
 import io.panal.core.store.View;
@@ -155,10 +153,10 @@ final class NodeControl {
         if (!command.force() && node.status().state() == Node.State.READY) {
             return Answers.precondition("node %s is not down and can't be removed".formatted(node.id()));
         }
-        for (Task task : List.copyOf(turn.view().tasksOn(node.id()))) {
-            if (!task.isEnded()) {
-                turn.put(task.seen(TaskStatus.of(
-                        turn.now(), TaskState.ORPHANED, "Task belonged to a node that has been deleted")));
+        // Their services end the tasks for which this turn has no room.
+        for (Task task : turn.view().tasksOn(node.id())) {
+            if (!task.isEnded() && !turn.isFull()) {
+                turn.put(task.orphaned(turn.now()));
             }
         }
         GuestControl.leave(node.id(), turn);

@@ -41,7 +41,8 @@ record Attainment(
         long wanted = switch (service.spec().mode()) {
             case Mode.Replicated replicated -> replicated.count();
             // No node may take it yet: one task is awaited all the same.
-            case Mode.Global _ -> Math.max(1, Global.eligible(service, view).size());
+            case Mode.Global _ ->
+                Math.max(1, Global.eligible(service, view.nodes().all(), view).size());
             case Mode.ReplicatedJob job -> Jobs.total(job);
             case Mode.GlobalJob _ -> Math.max(1, slots.size());
         };

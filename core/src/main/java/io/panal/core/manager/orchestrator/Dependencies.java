@@ -98,7 +98,13 @@ public final class Dependencies {
                 : attainment.missing(wanted.condition()).map(missing -> name + " " + missing);
     }
 
-    /// When the last task of an update began to run that this service is to follow (`restart: true`): tasks that ran
+    /// Whether updates of other services restart this one's tasks.
+    static boolean follows(Service service) {
+        return service.spec().extensions().dependsOn().values().stream().anyMatch(Dependency::restart);
+    }
+
+    /// When the last task of an update began to run that this service is to follow (`restart: true`): tasks
+    /// that ran
     /// before are replaced. Tasks that waited for the updated service ran later.
     static Optional<Instant> renewed(Service service, View view) {
         return service.spec().extensions().dependsOn().entrySet().stream()

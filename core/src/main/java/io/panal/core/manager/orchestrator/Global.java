@@ -21,10 +21,12 @@ import java.util.Optional;
 final class Global {
     private Global() {}
 
-    static Plan reconcile(Service service, NavigableMap<Slot.Key, Slot> slots, Turn turn, Restarts restarts) {
+    /// @param slots those on `nodes`
+    static Plan reconcile(Service service, NavigableMap<Slot.Key, Slot> slots, Collection<Node> nodes, Turn turn) {
+        Restarts restarts = new Restarts(turn.view(), turn);
         Plan.Builder plan = turn.plan();
         giveUpExcluded(service, slots.values(), turn.view(), plan);
-        for (Node node : eligible(service, turn.view())) {
+        for (Node node : eligible(service, nodes, turn.view())) {
             Slot.Key key = Slot.Key.on(node);
             Optional<Slot> slot = Optional.ofNullable(slots.get(key));
             if (slot.filter(known -> isServed(known, restarts)).isPresent() || !plan.hasRoom()) {
@@ -50,8 +52,8 @@ final class Global {
     }
 
     /// The slots that an update may fill: those of suitable nodes.
-    static List<Slot> open(Service service, NavigableMap<Slot.Key, Slot> slots, View view) {
-        return eligible(service, view).stream()
+    static List<Slot> open(Service service, NavigableMap<Slot.Key, Slot> slots, Collection<Node> nodes, View view) {
+        return eligible(service, nodes, view).stream()
                 .flatMap(node -> Optional.ofNullable(slots.get(Slot.Key.on(node))).stream())
                 .toList();
     }
@@ -66,10 +68,10 @@ final class Global {
         return !slot.wanted().isEmpty() || (endedByItself && !restarts.allows(slot.newest()));
     }
 
-    static List<Node> eligible(Service service, View view) {
+    static List<Node> eligible(Service service, Collection<Node> nodes, View view) {
         Revision revision = view.revisions().require(service.revision());
         List<Constraint> constraints = Constraint.of(revision.spec());
-        return view.nodes().all().stream()
+        return nodes.stream()
                 .filter(Filters::takesTasks)
                 .filter(node -> Constraint.allMatch(constraints, node))
                 .filter(node -> Filters.runsOn(revision.spec(), node))

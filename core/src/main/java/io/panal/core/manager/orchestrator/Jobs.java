@@ -10,12 +10,15 @@ import io.panal.core.model.ServiceSpec.Mode;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
 import io.panal.core.store.Kind;
+import io.panal.core.store.Slots;
 import io.panal.core.store.View;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /// Keeps the tasks of jobs, which must succeed once in each iteration.
@@ -65,13 +68,33 @@ final class Jobs {
 
     static Plan replicated(Service service, Mode.ReplicatedJob job, Turn turn) {
         Plan.Builder plan = turn.plan();
-        NavigableMap<Long, NavigableMap<Slot.Key, Slot>> iterations = iterations(service, turn.view(), plan);
+        NavigableMap<Long, NavigableMap<Slot.Key, Slot>> iterations =
+                iterations(service, turn.view().tasksOf(service.id()), plan);
         if (hasBegun(service)) {
             iterations.forEach((iteration, slots) -> {
                 if (iteration == iteration(service) || continues(slots, service)) {
                     fill(new Iteration(service, job, iteration), slots, turn, plan);
                 }
             });
+        }
+        return plan.plan();
+    }
+
+    /// As [#replicated] for a job without a schedule, by the state's counts instead of its tasks. Tasks of a former
+    /// iteration count too, and so delay new ones until [#replicated] has stopped them.
+    static Plan continued(Service service, Mode.ReplicatedJob job, Turn turn) {
+        Plan.Builder plan = turn.plan();
+        Slots.Count count = turn.view().countOf(service.id());
+        long total = hasBegun(service) ? total(job) : 0;
+        long number = -1;
+        for (long running = count.live(); running < job.maxConcurrent().orElse(total); running++) {
+            OptionalLong free = count.taken().free(number + 1, total - 1);
+            if (free.isEmpty() || !plan.hasRoom()) {
+                break;
+            }
+            number = free.getAsLong();
+            Slot.Key key = new Slot.Key(Math.toIntExact(number), "", iteration(service));
+            plan.put(Tasks.inSlot(turn, service, key, TaskState.COMPLETE));
         }
         return plan.plan();
     }
@@ -107,16 +130,18 @@ final class Jobs {
 
     /// Keeps one task on each node that existed when the iteration started. If a node was drained or restarted and
     /// lost its task, it gets another one.
-    static Plan global(Service service, Turn turn, Restarts restarts) {
+    ///
+    /// @param tasks those on `nodes`
+    static Plan global(Service service, Collection<Task> tasks, Collection<Node> nodes, Turn turn) {
+        Restarts restarts = new Restarts(turn.view(), turn);
         Plan.Builder plan = turn.plan();
         long present = iteration(service);
-        NavigableMap<Slot.Key, Slot> slots =
-                iterations(service, turn.view(), plan).getOrDefault(present, new TreeMap<>());
+        NavigableMap<Slot.Key, Slot> slots = iterations(service, tasks, plan).getOrDefault(present, new TreeMap<>());
         Optional<Instant> began = service.jobStatus().flatMap(Service.JobStatus::lastExecution);
         if (began.isEmpty()) {
             return plan.plan();
         }
-        for (Node node : Global.eligible(service, turn.view())) {
+        for (Node node : Global.eligible(service, nodes, turn.view())) {
             Slot.Key key = Slot.Key.on(node, present);
             Optional<Slot> slot = Optional.ofNullable(slots.get(key));
             boolean isServed =
@@ -130,13 +155,13 @@ final class Jobs {
 
     /// The iterations that continue, including the present one. The tasks of all others are stopped.
     private static NavigableMap<Long, NavigableMap<Slot.Key, Slot>> iterations(
-            Service service, View view, Plan.Builder plan) {
+            Service service, Collection<Task> all, Plan.Builder plan) {
         Optional<Overlap> overlap = service.spec().extensions().schedule().map(Schedule::whileItRuns);
         boolean isAllowed = overlap.filter(Overlap.ALLOW::equals).isPresent();
         NavigableMap<Long, List<Task>> ongoing = new TreeMap<>();
         ongoing.put(iteration(service), new ArrayList<>());
         List<Task> former = new ArrayList<>();
-        for (Task task : view.tasksOf(service.id())) {
+        for (Task task : all) {
             long own = task.origin().jobIteration();
             (own == iteration(service) || isAllowed ? ongoing.computeIfAbsent(own, _ -> new ArrayList<>()) : former)
                     .add(task);

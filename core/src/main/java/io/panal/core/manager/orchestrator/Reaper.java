@@ -63,7 +63,10 @@ final class Reaper {
 
     /// For a job with a schedule, the history limit also limits the number of iterations.
     private static NavigableSet<Long> iterationsOver(Id<Service> service, long kept, View view) {
-        if (view.services().find(service).flatMap(Service::jobStatus).isEmpty()) {
+        if (view.services()
+                .find(service)
+                .flatMap(own -> own.spec().extensions().schedule())
+                .isEmpty()) {
             return new TreeSet<>();
         }
         NavigableSet<Long> known = new TreeSet<>();

@@ -29,7 +29,7 @@ import java.util.stream.Collectors;
 
 /// Carries out a service's [Rebalance] by the rules of its updates.
 ///
-/// Like the [Updater], it keeps nothing between turns. It never changes the spec: if moved tasks fail, the failure
+/// It keeps nothing between turns. It never changes the spec: if moved tasks fail, the failure
 /// actions `pause` and `rollback` both end it, and the other tasks stay where they are.
 public final class Rebalancer {
     private final Service service;

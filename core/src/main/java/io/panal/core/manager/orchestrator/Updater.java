@@ -26,8 +26,7 @@ import java.util.TreeSet;
 
 /// Replaces the tasks of a service after a change of its spec, some slots at a time.
 ///
-/// The updater keeps nothing between turns. The tasks created since the update's start show which slots it has
-/// tried.
+/// The tasks created since the update's start show which slots it has tried, so a new leader continues it.
 final class Updater {
     /// How often an update that waits for other services checks them.
     private static final Duration LOOK_AGAIN = Duration.ofSeconds(1);
@@ -37,6 +36,9 @@ final class Updater {
     private final Turn turn;
     private final Outdated outdated;
     private final Plan.Builder plan;
+
+    /// The slots that this step does not read.
+    private Rollout others = new Rollout();
 
     /// The progress of an update in one slot.
     ///
@@ -63,8 +65,18 @@ final class Updater {
         this.outdated = outdated;
     }
 
-    static Plan reconcile(Service service, Collection<Slot> slots, Turn turn) {
-        return new Updater(service, turn).reconciled(slots);
+    /// @param others the slots that are not in `slots`; an update in progress files these in it too
+    static Plan reconcile(Service service, Collection<Slot> slots, Rollout others, Turn turn) {
+        Updater updater = new Updater(service, turn);
+        updater.others = others;
+        return updater.reconciled(slots);
+    }
+
+    /// How many of the slots that wait for their turn a step must read: one more than it can replace.
+    static long reach(Service service, Turn turn) {
+        long atOnce = configuration(service, stage(service)).parallelism();
+        int most = turn.limits().batchChanges();
+        return 1 + (atOnce <= 0 ? most : Math.min(atOnce, most));
     }
 
     /// Whether an update is in progress, and not paused.
@@ -120,7 +132,7 @@ final class Updater {
         return service.updateStatus().orElseThrow(() -> new IllegalStateException("no update of " + service.id()));
     }
 
-    private UpdateConfig configuration(UpdateState state) {
+    private static UpdateConfig configuration(Service service, UpdateState state) {
         ServiceSpec spec = service.spec();
         boolean back = state == UpdateState.ROLLBACK_STARTED;
         return (back ? spec.rollbackConfig() : spec.updateConfig()).orElse(ServiceSpec.DEFAULT_UPDATE);
@@ -194,18 +206,18 @@ final class Updater {
 
     private void advance(Collection<Slot> slots, UpdateStatus status) {
         Instant since = status.startedAt().orElse(Instant.EPOCH);
-        UpdateConfig configuration = configuration(status.state());
+        UpdateConfig configuration = configuration(service, status.state());
         List<Progress> tried = new ArrayList<>();
         List<Progress> left = new ArrayList<>();
-        for (Slot slot : slots) {
-            Progress progress = progressOf(slot, since);
+        List<Progress> all = slots.stream().map(slot -> progressOf(slot, since)).toList();
+        for (Progress progress : all) {
             if (progress.attempt().isPresent()) {
                 tried.add(progress);
             } else if (progress.dirty()) {
                 left.add(progress);
             }
         }
-        Optional<Task> failed = decisiveFailure(configuration, tried, tried.size() + left.size());
+        Optional<Task> failed = decisiveFailure(configuration, tried, tried.size() + left.size() + others.size());
         if (failed.isPresent()) {
             giveUp(configuration.failureAction(), status, failed.get());
             return;
@@ -213,6 +225,30 @@ final class Updater {
         proceed(configuration, status, tried, left);
         if (left.isEmpty()) {
             finish(status, tried, monitor(configuration));
+        }
+        all.forEach(progress -> file(progress, configuration));
+    }
+
+    private void file(Progress progress, UpdateConfig configuration) {
+        Slot.Key key = progress.slot().key();
+        if (progress.slot().wanted().size() > 1) {
+            others.watch(key);
+        } else if (progress.attempt().isPresent()) {
+            Task attempt = progress.attempt().get();
+            boolean isSettled = attempt.status().state() == TaskState.RUNNING
+                    && !progress.dirty()
+                    && !settledAt(attempt)
+                            .plus(configuration.delay().orElse(Duration.ZERO))
+                            .isAfter(turn.now());
+            if (isSettled) {
+                others.settle(key, progress.served(), settledAt(attempt));
+            } else {
+                others.watch(key);
+            }
+        } else if (progress.dirty() && progress.isOpen()) {
+            others.watch(key);
+        } else if (progress.dirty()) {
+            others.leave(key);
         }
     }
 
@@ -288,18 +324,18 @@ final class Updater {
     /// may wait for a node as before the update.
     long busy(List<Progress> tried, Duration delay) {
         long waiting = 0;
-        long waitedBefore = 0;
-        long others = 0;
+        long waitedBefore = others.unserved();
+        long starting = 0;
         for (Progress progress : tried) {
             Task attempt = progress.attempt().orElseThrow();
             waitedBefore += progress.served() ? 0 : 1;
             if (isWaiting(attempt)) {
                 waiting++;
             } else if (isBusy(attempt, delay)) {
-                others++;
+                starting++;
             }
         }
-        return others + Math.max(0, waiting - waitedBefore);
+        return starting + Math.max(0, waiting - waitedBefore);
     }
 
     private static boolean isWaiting(Task attempt) {
@@ -349,7 +385,11 @@ final class Updater {
     }
 
     private void finish(UpdateStatus status, List<Progress> tried, Duration monitor) {
-        boolean isUnderWay = busy(tried, monitor) > 0 || isRoomAwaited(tried);
+        Instant monitored = others.lastSettled().plus(monitor);
+        if (monitored.isAfter(turn.now())) {
+            plan.askAt(monitored);
+        }
+        boolean isUnderWay = busy(tried, monitor) > 0 || monitored.isAfter(turn.now()) || isRoomAwaited(tried);
         // If a new task failed and will be replaced, the slot is still outdated only in start-first order.
         if (isUnderWay || tried.stream().anyMatch(progress -> progress.dirty() && isAwaited(progress))) {
             return;

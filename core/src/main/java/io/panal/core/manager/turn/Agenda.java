@@ -1,7 +1,9 @@
 package io.panal.core.manager.turn;
 
 import io.panal.core.model.Id;
+import io.panal.core.model.Node;
 import io.panal.core.model.Service;
+import io.panal.core.model.Task;
 import java.time.Instant;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
@@ -11,8 +13,8 @@ import java.util.TreeSet;
 
 /// The services to examine: those affected by a change, and those that asked for a certain time.
 ///
-/// For a replicated service, only the slots with changes since the last examination are examined, including the
-/// changes of the last turn itself. A service may have a hundred thousand slots.
+/// Usually only the slots with changes since the last examination are examined, including the changes of the last turn
+/// itself. A service may have a hundred thousand slots.
 public final class Agenda {
     private record Alarm(Instant at, Id<Service> service) implements Comparable<Alarm> {
         @Override
@@ -24,11 +26,25 @@ public final class Agenda {
 
     /// The part of a service to examine.
     ///
-    /// @param whole whether to examine all slots; `slots` is then ignored
-    public record Look(Id<Service> service, boolean whole, NavigableSet<Integer> slots) {
+    /// @param whole whether to examine all slots; `slots` and `nodes` are then ignored
+    /// @param nodes the slots of a global service
+    public record Look(Id<Service> service, boolean whole, NavigableSet<Integer> slots, NavigableSet<Id<Node>> nodes) {
+        Look(Id<Service> service, boolean whole) {
+            this(service, whole, new TreeSet<>(), new TreeSet<>());
+        }
+
         /// Changes this to the whole service.
         public Look widened() {
-            return new Look(service, true, new TreeSet<>());
+            return new Look(service, true);
+        }
+
+        /// Includes a task's slot.
+        public void add(Task task) {
+            if (task.isGlobal()) {
+                task.nodeId().ifPresent(nodes::add);
+            } else {
+                slots.add(task.origin().slot());
+            }
         }
     }
 
@@ -43,31 +59,42 @@ public final class Agenda {
         awake.add(service);
     }
 
-    /// Examines a slot in this turn.
-    public void wake(Id<Service> service, int slot) {
-        note(service, slot);
+    /// Examines a task's slot in this turn.
+    public void wake(Task task) {
+        note(task);
+        awake.add(task.serviceId());
+    }
+
+    /// Examines in this turn what a global service has, or should have, on a node.
+    public void wake(Id<Service> service, Id<Node> node) {
+        look(service).nodes().add(node);
         awake.add(service);
     }
 
     /// Includes the whole service when it is examined the next time.
     public void note(Id<Service> service) {
-        looks.put(service, new Look(service, true, new TreeSet<>()));
+        looks.put(service, new Look(service, true));
     }
 
-    /// Includes a slot when its service is examined the next time.
-    public void note(Id<Service> service, int slot) {
-        Look look = looks.computeIfAbsent(service, id -> new Look(id, false, new TreeSet<>()));
+    /// Includes a task's slot when its service is examined the next time.
+    public void note(Task task) {
+        Look look = look(task.serviceId());
         if (!look.whole()) {
-            look.slots().add(slot);
+            look.add(task);
         }
     }
 
     /// Includes these slots when their service is examined the next time.
-    public void note(Look look) {
-        if (look.whole()) {
-            note(look.service());
+    public void note(Look more) {
+        if (more.whole()) {
+            note(more.service());
         }
-        look.slots().forEach(slot -> note(look.service(), slot));
+        look(more.service()).slots().addAll(more.slots());
+        look(more.service()).nodes().addAll(more.nodes());
+    }
+
+    private Look look(Id<Service> service) {
+        return looks.computeIfAbsent(service, id -> new Look(id, false));
     }
 
     /// Examines a service at a certain time. Of several times, the earliest counts.
@@ -98,7 +125,7 @@ public final class Agenda {
 
     public Optional<Look> next() {
         return Optional.ofNullable(awake.pollFirst())
-                .map(id -> Optional.ofNullable(looks.remove(id)).orElseGet(() -> new Look(id, false, new TreeSet<>())));
+                .map(id -> Optional.ofNullable(looks.remove(id)).orElseGet(() -> new Look(id, false)));
     }
 
     public Optional<Instant> wakeAt() {
