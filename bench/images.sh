@@ -1,11 +1,13 @@
 #!/usr/bin/env bash
 # Times an image of 150 MB on its way from one node to five others, without a registry; and the same image from docker-registry to five
 # dockerds, all on this host: DOCKER=DIR bench/images.sh, where DIR/bin has the programs of Docker, containerd and its shim.
+# Also times a task's log on another node.
 # A swarm of its own, taken away at the end. Needs root, a built tree, busybox (static), and docker-registry for the second part.
 set -euo pipefail
 cd "$(dirname "$(readlink -f "$0")")/.."
 
 export MACHINE_STORAGE_PATH=${STORAGE:-/var/lib/panal-bench-images}
+panal=${PANAL_PROGRAM:-.}/panal
 CIDR=${CIDR:-192.168.178.1/24}
 ROUNDS=${ROUNDS:-3}
 PORT=${PORT:-5178}
@@ -16,7 +18,7 @@ processes=''
 [ "$(id -u)" -eq 0 ] || { echo "bench/images.sh: run it as root" >&2; exit 1; }
 
 clean() {
-    ./panal machine rm -f -y bench-1 $others >/dev/null 2>&1 || true
+    "$panal" machine rm -f -y bench-1 $others >/dev/null 2>&1 || true
     for process in $processes; do
         kill "$process" 2>/dev/null || true
         while kill -0 "$process" 2>/dev/null; do sleep 0.1; done
@@ -42,7 +44,7 @@ context() {
     echo 'CMD ["/bin/busybox", "sleep", "1000"]' >>"$work/context/Dockerfile"
 }
 
-on() { (eval "$(./panal machine env "$1")" && shift && docker "$@"); }
+on() { (eval "$("$panal" machine env "$1")" && shift && docker "$@"); }
 
 panal_round() {
     local image=shared:$1
@@ -50,13 +52,30 @@ panal_round() {
     DOCKER_BUILDKIT=0 on bench-1 build -q -t "$image" "$work/context" >/dev/null
     # Once: to ask for the way each time would cost as much as what is measured.
     (
-        eval "$(./panal machine env bench-1)"
+        eval "$("$panal" machine env bench-1)"
         begin=$(now)
         docker service create -d --name shared --mode global "$image" >/dev/null
         until [ "$(docker service ps shared --format '{{.CurrentState}}' | grep -c ^Running)" = 6 ]; do sleep 0.1; done
         since "$begin"
     )
     on bench-1 service rm shared >/dev/null
+}
+
+# 100,000 lines of a task on another node, as a service's log and as its container's.
+logs() {
+    local task command round begin
+    eval "$("$panal" machine env bench-1)"
+    docker service create -q --name lines --constraint node.hostname==bench-2 "shared:$ROUNDS" /bin/busybox sh -c '/bin/busybox seq 100000; /bin/busybox sleep 1000' >/dev/null
+    task=lines.1.$(docker service ps -q --no-trunc lines)
+    for command in "service logs lines" "logs $task"; do
+        for round in 1 2 3 4 5; do
+            begin=$(now)
+            # shellcheck disable=SC2086 # words
+            [ "$(docker $command | wc -l)" = 100000 ]
+            since "$begin"
+        done >"$work/logs"
+        echo "docker ${command% *} of 100,000 lines on another node: $(median <"$work/logs") s ($(xargs <"$work/logs"))"
+    done
 }
 
 docker_at() { DOCKER_CONFIG=$work "$DOCKER/bin/docker" -H "unix://$work/$1/docker.sock" "${@:2}"; }
@@ -89,14 +108,15 @@ docker_round() {
     since "$begin"
 }
 
-./panal machine create --cidr "$CIDR" bench-1 $others >/dev/null
-address=$(./panal machine ip bench-1)
+"$panal" machine create --cidr "$CIDR" bench-1 $others >/dev/null
+address=$("$panal" machine ip bench-1)
 on bench-1 swarm init --advertise-addr "$address" >/dev/null
 token=$(on bench-1 swarm join-token -q worker)
 for machine in $others; do on "$machine" swarm join --token "$token" "$address:2377" >/dev/null; done
 for round in $(seq "$ROUNDS"); do panal_round "$round"; done >"$work/panal"
 echo "Panal, from service create to all tasks running: $(median <"$work/panal") s ($(xargs <"$work/panal"))"
-./panal machine rm -f -y bench-1 $others >/dev/null
+(logs)
+"$panal" machine rm -f -y bench-1 $others >/dev/null
 
 if [ -n "${DOCKER:-}" ]; then
     dockerds

@@ -2,7 +2,8 @@
 """Millions of tasks on thousands of simulated nodes, with three real managers.
 
 The managers are daemons as they are installed: processes, Ratis, fsync. Each node joins with the token and has its own certificate,
-address and TLS connection; it runs no container, and reports a task as running when it is ordered. Tasks have no networks.
+address and TLS connection; it runs no container, and reports a task as running when it is ordered.
+With --networks the services are dealt out over that many overlays, and every tenth publishes a port.
 After all tasks run, these steps follow:
 
     lists      service ls, service ps, one more service, and the list of all tasks
@@ -14,7 +15,7 @@ After all tasks run, these steps follow:
 Needs root, a built tree, nft, a JDK 25 and, for the defaults, 22 GB of memory. Everything runs in network namespaces of its own.
 Ends with 1 if a step fails or takes longer than --patience.
 """
-import argparse, glob, http.client, itertools, os, statistics, sys, time
+import argparse, glob, http.client, ipaddress, itertools, os, statistics, sys, time
 from concurrent.futures import ThreadPoolExecutor
 
 from managers import API, Manager, Nodes, Swarm, Unix, call, panal, processor_seconds, running, until
@@ -23,6 +24,7 @@ options = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.
 options.add_argument("--nodes", type=int, default=6100)
 options.add_argument("--tasks", type=int, default=2_000_000)
 options.add_argument("--services", type=int, default=10_000)
+options.add_argument("--networks", type=int, default=0)
 options.add_argument("--heap", default="5g", help="of each manager; empty for the daemon's default")
 options.add_argument("--steps", default="lists,snapshot,leader,join")
 options.add_argument("--patience", type=int, default=900, help="seconds for each step")
@@ -51,9 +53,20 @@ def download(manager, target):
     return sum(map(len, iter(lambda: answer.read(1 << 20), b"")))
 
 
-def create(manager, name, replicas):
-    call(manager.socket, "POST", "/services/create", {"Name": name, "Mode": {"Replicated": {"Replicas": replicas}}, "TaskTemplate": {
-        "ContainerSpec": {"Image": "nginx:1.27"}, "Resources": {"Reservations": {"NanoCPUs": 10_000_000, "MemoryBytes": 4 << 20}}}})
+def create(manager, name, replicas, number=None):
+    networked = chosen.networks and number is not None
+    call(manager.socket, "POST", "/services/create", {"Name": name, "Mode": {"Replicated": {"Replicas": replicas}},
+        "EndpointSpec": {"Ports": [{"TargetPort": 80, "PublishedPort": 10_000 + number // 10}] if networked and number % 10 == 0 else []},
+        "TaskTemplate": {"Networks": [{"Target": f"net-{number % chosen.networks}"}] if networked else [],
+            "ContainerSpec": {"Image": "nginx:1.27"}, "Resources": {"Reservations": {"NanoCPUs": 10_000_000, "MemoryBytes": 4 << 20}}}})
+
+
+def create_networks(manager):
+    """Each has room for twice its tasks and services. Their subnets begin at 10.64.0.0, so that the ingress network can grow below."""
+    bits = max(8, (2 * (chosen.tasks + chosen.services) // chosen.networks).bit_length())
+    for number in range(chosen.networks):
+        subnet = f"{ipaddress.ip_address('10.64.0.0') + (number << bits)}/{32 - bits}"
+        call(manager.socket, "POST", "/networks/create", {"Name": f"net-{number}", "Driver": "overlay", "IPAM": {"Config": [{"Subnet": subnet}]}})
 
 
 def write(manager):
@@ -62,10 +75,12 @@ def write(manager):
 
 def start_tasks(swarm, nodes):
     leader, each = swarm.leader(), chosen.tasks // chosen.services
+    if chosen.networks:
+        create_networks(leader)
     processes = [leader.process, *(other.process for other in swarm.managers if other != leader), nodes.process]
     before, begin = [processor_seconds(process) for process in processes], time.monotonic()
     clients = ThreadPoolExecutor(16)
-    requests = [clients.submit(create, leader, f"service-{i}", each) for i in range(chosen.services)]
+    requests = [clients.submit(create, leader, f"service-{i}", each, i) for i in range(chosen.services)]
     try:
         while (count := running(leader)) < each * chosen.services:
             took = time.monotonic() - begin

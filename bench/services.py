@@ -257,7 +257,7 @@ def main():
     if "dockerd" in chosen.only:
         results["dockerd"] = bench_engine("dockerd", lambda work, path: [shutil.which("dockerd") or sys.exit("no dockerd on the path"), "--data-root", f"{work}/data", "--exec-root", f"{work}/exec", "-H", f"unix://{path}", "--pidfile", f"{work}/pid"], sizes, chosen.rounds)
     if "panal" in chosen.only:
-        ours = ("panal", f"{ROOT}/panal")
+        ours = ("panal", os.environ.get("PANAL_PROGRAM", ROOT) + "/panal")
         # In this order a host that gets slower or faster favours neither.
         for name, launcher in [("before", chosen.before), ours, ours, ("before", chosen.before)] if chosen.before else [ours]:
             times = bench_engine(name, lambda work, path: [launcher, "daemon", "--data-root", f"{work}/data", "--exec-root", f"{work}/exec", "-H", f"unix://{path}"], sizes, chosen.rounds)

@@ -4,6 +4,7 @@
 #   bench/turn.sh more NODES SERVICES TASKS_OF_EACH     heap of a running task, one service more
 #   bench/turn.sh waiting NODES SERVICES TASKS_OF_EACH  one service more while those find no node or address
 #   bench/turn.sh network NODES SERVICES TASKS_OF_EACH  one service more on their network, with the orders of all nodes
+#   bench/turn.sh steps NODES TASKS                     one step of an update, of a global service's update, of a job
 #   bench/turn.sh lists NODES SERVICES TASKS_OF_EACH    service ls, and service ps of one
 #   bench/turn.sh parts [OPTIONS_OF_JMH]                finding, applying, encoding and decoding a task; Maven fetches JMH
 set -euo pipefail
@@ -15,7 +16,7 @@ work=$(mktemp -d)
 trap 'rm -r "$work"' EXIT
 path="$work:$work/*:$program/lib/*"
 source=Turns main=io.panal.bench.Turns
-if [ "${1:?place, more, waiting, network, lists or parts}" = parts ]; then
+if [ "${1:?place, more, waiting, network, steps, lists or parts}" = parts ]; then
     shift
     source=Parts main=org.openjdk.jmh.Main
     for library in org.openjdk.jmh:jmh-{core,generator-annprocess}:1.37 net.sf.jopt-simple:jopt-simple:5.0.4 org.apache.commons:commons-math3:3.6.1; do

@@ -1,5 +1,8 @@
 package io.panal.bench;
 
+import io.panal.core.model.Task;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Service;
 import io.panal.core.manager.Manager;
 import io.panal.core.manager.ManagerEffect;
 import io.panal.core.manager.ManagerEvent;
@@ -106,12 +109,27 @@ final class Leader {
                 : order.assignments().tasks();
         events.add(new ManagerEvent.Connected(order.node(), order.session(), order.assignments().generation()));
         if (!fresh.isEmpty()) {
-            TaskStatus running = TaskStatus.of(now, TaskState.RUNNING, "started");
             events.add(new ManagerEvent.Reported(
                     order.node(),
                     order.session(),
-                    fresh.stream().map(own -> new Report(own.task(), running)).toList()));
+                    fresh.stream().map(this::obeyed).toList()));
         }
+    }
+
+    private Report obeyed(Assignment order) {
+        TaskState state = order.desired().compareTo(TaskState.RUNNING) > 0 ? TaskState.SHUTDOWN : order.desired();
+        return new Report(order.task(), TaskStatus.of(now, state, "done"));
+    }
+
+    void update(Id<Service> id, ServiceSpec spec) {
+        ask(new Command.UpdateService(id, view.services().require(id).meta().version().index(), spec, false, ""));
+    }
+
+    void complete(Task task) {
+        Id<Node> node = task.nodeId().orElseThrow();
+        Report report = new Report(task.id(), TaskStatus.of(now, TaskState.COMPLETE, "finished"));
+        events.add(new ManagerEvent.Reported(node, node.value(), List.of(report)));
+        settle();
     }
 
     private void settle() {

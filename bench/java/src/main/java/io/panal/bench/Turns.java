@@ -1,5 +1,10 @@
 package io.panal.bench;
 
+import java.util.Iterator;
+import java.util.ArrayList;
+import java.util.List;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Service;
 import io.panal.core.manager.control.Command;
 import io.panal.core.model.Id;
 import io.panal.core.model.Task;
@@ -12,7 +17,7 @@ import java.nio.charset.StandardCharsets;
 
 /// What the leader's turns cost in processor time, without log, links and nodes.
 ///
-/// `place NODES TASKS [SERVICES]`, or `more`, `waiting`, `network` or `lists` with `NODES SERVICES TASKS_OF_EACH`
+/// `place NODES TASKS [SERVICES]`, `steps NODES TASKS`, or `more`, `waiting`, `network` or `lists` with `NODES SERVICES TASKS_OF_EACH`
 public final class Turns {
     private static final String IN_NETWORK = "\"Networks\": [{\"Target\": \"net\"}],";
     private static final String NOWHERE = "\"Placement\": {\"Constraints\": [\"node.labels.zone==none\"]},";
@@ -29,6 +34,7 @@ public final class Turns {
             case "more" -> more(numbers[0], numbers[1], numbers[2]);
             case "waiting" -> waiting(numbers[0], numbers[1], numbers[2]);
             case "network" -> network(numbers[0], numbers[1], numbers[2]);
+            case "steps" -> steps(numbers[0], numbers[1]);
             case "lists" ->
                 Lists.measure(
                         new Fleet(numbers[0]).running(numbers[1], numbers[2]).view());
@@ -116,12 +122,58 @@ public final class Turns {
         int quiet = 1 + nodes / 500;
         leader.pass(quiet);
         System.out.printf("%,d tasks on one network%n", leader.view().tasks().size());
-        for (int round = 0; round < 6; round++) {
+        List<Double> millis = new ArrayList<>();
+        for (int round = 0; round < 40; round++) {
             leader.forget();
             create(leader, "one" + round, 1, IN_NETWORK);
             leader.pass(quiet);
-            System.out.printf("one service more, until all nodes have their orders: turns %.0f ms%n", leader.turnMillis());
+            millis.add(leader.turnMillis());
         }
+        System.out.printf(
+                "one service more, until all nodes have their orders: turns %.0f ms at first, %.0f ms once compiled%n",
+                median(millis.subList(0, 6)), median(millis.subList(20, 40)));
+    }
+
+    private static double median(List<Double> all) {
+        return all.stream().sorted().toList().get(all.size() / 2);
+    }
+
+    /// One task after the other is replaced or completes; the others only exist.
+    private static void steps(int nodes, int tasks) {
+        String update = "\"UpdateConfig\": {\"Parallelism\": 1, \"Delay\": 500000000}, ";
+        step("an update of %,d replicas".formatted(tasks), nodes, update, "{\"Replicated\": {\"Replicas\": %d}}".formatted(tasks));
+        step("an update of a global service on %,d nodes".formatted(nodes), nodes, update, "{\"Global\": {}}");
+        String job = "{\"ReplicatedJob\": {\"MaxConcurrent\": %d, \"TotalCompletions\": %d}}";
+        step("a job with %,d tasks".formatted(tasks), nodes, "", job.formatted(tasks - 100, tasks));
+    }
+
+    private static void step(String what, int nodes, String update, String mode) {
+        String json = "{\"Name\": \"web\", %s\"Mode\": %s, \"TaskTemplate\": {\"ContainerSpec\": {\"Image\": \"nginx:%d\"}}}";
+        Id<Service> id = new Id<>("web");
+        Leader leader = new Leader(new Fleet(nodes).view());
+        leader.ask(new Command.CreateService(id, spec(json.formatted(update, mode, 1)), ""));
+        leader.connect();
+        leader.pass(3 + nodes / 500);
+        if (!update.isEmpty()) {
+            leader.update(id, spec(json.formatted(update, mode, 2)));
+            leader.pass(5 + nodes / 500);
+        }
+        Iterator<Task> running = leader.view().tasksOf(id).iterator();
+        List<Double> millis = new ArrayList<>();
+        long versions = leader.view().version();
+        for (int second = 0; second < 40; second++) {
+            leader.forget();
+            if (update.isEmpty()) {
+                leader.complete(running.next());
+            }
+            leader.pass(1);
+            millis.add(leader.turnMillis());
+        }
+        System.out.printf("%s: %.2f ms for each step, with %.1f changes%n", what, median(millis), (leader.view().version() - versions) / 40.0);
+    }
+
+    private static ServiceSpec spec(String json) {
+        return Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), ServiceSpec.class);
     }
 
     private static void create(Leader leader, String name, int replicas, String more) {
