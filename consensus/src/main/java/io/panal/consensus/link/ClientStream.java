@@ -5,18 +5,11 @@ import io.grpc.StatusException;
 import io.grpc.stub.BlockingClientCall;
 import java.io.IOException;
 import java.util.Optional;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 
 /// The node's end of a stream.
 final class ClientStream implements ByteStream {
-    private static final System.Logger LOG = System.getLogger(ClientStream.class.getName());
-
-    /// gRPC ends its event loops a second after the last channel has closed. A slow reader that comes later gets a
-    /// [RejectedExecutionException] in place of the call's status.
-    private static final String GONE = "the connection to the manager has ended";
-
     private final BlockingClientCall<byte[], byte[]> call;
     private final ReentrantLock sending = new ReentrantLock();
     private final AtomicBoolean ended = new AtomicBoolean();
@@ -37,8 +30,6 @@ final class ClientStream implements ByteStream {
             return peerEnded || frame == null ? Optional.empty() : Optional.of(LinkProtocol.content(frame));
         } catch (StatusException e) {
             throw failure(e.getStatus());
-        } catch (RejectedExecutionException e) {
-            throw new IOException(GONE, e);
         }
     }
 
@@ -51,8 +42,6 @@ final class ClientStream implements ByteStream {
             }
         } catch (StatusException e) {
             throw failure(e.getStatus());
-        } catch (RejectedExecutionException e) {
-            throw new IOException(GONE, e);
         } finally {
             sending.unlock();
         }
@@ -61,14 +50,14 @@ final class ClientStream implements ByteStream {
     @Override
     public void end() {
         if (ended.compareAndSet(false, true)) {
-            unlessGone(call::halfClose);
+            call.halfClose();
         }
     }
 
     @Override
     public void abort(String why) {
         ended.set(true);
-        unlessGone(() -> call.cancel(why, null));
+        call.cancel(why, null);
     }
 
     @Override
@@ -77,14 +66,6 @@ final class ClientStream implements ByteStream {
             end();
         } else {
             abort("closed");
-        }
-    }
-
-    private static void unlessGone(Runnable last) {
-        try {
-            last.run();
-        } catch (RejectedExecutionException _) {
-            LOG.log(System.Logger.Level.DEBUG, GONE);
         }
     }
 

@@ -12,9 +12,14 @@ import io.grpc.netty.GrpcSslContexts;
 import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.stub.ClientCalls;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.EpollChannelOption;
+import io.netty.channel.epoll.EpollIoHandler;
+import io.netty.channel.epoll.EpollSocketChannel;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
+import io.netty.util.concurrent.DefaultThreadFactory;
 import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.NodeName;
 import io.panal.kernel.time.Deadline;
@@ -34,6 +39,12 @@ final class LinkClient {
     private static final int ASK_SECONDS = 2;
     /// A manager whose kernel is silent for so long has lost power or network, and another may lead by now.
     private static final int SILENCE_MILLIS = 4000;
+
+    /// gRPC's own loops end soon after the last channel. A slow reader of a broken stream still needs them to
+    /// learn of
+    /// the break: without them it gets an unchecked exception, or may wait for ever.
+    private static final EventLoopGroup LOOPS =
+            new MultiThreadIoEventLoopGroup(new DefaultThreadFactory("link", true), EpollIoHandler.newFactory());
 
     private LinkClient() {}
 
@@ -75,6 +86,8 @@ final class LinkClient {
     private static ManagedChannel channel(String address, SslContextBuilder context) {
         try {
             return NettyChannelBuilder.forTarget(target(address))
+                    .eventLoopGroup(LOOPS)
+                    .channelType(EpollSocketChannel.class)
                     .sslContext(GrpcSslContexts.configure(context, SslProvider.JDK)
                             .protocols("TLSv1.3")
                             .build())
