@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 class PlayIT {
     private static final Path LAUNCHER = Path.of("..", "panal").toAbsolutePath().normalize();
     /// Two of these tests run whole lessons.
-    private static final Duration WHOLE_LESSONS = Duration.ofMinutes(19);
+    private static final Duration WHOLE_LESSONS = Duration.ofMinutes(15);
     private static final Path PAGE = Path.of("..", "web", "page");
     private static final Pattern GREETING =
             Pattern.compile("The playground is open: (http://127\\.0\\.0\\.1:\\d+/\\?token=[\\w-]{22})");
