@@ -75,7 +75,8 @@ CASES = [  # name, rounds, set-up, timed line, clean-up after each round
      f"{SERVICE} --name s bb sleep 9999; " + AWAIT % ("s", "1/1"), "docker service rm s; while docker ps -q | grep .; do sleep 0.1; done"),
     ("30 tasks", 3, "", f"{SERVICE} --name s --replicas 30 bb sleep 9999; " + AWAIT % ("s", "30/30"),
      "docker service rm s; while docker ps -q | grep .; do sleep 0.1; done"),
-    ("service logs of 100,000 lines", 3, f"{SERVICE} --name v bb sh -c 'seq 100000; sleep 9999'; sleep 3",
+    ("service logs of 100,000 lines", 3, f"{SERVICE} --name v bb sh -c 'seq 100000; sleep 9999'; "
+     "until [ \"$(docker service logs --raw --tail 1 v)\" = 100000 ]; do sleep 0.1; done",
      "[ $(docker service logs v | wc -l) = 100000 ]", ""),
 ]
 
