@@ -24,8 +24,7 @@ public interface ByteStream extends AutoCloseable {
     void abort(String why);
 
     /// Ends this side if the peer has ended its own, and otherwise aborts the stream: a peer that still waits
-    /// must not
-    /// take half of something for the whole.
+    /// must not take half of something for the whole.
     @Override
     void close();
 }

@@ -41,8 +41,7 @@ final class LinkClient {
     private static final int SILENCE_MILLIS = 4000;
 
     /// gRPC's own loops end soon after the last channel. A slow reader of a broken stream still needs them to
-    /// learn of
-    /// the break: without them it gets an unchecked exception, or may wait for ever.
+    /// learn of the break: without them it gets an unchecked exception, or may wait for ever.
     private static final EventLoopGroup LOOPS =
             new MultiThreadIoEventLoopGroup(new DefaultThreadFactory("link", true), EpollIoHandler.newFactory());
 

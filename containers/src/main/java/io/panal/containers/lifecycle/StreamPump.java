@@ -71,9 +71,8 @@ final class StreamPump implements AutoCloseable {
             });
         }
 
-        /// Ends the source if the pipe has no writer. The kernel reports no end for a pipe that no writer
-        /// has ever
-        /// opened.
+        /// Ends the source if the pipe has no writer. The kernel reports no end for a pipe that no writer has
+        /// ever opened.
         void look() {
             perform(() -> {
                 if (sources.get(descriptor) == this) {

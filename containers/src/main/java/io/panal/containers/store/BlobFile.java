@@ -84,7 +84,7 @@ public final class BlobFile implements AutoCloseable {
         }
     }
 
-    /// The kernel reports a failed write only once, so an earlier flush may have got the news.
+    /// The kernel reports a failed write only once, so an earlier flush may have received the error.
     private void flushRest() throws IOException {
         try {
             if (flushing.isPresent()) {

@@ -5,7 +5,7 @@ import java.time.Duration;
 /// Notices that pieces of a stream arrive in quick succession. Not thread-safe.
 ///
 /// Waking a thread for each piece then costs more than handling it, so its reader had better wait for [#GATHERING]
-/// and take many at once. Typed keys and single answers are never that quick, and are not delayed.
+/// and take many at once. Typed keys are slower, and are not delayed.
 public final class Pace {
     public static final Duration GATHERING = Duration.ofMillis(1);
 

@@ -50,8 +50,7 @@ final class Addresses {
         }
 
         /// The next free address after the last allocated one. An address that has just become free is not
-        /// reused
-        /// immediately, because others may still send packets to its former owner.
+        /// reused immediately, because others may still send packets to its former owner.
         Optional<String> free(Leases leases) {
             OptionalLong latest = leases.latest(network, pool.base(), last());
             OptionalLong found = free(latest.isPresent() ? latest.getAsLong() + 1 : pool.base(), leases);
@@ -136,9 +135,8 @@ final class Addresses {
         return turn.view().leases();
     }
 
-    /// Returns a free address with its prefix length; empty if the network is full or has no subnet yet. Adds a
-    /// subnet
-    /// to a full network that [grows][Pools#grows].
+    /// Returns a free address with its prefix length; empty if the network is full or has no subnet yet. Adds
+    /// a subnet to a full network that [grows][Pools#grows].
     Optional<String> give(Id<Network> network) {
         Optional<Network> growing = turn.view().networks().find(network).filter(Pools::grows);
         List<Range> ranges = space(network).ranges();

@@ -55,9 +55,8 @@ public final class Pools {
         return Optional.of(new Allocation(vxlanId, given));
     }
 
-    /// Whether a network gets another subnet when it is full: the ingress network, in which each node needs an
-    /// address,
-    /// unless its user has chosen its subnet.
+    /// Whether a network gets another subnet when it is full: the ingress network, in which each node needs
+    /// an address, unless its user has chosen its subnet.
     static boolean grows(Network network) {
         return network.spec().ingress()
                 && !network.departing()

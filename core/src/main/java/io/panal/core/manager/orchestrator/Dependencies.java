@@ -104,8 +104,7 @@ public final class Dependencies {
     }
 
     /// When the last task of an update began to run that this service is to follow (`restart: true`): tasks
-    /// that ran
-    /// before are replaced. Tasks that waited for the updated service ran later.
+    /// that ran before are replaced. Tasks that waited for the updated service ran later.
     static Optional<Instant> renewed(Service service, View view) {
         return service.spec().extensions().dependsOn().entrySet().stream()
                 .filter(entry -> entry.getValue().restart())

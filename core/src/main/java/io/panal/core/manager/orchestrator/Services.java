@@ -20,9 +20,9 @@ import java.util.stream.Stream;
 
 /// Runs all steps of a turn for one service, in their order.
 ///
-/// Only the changed slots are examined, and during an update those that its [Rollout] names. A rebalance and a job
-/// with a
-/// schedule need all of them. Tasks are grouped into slots again only after a step that changed the state.
+/// Only the changed slots are examined, and during an update those that its [Rollout] names. A rebalance and
+/// a job with a schedule need all of them. Tasks are grouped into slots again only after a step that changed
+/// the state.
 public final class Services {
     private final Id<Service> id;
     private final Turn turn;
