@@ -28,6 +28,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.databind.DeserializationContext;
@@ -84,6 +85,12 @@ final class ContainerRecords {
     interface Receiver {
         void found(Found found) throws IOException;
     }
+
+    private static final int KEPT_PROCESSES = 256;
+    private static final int KEPT_SPECIFICATION_BYTES = 32 << 10;
+
+    /// A process changes only while its container does not run, and is read only while it does.
+    private final Map<String, JsonNode> processes = new ConcurrentHashMap<>();
 
     private final Containerd containerd;
     private final ContainersSettings settings;
@@ -176,6 +183,7 @@ final class ContainerRecords {
                 .build();
         var request = UpdateContainerRequest.newBuilder().setContainer(record);
         request.getUpdateMaskBuilder().addPaths("spec");
+        processes.remove(id);
         var _ = Containerd.call(() -> containerd.containers().update(request.build()));
     }
 
@@ -190,6 +198,7 @@ final class ContainerRecords {
     }
 
     void delete(String id) throws ContainersException {
+        processes.remove(id);
         var request = DeleteContainerRequest.newBuilder().setId(id).build();
         Containerd.remove(() -> containerd.containers().delete(request));
     }
@@ -276,6 +285,23 @@ final class ContainerRecords {
     private io.panal.containerd.containers.Container get(String id) throws ContainersException {
         var request = GetContainerRequest.newBuilder().setId(id).build();
         return Containerd.call(() -> containerd.containers().get(request)).getContainer();
+    }
+
+    /// The first process of a container's specification; callers must not change it. Health checks need it every few
+    /// seconds, so the latest are remembered.
+    JsonNode process(String id) throws ContainersException {
+        JsonNode process = processes.get(id);
+        if (process == null) {
+            byte[] specification = get(id).getSpec().getValue().toByteArray();
+            process = JsonMapper.shared().readTree(specification).path("process");
+            if (processes.size() >= KEPT_PROCESSES) {
+                processes.clear();
+            }
+            if (specification.length <= KEPT_SPECIFICATION_BYTES) {
+                processes.put(id, process);
+            }
+        }
+        return process;
     }
 
     /// The stored specification of a container.

@@ -52,7 +52,7 @@ final class Executions {
 
     /// @param user if empty, that of the container's first process
     Execution start(String container, ExecPlan plan, Optional<Accounts.Identity> user) throws IOException {
-        var process = process(records.specification(container).path("process"), plan, user, host.capabilities());
+        var process = process(records.process(container), plan, user, host.capabilities());
         var bytes = new byte[32];
         RANDOM.nextBytes(bytes);
         var id = HexFormat.of().formatHex(bytes);

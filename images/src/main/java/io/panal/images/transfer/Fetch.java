@@ -14,7 +14,7 @@ import java.util.function.LongConsumer;
 
 /// Copies one blob from its origin to a sink, and continues after a broken connection.
 final class Fetch {
-    private static final int CHUNK = 64 << 10;
+    private static final int CHUNK = 256 << 10;
 
     private final Origin origin;
     private final Descriptor blob;

@@ -13,12 +13,13 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.time.Duration;
 import javax.net.ssl.SSLSocket;
+import org.jspecify.annotations.Nullable;
 
 /// Reads a piece from another node; does not check its digest.
 final class PieceDownload extends InputStream {
     private static final int CONNECT_MILLIS = (int) Duration.ofSeconds(3).toMillis();
     private static final int SILENCE_MILLIS = (int) Duration.ofSeconds(10).toMillis();
-    private static final int BUFFER = 64 << 10;
+    private static final int BUFFER_BYTES = 256 << 10;
 
     private final SSLSocket socket;
     private final InputStream content;
@@ -34,9 +35,9 @@ final class PieceDownload extends InputStream {
     /// @throws IOException if no node, or the wrong one, answers, or if it refuses
     static PieceDownload open(Identity identity, LeaderWord.Lender lender, SharingProtocol.Question question)
             throws IOException {
-        SSLSocket socket = ask(identity, lender, question);
+        SSLSocket socket = ask(new BufferedSocket(), identity, lender, question);
         try {
-            DataInputStream in = new DataInputStream(new BufferedInputStream(socket.getInputStream(), BUFFER));
+            DataInputStream in = new DataInputStream(socket.getInputStream());
             return new PieceDownload(socket, in, SharingProtocol.readLength(in));
         } catch (IOException | RuntimeException failed) {
             socket.close();
@@ -49,7 +50,7 @@ final class PieceDownload extends InputStream {
     /// @param purpose [Sharing#REGISTRY], [Sharing#PUSH], or [SharingProtocol#VOLUME] and a request
     /// @throws IOException if no node, or the wrong one, answers, or if it refuses
     static Socket connect(Identity identity, LeaderWord.Lender keeper, String purpose) throws IOException {
-        SSLSocket socket = ask(identity, keeper, new SharingProtocol.Question(purpose, 0));
+        SSLSocket socket = ask(new Socket(), identity, keeper, new SharingProtocol.Question(purpose, 0));
         try {
             // The source of a volume may wait for its orders first.
             socket.setSoTimeout(purpose.startsWith(SharingProtocol.VOLUME) ? 3 * SILENCE_MILLIS : SILENCE_MILLIS);
@@ -63,9 +64,10 @@ final class PieceDownload extends InputStream {
         }
     }
 
-    private static SSLSocket ask(Identity identity, LeaderWord.Lender lender, SharingProtocol.Question question)
+    private static SSLSocket ask(
+            Socket plain, Identity identity, LeaderWord.Lender lender, SharingProtocol.Question question)
             throws IOException {
-        Socket plain = new Socket();
+
         try {
             plain.connect(new InetSocketAddress(lender.address(), lender.port()), CONNECT_MILLIS);
             plain.setSoTimeout(SILENCE_MILLIS);
@@ -89,23 +91,44 @@ final class PieceDownload extends InputStream {
         return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
     }
 
+    /// Fills the array if it can: TLS yields 16 KB at a time, and a file takes larger writes for less work.
     @Override
     public int read(byte[] into, int start, int length) throws IOException {
         if (left <= 0) {
             return -1;
         }
-        long asked = System.nanoTime();
-        int count = content.read(into, start, (int) Math.min(length, left));
-        speed.waited(System.nanoTime() - asked, count);
-        if (count < 0) {
-            throw new EOFException("the other node closed the connection early");
+        int filled = 0;
+        while (filled < length && left > 0) {
+            long asked = System.nanoTime();
+            int count = content.read(into, start + filled, (int) Math.min(length - filled, left));
+            speed.waited(System.nanoTime() - asked, count);
+            if (count < 0 && filled == 0) {
+                throw new EOFException("the other node closed the connection early");
+            }
+            if (count < 0) {
+                break;
+            }
+            filled += count;
+            left -= count;
         }
-        left -= count;
-        return count;
+        return filled;
     }
 
     @Override
     public void close() throws IOException {
         socket.close();
+    }
+
+    /// TLS reads each record's head and body apart, which would be two system calls for 16 KB.
+    private static final class BufferedSocket extends Socket {
+        private @Nullable InputStream buffered;
+
+        @Override
+        public synchronized InputStream getInputStream() throws IOException {
+            if (buffered == null) {
+                buffered = new BufferedInputStream(super.getInputStream(), BUFFER_BYTES);
+            }
+            return buffered;
+        }
     }
 }
