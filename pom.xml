@@ -3,7 +3,7 @@
     <modelVersion>4.0.0</modelVersion>
     <groupId>io.panal</groupId>
     <artifactId>panal</artifactId>
-    <version>0.1.0</version>
+    <version>0.2.0</version>
     <packaging>pom</packaging>
     <name>Panal</name>
     <description>Docker Swarm, carried on: a container orchestrator that the stock docker client drives unchanged.</description>
@@ -42,6 +42,7 @@
         <!-- `-Dtest=SomeTest` names a test of one module; the modules that it needs have none of that name. -->
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
         <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
+        <acme4j.version>4.0.0</acme4j.version>
         <archunit.version>1.5.0</archunit.version>
         <assertj.version>3.27.7</assertj.version>
         <bouncycastle.version>1.87</bouncycastle.version>
@@ -115,6 +116,16 @@
                 <groupId>org.bouncycastle</groupId>
                 <artifactId>bcpkix-jdk18on</artifactId>
                 <version>${bouncycastle.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.bouncycastle</groupId>
+                <artifactId>bcprov-jdk18on</artifactId>
+                <version>${bouncycastle.version}</version>
+            </dependency>
+            <dependency>
+                <groupId>org.shredzone.acme4j</groupId>
+                <artifactId>acme4j-client</artifactId>
+                <version>${acme4j.version}</version>
             </dependency>
             <dependency>
                 <groupId>org.apache.ratis</groupId>

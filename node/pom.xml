@@ -4,7 +4,7 @@
     <parent>
         <groupId>io.panal</groupId>
         <artifactId>panal</artifactId>
-        <version>0.1.0</version>
+        <version>0.2.0</version>
     </parent>
     <artifactId>panal-node</artifactId>
     <name>Panal node</name>
@@ -49,6 +49,10 @@
             <groupId>io.panal</groupId>
             <artifactId>panal-buildkit</artifactId>
             <version>${project.version}</version>
+        </dependency>
+        <dependency>
+            <groupId>org.shredzone.acme4j</groupId>
+            <artifactId>acme4j-client</artifactId>
         </dependency>
         <dependency>
             <groupId>io.panal</groupId>

@@ -4,7 +4,7 @@
 # Commands that Panal needs on a host, each with the Debian package that brings it.
 PANAL_NEEDS='containerd:containerd runc:runc nft:nftables ip:iproute2 iptables:iptables ps:procps nsenter:util-linux mount:mount tini-static:tini rsync:rsync restic:restic'
 # What the tests need beside that.
-PANAL_TEST_NEEDS='git:git bzip2:bzip2 xz:xz-utils zstd:zstd skopeo:skopeo docker-registry:docker-registry htpasswd:apache2-utils busybox:busybox-static python3:python3 curl:curl openssl:openssl wrk:wrk npm:npm chromium:chromium buildah:buildah debootstrap:debootstrap zip:zip strip:binutils ssh:openssh-client dropbear:dropbear-bin cfssl:golang-cfssl btrfs:btrfs-progs'
+PANAL_TEST_NEEDS='git:git bzip2:bzip2 xz:xz-utils zstd:zstd skopeo:skopeo docker-registry:docker-registry htpasswd:apache2-utils busybox:busybox-static python3:python3 curl:curl openssl:openssl wrk:wrk npm:npm chromium:chromium buildah:buildah debootstrap:debootstrap zip:zip strip:binutils ssh:openssh-client dropbear:dropbear-bin cfssl:golang-cfssl btrfs:btrfs-progs haproxy:haproxy certutil:libnss3-tools'
 
 PANAL_JDK=openjdk-25-jdk-headless
 # The playground looks here.
@@ -120,6 +120,23 @@ panal_unpack_newer() (
     apt update
     apt download "$@"
     for package in ./*.deb; do dpkg -x "$package" "$dir" || exit 1; done
+)
+
+# Prints a directory with Debian 13's HAProxy 3.0 and its libraries, and with Pebble, the ACME server for tests: that of Debian 12
+# has no renewal information. `haproxy` in it runs on Debian 12 too.
+panal_https_programs() (
+    programs=/var/cache/panal/https-programs
+    umask 022
+    mkdir -p "${programs%/*}" && exec 8>"$programs.lock" && flock 8 || exit 1
+    if [ ! -x "$programs/haproxy" ]; then
+        panal_say "taking haproxy and pebble out of Debian 13's packages"
+        panal_unpack_newer "$programs" haproxy pebble libc6 libssl3t64 libstdc++6 libjemalloc2 liblua5.4-0 libopentracing1 \
+            libopentracing-c-wrapper0t64 >&2 || exit 1
+        libraries=$programs/usr/lib/$(uname -m)-linux-gnu
+        printf '#!/bin/sh\nexec %s --library-path %s %s "$@"\n' "$(ls "$libraries"/ld-linux-*)" "$libraries" "$programs/usr/sbin/haproxy" >"$programs/haproxy"
+        chmod 755 "$programs/haproxy"
+    fi
+    echo "$programs"
 )
 
 # panal_unpack DIR PACKAGE...: unpacks packages of this host's release under DIR; installs nothing.

@@ -28,7 +28,7 @@ import java.util.Optional;
 /// The command line as a function from arguments to an exit code.
 public final class Cli {
     /// This program's version.
-    public static final String VERSION = "0.1.0";
+    public static final String VERSION = "0.2.0";
     /// The exit code that a shell reports for a program ended by SIGPIPE, such as the docker client.
     private static final int CLOSED_OUTPUT = 128 + 13;
 

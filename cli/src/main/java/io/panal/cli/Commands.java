@@ -7,6 +7,7 @@ import io.panal.cli.host.HostCommands;
 import io.panal.cli.network.NetworkCommands;
 import io.panal.cli.node.NodeCommands;
 import io.panal.cli.registry.RegistryCommand;
+import io.panal.cli.route.RouteCommands;
 import io.panal.cli.secret.SecretCommands;
 import io.panal.cli.service.ServiceCommands;
 import io.panal.cli.stack.StackCommands;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 final class Commands implements Subcommand.Lookup {
     static final List<String> TITLES = List.of("Swarm Commands", "Commands");
     static final List<List<String>> NAMES = List.of(
-            List.of("config", "node", "secret", "service", "stack", "swarm", "volume"),
+            List.of("config", "node", "route", "secret", "service", "stack", "swarm", "volume"),
             List.of(
                     "completion",
                     "container",
@@ -63,6 +64,7 @@ final class Commands implements Subcommand.Lookup {
             case "completion" -> new ShellCompletion(commandLine).group();
             case "__complete" -> new ShellCompletion(commandLine).answer();
             case "node" -> NodeCommands.group();
+            case "route" -> RouteCommands.group();
             case "stack" -> StackCommands.group();
             case "volume" -> VolumeCommands.group();
             case "swarm" -> SwarmCommands.group();

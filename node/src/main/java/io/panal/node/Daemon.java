@@ -40,6 +40,7 @@ import io.panal.node.host.ContainerServices;
 import io.panal.node.host.ContainerShutdown;
 import io.panal.node.host.ContainerWatch;
 import io.panal.node.host.EventFeed;
+import io.panal.node.https.HttpsProxy;
 import io.panal.node.images.LocalImages;
 import io.panal.node.registry.ImageCollector;
 import io.panal.node.registry.SwarmRegistry;
@@ -49,6 +50,7 @@ import io.panal.node.swarm.SwarmEngines;
 import io.panal.node.swarm.SwarmLogs;
 import io.panal.node.swarm.SwarmNetworks;
 import io.panal.node.swarm.SwarmNode;
+import io.panal.node.swarm.SwarmProxies;
 import io.panal.node.swarm.SwarmUsages;
 import io.panal.node.usage.UsageRecorder;
 import io.panal.node.volumes.VolumeCopies;
@@ -226,6 +228,10 @@ public final class Daemon {
             backups.recover();
             var keeping = new VolumeKeeper.Parts(volumes, containers, shared, images::ensure, backups);
             var usage = new UsageRecorder(opened.containers());
+            var proxy = new HttpsProxy(
+                    options.directories().run(),
+                    options.directories().data(),
+                    opened.dataplane().listeners());
             SwarmNode node = new SwarmNode(new SwarmNode.Host(
                     options.directories().data(),
                     options.directories().run(),
@@ -234,23 +240,26 @@ public final class Daemon {
                     (here, agent) -> new TaskWork(
                             containers,
                             opened.dataplane(),
+                            proxy,
                             images,
                             new VolumeKeeper(keeping, here.node()),
                             here,
                             agent),
-                    new NodeStreams(opened.containers(), opened.dataplane(), tasksSocket(), restic, usage),
+                    new NodeStreams(opened.containers(), opened.dataplane(), tasksSocket(), restic, usage, proxy),
                     attachments,
                     shared,
                     opened.dataplane().listeners(),
                     events,
                     () -> {
                         shared.swarmLeft();
+                        proxy.clear();
                         VolumeCopies.thawAll(volumes);
                         removeSwarm(opened, networks);
                     },
                     this::stopAfterFailure));
             swarm.set(Optional.of(node));
             try (usage;
+                    proxy;
                     SwarmRegistry registry = new SwarmRegistry(
                             shared,
                             opened.containers(),
@@ -271,6 +280,7 @@ public final class Daemon {
                                     new SwarmNetworks(node),
                                     new SwarmEngines(node, tasksSocket()),
                                     new SwarmUsages(node, usage),
+                                    new SwarmProxies(node, proxy),
                                     events,
                                     registries),
                             new Engine.Host(containers, images, volumes, registry, restic));

@@ -1,5 +1,6 @@
 package io.panal.simulator;
 
+import io.panal.core.codec.Release;
 import io.panal.core.manager.turn.Names;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
@@ -101,7 +102,7 @@ public final class SimulatedMachine {
                 name,
                 new TaskSpec.Platform("x86_64", "linux"),
                 new TaskSpec.Resources(CORES, MEMORY, List.of()),
-                new Node.Engine("0.1.0", Map.of(), List.of(new Node.Plugin("Network", "overlay"))),
+                new Node.Engine(Release.CURRENT, Map.of(), List.of(new Node.Plugin("Network", "overlay"))),
                 new Node.TlsInfo("", "", ""),
                 List.of());
     }

@@ -121,7 +121,7 @@ public final class HttpConnection implements EngineTransport {
     }
 
     private static String head(String method, String path, String headers) {
-        return method + " " + path + " HTTP/1.1\r\nHost: api.panal\r\nUser-Agent: Panal-Client/0.1.0 (linux)\r\n"
+        return method + " " + path + " HTTP/1.1\r\nHost: api.panal\r\nUser-Agent: Panal-Client/0.2.0 (linux)\r\n"
                 + headers + "\r\n";
     }
 

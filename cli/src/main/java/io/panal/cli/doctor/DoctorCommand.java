@@ -10,6 +10,7 @@ import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.cli.json.Json;
 import io.panal.cli.json.JsonObject;
+import io.panal.cli.route.SwarmRoutes;
 import io.panal.core.host.FirewallPermission;
 import java.io.IOException;
 import java.io.InputStream;
@@ -17,6 +18,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -175,6 +177,10 @@ public final class DoctorCommand implements Subcommand.Action {
                 "certificates",
                 SwarmChecks.certificates(
                         engine.get("/swarm"), measure(engine, "panal_node_certificate_end_seconds"), session.now()));
+        List<JsonObject> routes = SwarmRoutes.list(engine);
+        if (!routes.isEmpty()) {
+            checks.put("routes", routes(routes, SwarmRoutes.nodeProblems(engine), session.now()));
+        }
         Map<String, String> labels = engine.get("/swarm").strings("Spec.Labels");
         if (labels.containsKey("io.panal.backup.schedule")) {
             checks.put("backup of the swarm", SwarmChecks.backup(labels));
@@ -182,6 +188,20 @@ public final class DoctorCommand implements Subcommand.Action {
         if (session.endpoint().place() instanceof DaemonAddress.Place.Unix) {
             checks.put("connections to other nodes", SwarmChecks.ways(host, nodes, info.text("Swarm.NodeAddr")));
         }
+    }
+
+    private static List<Finding> routes(List<JsonObject> routes, List<String> ofNodes, Instant now) {
+        List<Finding> findings = new ArrayList<>();
+        ofNodes.forEach(
+                problem -> findings.add(new Finding(problem, "remove that cause; the node tries again by itself")));
+        for (JsonObject route : routes) {
+            String name = route.text("Name").isEmpty() ? "no route" : route.text("Name");
+            SwarmRoutes.trouble(route, now)
+                    .ifPresent(why -> findings.add(new Finding(
+                            "%s (service %s): %s".formatted(name, route.text("Service"), why),
+                            "remove that cause; `panal route ls` shows the result")));
+        }
+        return findings;
     }
 
     private static double measure(EngineClient engine, String name) throws IOException {

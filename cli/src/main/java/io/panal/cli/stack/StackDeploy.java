@@ -9,13 +9,17 @@ import io.panal.cli.deploy.ImagePinning;
 import io.panal.cli.deploy.Rollout;
 import io.panal.cli.deploy.StackDeployment;
 import io.panal.cli.deploy.TargetStack;
+import io.panal.cli.route.SwarmRoutes;
 import io.panal.compose.stack.StackPlan;
+import io.panal.core.model.RouteClaim;
+import io.panal.core.model.ServiceSpec;
 import io.panal.core.text.Durations;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /// `stack deploy`: creates or updates a stack from a compose file.
 final class StackDeploy implements Subcommand.Action {
@@ -61,6 +65,13 @@ final class StackDeploy implements Subcommand.Action {
         Set<String> changed = deployment.run();
         if (!arguments.isOn("detach")) {
             Rollout.await(session, target.stack(), changed, patience(arguments), arguments.isOn("quiet"));
+        }
+        Set<String> routed = plan.services().stream()
+                .filter(spec -> !spec.routeClaim().equals(RouteClaim.NONE))
+                .map(ServiceSpec::name)
+                .collect(Collectors.toSet());
+        if (!routed.isEmpty()) {
+            SwarmRoutes.printAddresses(session, routed);
         }
         return 0;
     }

@@ -81,6 +81,7 @@ final class PlannedServices {
             ImageBuilds.plan(services.image(name, part), part, project.client()).ifPresent(built);
         });
         StackPorts.noteClashes(planned, project.root().part("services"));
+        StackRoutes.noteClashes(planned, project.root().part("services"));
         return planned.values().stream()
                 .sorted(Comparator.comparing(ServiceSpec::name))
                 .toList();
@@ -119,6 +120,7 @@ final class PlannedServices {
                 new TreeMap<>(project.labelled(part.part("deploy").pairs("labels")));
         labels.put(StackPlan.IMAGE_LABEL, image(name, part));
         labels.putAll(extensions.labels());
+        StackRoutes.plan(part, labels);
         return labels;
     }
 

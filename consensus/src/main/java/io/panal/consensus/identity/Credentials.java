@@ -110,7 +110,7 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509
     }
 
     /// Whether key and certificate belong together.
-    boolean keyFits() {
+    public boolean keyFits() {
         try {
             var signature = Signature.getInstance(signatureOf(key.getAlgorithm()));
             signature.initSign(key);

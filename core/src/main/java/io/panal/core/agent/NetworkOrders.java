@@ -1,9 +1,11 @@
 package io.panal.core.agent;
 
+import com.fasterxml.jackson.annotation.JsonInclude;
 import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
 import io.panal.core.model.PortConfig;
+import io.panal.core.model.Route;
 import io.panal.core.model.Service;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +24,8 @@ public record NetworkOrders(
         List<Overlay> overlays,
         List<Guest> guests,
         List<Network> known,
-        List<String> nodes) {
+        List<String> nodes,
+        Https https) {
     public static final NetworkOrders NONE = new NetworkOrders("", 4789, List.of(), List.of(), List.of(), List.of());
 
     public NetworkOrders {
@@ -30,6 +33,38 @@ public record NetworkOrders(
         guests = List.copyOf(guests);
         known = List.copyOf(known);
         nodes = nodes == null ? List.of() : List.copyOf(nodes);
+        https = https == null ? Https.NONE : https;
+    }
+
+    /// Without certificates.
+    public NetworkOrders(
+            String nodeAddress,
+            int dataPathPort,
+            List<Overlay> overlays,
+            List<Guest> guests,
+            List<Network> known,
+            List<String> nodes) {
+        this(nodeAddress, dataPathPort, overlays, guests, known, nodes, Https.NONE);
+    }
+
+    /// What the node's proxy needs beside the routes, which are in the ingress network's services.
+    ///
+    /// @param thumbprint see [io.panal.core.model.Issuer]; empty if there is none yet
+    /// @param certificates in the order of their hosts
+    public record Https(String thumbprint, List<Served> certificates) {
+        public static final Https NONE = new Https("", List.of());
+
+        public Https {
+            certificates = List.copyOf(certificates);
+        }
+    }
+
+    /// @param pem the chain, then the key
+    public record Served(String host, String pem) {
+        @Override
+        public String toString() {
+            return host;
+        }
     }
 
     /// @param mtu 0 to derive it from the underlay
@@ -80,17 +115,31 @@ public record NetworkOrders(
     /// @param vip without prefix length; empty with dnsrr
     /// @param backends addresses of the tasks that accept new connections
     /// @param ports published on every node; only in the ingress network
+    /// @param routes only in the ingress network
     public record Balanced(
             Id<Service> id,
             String name,
             List<String> aliases,
             String vip,
             List<Backend> backends,
-            List<PortConfig> ports) {
+            List<PortConfig> ports,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Route> routes) {
         public Balanced {
             aliases = List.copyOf(aliases);
             backends = List.copyOf(backends);
             ports = List.copyOf(ports);
+            routes = List.copyOf(routes);
+        }
+
+        /// Without routes.
+        public Balanced(
+                Id<Service> id,
+                String name,
+                List<String> aliases,
+                String vip,
+                List<Backend> backends,
+                List<PortConfig> ports) {
+            this(id, name, aliases, vip, backends, ports, List.of());
         }
     }
 

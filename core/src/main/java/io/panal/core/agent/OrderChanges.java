@@ -3,6 +3,7 @@ package io.panal.core.agent;
 import io.panal.core.agent.NetworkOrders.Balanced;
 import io.panal.core.agent.NetworkOrders.Overlay;
 import io.panal.core.agent.NetworkOrders.Peer;
+import io.panal.core.agent.NetworkOrders.Served;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
 import io.panal.core.model.Service;
@@ -28,6 +29,7 @@ import java.util.function.UnaryOperator;
 /// @param overlays the overlays whose endpoints or services have changed
 /// @param settings the overlays that have come, gone or changed otherwise, without endpoints and services. If present,
 ///   `rest` has no overlays: a node may be in a thousand. Nodes of 0.1.0 need them all there
+/// @param certificates empty if none has changed; `rest` has none
 public record OrderChanges(
         long since,
         Assignments rest,
@@ -36,7 +38,8 @@ public record OrderChanges(
         Difference<Network, Id<Network>> known,
         List<Members> overlays,
         Difference<String, String> nodes,
-        Optional<Difference<Overlay, Id<Network>>> settings) {
+        Optional<Difference<Overlay, Id<Network>>> settings,
+        Optional<Difference<Served, String>> certificates) {
     public OrderChanges {
         nodes = nodes == null ? new Difference<String, String>(List.of(), List.of()) : nodes;
         overlays = List.copyOf(overlays);
@@ -74,20 +77,33 @@ public record OrderChanges(
         List<Overlay> repeated = repeatsOverlays ? bare(next.network().overlays()) : List.of();
         return new OrderChanges(
                 former.generation(),
-                with(next, List.of(), List.of(), new Lists(repeated, List.of(), List.of())),
+                with(next, List.of(), List.of(), new Lists(repeated, List.of(), List.of(), List.of())),
                 Difference.between(former.tasks(), next.tasks(), Assignment::task),
                 Difference.between(former.volumes(), next.volumes(), VolumeOrder::key),
                 Difference.between(former.network().known(), next.network().known(), Network::id),
                 overlays,
                 Difference.between(former.network().nodes(), next.network().nodes(), Function.identity()),
-                repeatsOverlays ? Optional.empty() : Optional.of(new Difference<>(settings, changed.gone())));
+                repeatsOverlays ? Optional.empty() : Optional.of(new Difference<>(settings, changed.gone())),
+                Optional.of(Difference.between(
+                                former.network().https().certificates(),
+                                next.network().https().certificates(),
+                                Served::host))
+                        .filter(own -> !own.isEmpty()));
     }
 
     OrderChanges withFiles(UnaryOperator<String> change) {
         List<Assignment> put =
                 tasks.put().stream().map(task -> task.withFiles(change)).toList();
         return new OrderChanges(
-                since, rest, new Difference<>(put, tasks.gone()), volumes, known, overlays, nodes, settings);
+                since,
+                rest,
+                new Difference<>(put, tasks.gone()),
+                volumes,
+                known,
+                overlays,
+                nodes,
+                settings,
+                certificates);
     }
 
     /// Applies the changes to the previous orders.
@@ -112,7 +128,10 @@ public record OrderChanges(
                 known.on(former.network().known(), Network::id),
                 nodes.isEmpty()
                         ? former.network().nodes()
-                        : nodes.on(former.network().nodes(), Function.identity()));
+                        : nodes.on(former.network().nodes(), Function.identity()),
+                certificates
+                        .map(own -> own.on(former.network().https().certificates(), Served::host))
+                        .orElse(former.network().https().certificates()));
         return with(
                 rest,
                 tasks.on(former.tasks(), Assignment::task),
@@ -135,7 +154,7 @@ public record OrderChanges(
     }
 
     /// The lists of [NetworkOrders] that are sent as differences.
-    private record Lists(List<Overlay> overlays, List<Network> known, List<String> nodes) {}
+    private record Lists(List<Overlay> overlays, List<Network> known, List<String> nodes, List<Served> certificates) {}
 
     private static Assignments with(
             Assignments orders, List<Assignment> tasks, List<VolumeOrder> volumes, Lists lists) {
@@ -150,7 +169,8 @@ public record OrderChanges(
                         lists.overlays(),
                         network.guests(),
                         lists.known(),
-                        lists.nodes()),
+                        lists.nodes(),
+                        new NetworkOrders.Https(network.https().thumbprint(), lists.certificates())),
                 orders.managers(),
                 orders.heartbeat(),
                 orders.role(),

@@ -27,7 +27,8 @@ public final class ClusterApi {
         return (CLUSTER_ROOTS.contains(path.getFirst()) && !hosts)
                 || OwnCalls.isOwn(path)
                 || PinnedVolumeCalls.isOwn(path)
-                || RebalanceCalls.isOwn(path);
+                || RebalanceCalls.isOwn(path)
+                || RouteCalls.isOwn(path);
     }
 
     /// Whether the request asks for a new object, so that it cannot succeed without a commit.
@@ -72,6 +73,9 @@ public final class ClusterApi {
     private static ApiResult own(Ask ask, List<String> path) {
         if (PinnedVolumeCalls.isOwn(path)) {
             return PinnedVolumeCalls.handle(ask, path);
+        }
+        if (RouteCalls.isOwn(path)) {
+            return RouteCalls.handle(ask, path);
         }
         return RebalanceCalls.isOwn(path) ? RebalanceCalls.handle(ask, path) : OwnCalls.handle(ask, path);
     }

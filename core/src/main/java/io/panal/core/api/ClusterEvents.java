@@ -1,9 +1,11 @@
 package io.panal.core.api;
 
+import io.panal.core.model.Certificate;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Config;
 import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
+import io.panal.core.model.Issuer;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
 import io.panal.core.model.Revision;
@@ -116,7 +118,7 @@ public final class ClusterEvents {
     private static Optional<Map<String, String>> told(Stored<?> object, Optional<Stored<?>> old) {
         Map<String, String> told = new TreeMap<>();
         switch (object) {
-            case Cluster _, Revision _, Task _, Guest _, Volume _ -> {
+            case Cluster _, Revision _, Task _, Guest _, Certificate _, Issuer _, Volume _ -> {
                 return Optional.empty();
             }
             case Node node -> {

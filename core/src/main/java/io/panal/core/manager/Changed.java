@@ -2,10 +2,12 @@ package io.panal.core.manager;
 
 import io.panal.core.manager.dispatcher.Dispatcher;
 import io.panal.core.manager.endpoints.Touched;
+import io.panal.core.model.Certificate;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Config;
 import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
+import io.panal.core.model.Issuer;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
 import io.panal.core.model.Revision;
@@ -15,6 +17,7 @@ import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
 import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeUse;
+import io.panal.core.route.Routes;
 import io.panal.core.store.Batch;
 import io.panal.core.store.Change;
 import io.panal.core.store.Kind;
@@ -107,16 +110,30 @@ final class Changed {
                     service.endpoint()
                             .virtualIps()
                             .forEach(vip -> in(vip.networkId()).services().add(service.id()));
+                    if (!Routes.of(service.spec(), view).isEmpty()) {
+                        routesOf(service, view);
+                    }
                     for (Task task : view.tasksOf(service.id())) {
                         add(task, view);
                     }
                 }
                 case Network network -> in(network.id());
                 case Revision revision -> view.tasksFrom(revision.id()).forEach(task -> add(task, view));
-                case Cluster _ -> everyNode = true;
+                // Its settings say whether Traefik's labels give routes.
+                case Cluster _ -> {
+                    everyNode = true;
+                    view.servicesClaimingRoutes().forEach(service -> routesOf(service, view));
+                }
+                case Certificate _, Issuer _ -> everyNode = true;
                 // Their content never changes, and none can be deleted while a service uses it.
                 case Secret _, Config _ -> {}
             }
+        }
+
+        /// All nodes get the certificates of the hosts that have routes.
+        private void routesOf(Service service, View view) {
+            everyNode = true;
+            view.ingress().ifPresent(ingress -> in(ingress.id()).services().add(service.id()));
         }
 
         void moved(Optional<Task> former, Task next, View view) {

@@ -13,10 +13,12 @@ import io.panal.core.manager.turn.Agenda;
 import io.panal.core.manager.turn.Plan;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.manager.volumes.VolumeSteps;
+import io.panal.core.model.Certificate;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Config;
 import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
+import io.panal.core.model.Issuer;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
 import io.panal.core.model.Revision;
@@ -97,7 +99,16 @@ final class TurnSteps {
             switch (object) {
                 case Service service -> agenda.note(service.id());
                 case Task task -> agenda.note(task);
-                case Cluster _, Node _, Network _, Revision _, Secret _, Config _, Guest _, Volume _ -> {}
+                case Cluster _,
+                        Node _,
+                        Network _,
+                        Revision _,
+                        Secret _,
+                        Config _,
+                        Guest _,
+                        Volume _,
+                        Certificate _,
+                        Issuer _ -> {}
             }
         }
     }
@@ -141,7 +152,7 @@ final class TurnSteps {
                 VolumeClaims.mounting(volume, view).forEach(agenda::wake);
                 view.servicesMounting(volume.name()).forEach(service -> agenda.wake(service.id()));
             }
-            case Secret _, Config _, Guest _ -> {}
+            case Secret _, Config _, Guest _, Certificate _, Issuer _ -> {}
         }
     }
 

@@ -146,6 +146,16 @@ public record Service(
     public record UpdateStatus(
             UpdateState state, Optional<Instant> startedAt, Optional<Instant> completedAt, String message) {}
 
+    /// The spec to which the update that is under way returns by itself if it fails.
+    public Optional<ServiceSpec> fallback() {
+        return previousSpec.filter(_ -> updateStatus
+                        .filter(status -> status.state() == UpdateState.UPDATING)
+                        .isPresent()
+                && spec.updateConfig()
+                        .filter(update -> update.failureAction() == ServiceSpec.FailureAction.ROLLBACK)
+                        .isPresent());
+    }
+
     /// The progress of an update.
     public enum UpdateState {
         UPDATING,

@@ -39,6 +39,9 @@ public record ServiceExtensions(
     private static final String HOST = PREFIX + "host";
     private static final List<String> SUBJECTS = List.of(DEPENDS_ON, HOOKS, SCHEDULE, HOST);
 
+    /// [RouteClaim] reads these.
+    private static final List<String> OF_ROUTES = List.of(Route.LABEL, Route.CERTIFICATE);
+
     public ServiceExtensions {
         dependsOn = dependsOn.isEmpty() ? Map.of() : Collections.unmodifiableMap(new TreeMap<>(dependsOn));
     }
@@ -51,10 +54,14 @@ public record ServiceExtensions(
             return NONE;
         }
         for (String name : labels.keySet()) {
-            if (name.startsWith(PREFIX) && !SUBJECTS.contains(name)) {
-                throw new Malformed("label %s is not known: the labels with the prefix %s are %s"
-                        .formatted(name, PREFIX, String.join(", ", SUBJECTS)));
+            if (name.startsWith(PREFIX) && !SUBJECTS.contains(name) && !OF_ROUTES.contains(name)) {
+                throw new Malformed("label %s is not known: the labels with the prefix %s are %s, %s"
+                        .formatted(name, PREFIX, String.join(", ", SUBJECTS), String.join(", ", OF_ROUTES)));
             }
+        }
+        String problem = labels.containsKey(Route.LABEL) ? RouteClaim.of(labels).problem() : "";
+        if (!problem.isEmpty()) {
+            throw new Malformed("label %s: %s".formatted(Route.LABEL, problem));
         }
         return new ServiceExtensions(
                 read(labels, DEPENDS_ON, Dependencies.class)

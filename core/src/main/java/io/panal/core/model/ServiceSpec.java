@@ -43,6 +43,10 @@ public record ServiceSpec(
         return ServiceExtensions.readable(labels);
     }
 
+    public RouteClaim routeClaim() {
+        return RouteClaim.of(labels);
+    }
+
     public List<PortConfig> ports() {
         return endpointSpec.map(EndpointSpec::ports).orElse(List.of());
     }

@@ -7,8 +7,11 @@ import io.panal.core.model.Network;
 import io.panal.core.model.Node;
 import io.panal.core.model.PortConfig.Protocol;
 import io.panal.core.model.Revision;
+import io.panal.core.model.Route;
+import io.panal.core.model.RouteClaim;
 import io.panal.core.model.Secret;
 import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.ServiceSpec.Mode;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskSpec;
@@ -34,6 +37,11 @@ final class Indexes {
     static final String BY_FILE = "file";
     static final String BY_VOLUME = "volume";
     static final String BY_TRANSFER = "transfer";
+
+    /// The host names of a service's routes, and [#ANY_HOST] if it asks for any.
+    static final String BY_HOST = "host";
+
+    static final String ANY_HOST = "*";
     /// The names of the services whose updates restart a service.
     static final String BY_FOLLOWED = "followed";
     static final String BY_FAILURE = "failure";
@@ -87,6 +95,7 @@ final class Indexes {
                                         .map(VolumeUse::name)
                                         .collect(Collectors.toCollection(TreeSet::new))),
                         new Index<>(BY_FOLLOWED, Indexes::followed),
+                        new Index<>(BY_HOST, Indexes::hosts),
                         new Index<>(BY_STANDING, Indexes::standing))));
         tables.put(
                 Kind.REVISION.name(),
@@ -216,8 +225,19 @@ final class Indexes {
         Stream<String> named = service.spec().wantedNetworks().stream().map(TaskSpec.NetworkTarget::target);
         Stream<String> given = service.endpoint().virtualIps().stream()
                 .map(vip -> vip.networkId().value());
-        Stream<String> ingress = service.spec().ingressPorts().stream().map(_ -> INGRESS);
+        Stream<String> ingress = Stream.of(INGRESS)
+                .filter(_ -> !service.spec().ingressPorts().isEmpty()
+                        || service.spec().labels().containsKey(Route.LABEL));
         return Stream.of(named, given, ingress).flatMap(each -> each).distinct().toList();
+    }
+
+    private static List<String> hosts(Service service) {
+        return Stream.concat(Stream.of(service.spec()), service.fallback().stream())
+                .map(ServiceSpec::routeClaim)
+                .filter(claim -> !claim.equals(RouteClaim.NONE))
+                .flatMap(claim -> Stream.concat(Stream.of(ANY_HOST), claim.hosts().stream()))
+                .distinct()
+                .toList();
     }
 
     private static List<String> ports(Service service) {

@@ -1,8 +1,10 @@
 package io.panal.core.store;
 
+import io.panal.core.model.Certificate;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Config;
 import io.panal.core.model.Guest;
+import io.panal.core.model.Issuer;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
 import io.panal.core.model.Revision;
@@ -26,9 +28,12 @@ public record Kind<T extends Stored<T>>(String name, Class<T> type) {
     public static final Kind<Guest> GUEST = new Kind<>("guest", Guest.class);
     public static final Kind<Volume> VOLUME = new Kind<>("volume", Volume.class);
 
+    public static final Kind<Certificate> CERTIFICATE = new Kind<>("certificate", Certificate.class);
+    public static final Kind<Issuer> ISSUER = new Kind<>("issuer", Issuer.class);
+
     /// In the order in which snapshots contain them.
-    public static final List<Kind<?>> ALL =
-            List.of(CLUSTER, NODE, NETWORK, SERVICE, REVISION, TASK, SECRET, CONFIG, GUEST, VOLUME);
+    public static final List<Kind<?>> ALL = List.of(
+            CLUSTER, NODE, NETWORK, SERVICE, REVISION, TASK, SECRET, CONFIG, GUEST, VOLUME, CERTIFICATE, ISSUER);
 
     /// This kind's place in [#ALL].
     int position() {
@@ -60,6 +65,8 @@ public record Kind<T extends Stored<T>>(String name, Class<T> type) {
             case Config _ -> CONFIG;
             case Guest _ -> GUEST;
             case Volume _ -> VOLUME;
+            case Certificate _ -> CERTIFICATE;
+            case Issuer _ -> ISSUER;
         };
     }
 }

@@ -1,10 +1,12 @@
 package io.panal.core.store;
 
+import io.panal.core.model.Certificate;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Config;
 import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
 import io.panal.core.model.Ipv4Addresses;
+import io.panal.core.model.Issuer;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
 import io.panal.core.model.Revision;
@@ -106,7 +108,7 @@ public final class Leases implements Derived<Leases> {
             case Task task -> task.isReleased() ? List.of() : task.networksAttachments();
             case Node node -> node.attachments();
             case Guest guest -> List.of(guest.attachment());
-            case Cluster _, Network _, Revision _, Secret _, Config _, Volume _ -> List.of();
+            case Cluster _, Network _, Revision _, Secret _, Config _, Volume _, Certificate _, Issuer _ -> List.of();
         };
     }
 

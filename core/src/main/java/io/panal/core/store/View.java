@@ -1,9 +1,12 @@
 package io.panal.core.store;
 
+import io.panal.core.model.Certificate;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Config;
 import io.panal.core.model.Guest;
+import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Id;
+import io.panal.core.model.Issuer;
 import io.panal.core.model.Meta;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
@@ -112,6 +115,29 @@ public final class View {
 
     public Table<Volume> volumes() {
         return table(Kind.VOLUME);
+    }
+
+    public Table<Certificate> certificates() {
+        return table(Kind.CERTIFICATE);
+    }
+
+    /// @return empty until the swarm has had a route
+    public Optional<Issuer> issuer() {
+        return table(Kind.ISSUER).last();
+    }
+
+    public HttpsSettings httpsSettings() {
+        return new HttpsSettings(cluster().map(own -> own.spec().labels()).orElse(Map.of()));
+    }
+
+    /// The services whose labels ask for routes, also with Traefik's labels that the swarm does not read.
+    public Collection<Service> servicesClaimingRoutes() {
+        return services().under(Indexes.BY_HOST, Indexes.ANY_HOST);
+    }
+
+    /// Those among them that name a host, or would after the rollback of their present update.
+    public Collection<Service> servicesClaiming(String host) {
+        return services().under(Indexes.BY_HOST, host);
     }
 
     public Optional<Volume> volumeNamed(String name) {

@@ -199,6 +199,19 @@ public final class WebClient implements AutoCloseable {
         }
     }
 
+    /// A client for a library that sends its own requests, with the same proxy and authorities. The caller closes it.
+    ///
+    /// @param more authorities beside this host's
+    public HttpClient clientFor(URI server, List<X509Certificate> more) throws IOException {
+        Set<X509Certificate> roots = new LinkedHashSet<>(more);
+        for (CertificateFile file : outside.authorities().files()) {
+            roots.addAll(file.authorities());
+        }
+        return build(
+                new Route(proxies.server(server), Optional.empty(), true),
+                TlsContexts.of(Optional.empty(), new ServerTrust(List.copyOf(roots))));
+    }
+
     private static SSLContext context(Route route, List<CertificateFile> system, RegistryCertificates own)
             throws IOException {
         if (!route.isChecked()) {

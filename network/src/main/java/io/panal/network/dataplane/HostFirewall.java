@@ -139,7 +139,8 @@ final class HostFirewall {
                     .forEach(each -> port(each).ifPresent(forNodes::add));
         });
         Set<HostPortKey> forAll = new HashSet<>(known.relayed());
-        port(Purpose.INVITATION).ifPresent(forAll::add);
+        Stream.of(Purpose.INVITATION, Purpose.HTTP, Purpose.HTTPS)
+                .forEach(each -> port(each).ifPresent(forAll::add));
         // Managers that wait for a leader to name the nodes could not elect one.
         if (!hasOrders || listeners.containsKey(Purpose.INVITATION)) {
             port(Purpose.MANAGER).ifPresent(forAll::add);

@@ -16,7 +16,10 @@ public interface NodeListeners {
         /// Images and volumes; open to nodes.
         TRANSFER,
         /// Open to everybody.
-        INVITATION
+        INVITATION,
+        /// The two ports of the proxy for routes; open to everybody.
+        HTTP,
+        HTTPS
     }
 
     /// @param port empty if the listener has closed

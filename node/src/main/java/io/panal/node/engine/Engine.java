@@ -21,6 +21,7 @@ import io.panal.node.engine.cluster.InvitationCalls;
 import io.panal.node.engine.cluster.ManagerDigests;
 import io.panal.node.engine.cluster.MembershipCalls;
 import io.panal.node.engine.cluster.MovedTags;
+import io.panal.node.engine.cluster.ProxyCalls;
 import io.panal.node.engine.cluster.RemoteTasks;
 import io.panal.node.engine.cluster.ServiceLogCalls;
 import io.panal.node.engine.cluster.SwarmRegistryCalls;
@@ -64,6 +65,7 @@ import io.panal.node.images.LocalImages;
 import io.panal.node.registry.SwarmRegistry;
 import io.panal.node.swarm.NodeEngines;
 import io.panal.node.swarm.NodeNetworks;
+import io.panal.node.swarm.NodeProxies;
 import io.panal.node.swarm.Swarm;
 import io.panal.node.swarm.TaskLogs;
 import io.panal.node.usage.NodeUsages;
@@ -84,6 +86,7 @@ public final class Engine implements Handler, AutoCloseable {
             NodeNetworks networks,
             NodeEngines engines,
             NodeUsages usages,
+            NodeProxies proxies,
             EventFeed events,
             RegistryClient registries) {}
 
@@ -121,6 +124,7 @@ public final class Engine implements Handler, AutoCloseable {
         new EventCalls(parts.events(), Clock.systemUTC()).routes(router);
         registries.routes(router);
         new SwarmRegistryCalls(host.registry(), parts.swarm()).routes(router);
+        new ProxyCalls(parts.swarm(), parts.proxies()).routes(router);
         invitations = new InvitationCalls(parts.swarm(), shared.networks().listeners());
         invitations.routes(router);
         backups = new BackupCalls(parts.swarm(), host.restic());
@@ -132,12 +136,12 @@ public final class Engine implements Handler, AutoCloseable {
         BuildRuns.clearLeftovers(shared);
         remote = new RemoteTasks(shared.lookup(), parts.swarm(), parts.engines());
         var executions = new ExecCalls(shared);
-        new InfoCalls(parts.facts(), parts.swarm(), shared, parts.events()).routes(router);
+        new InfoCalls(parts.facts(), parts.swarm(), shared, parts.events(), parts.proxies()).routes(router);
         new DiskUsageCalls(shared, containerJson, host.volumes(), parts.facts().dataRoot()).routes(router);
         var starts = new ContainerStarts(shared);
         metrics = new MetricCalls(
                 new HostMetrics(parts.facts(), shared, parts.events()),
-                new SwarmMetrics(parts.swarm()),
+                new SwarmMetrics(parts.swarm(), parts.proxies()),
                 new NodeHealth(shared.containers(), parts.swarm(), parts.facts().dataRoot()));
         metrics.routes(router);
         new ContainerCalls(shared, containerJson, starts, executions).routes(router);

@@ -28,6 +28,8 @@ import io.panal.core.store.Snapshot;
 import io.panal.core.store.View;
 import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Histogram;
+import io.panal.node.certificates.CertificateIssuer;
+import io.panal.node.certificates.OwnCertificates;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,6 +55,7 @@ public final class ManagerRole implements AutoCloseable {
     private final LinkServer server;
     private final HostLiveness liveness;
     private final LeaderRequests requests;
+    private final CertificateIssuer issuer;
     private final ChangeSignal leadership = new ChangeSignal();
     private final List<Runnable> leaderListeners = new CopyOnWriteArrayList<>();
     /// Why this manager has closed its log and changes nothing; its owner restarts it later.
@@ -101,6 +104,9 @@ public final class ManagerRole implements AutoCloseable {
                 links);
         liveness = new HostLiveness(self, server.connections(), runtime::kernelsAnswered);
         state.watch((before, _, after) -> applyRetention(before, after));
+        issuer = new CertificateIssuer(new IssuersLog());
+        state.watch((before, _, after) -> issuer.changed(before, after));
+        leaderListeners.add(issuer::wake);
         StateAndListener hosted = new StateAndListener(state, new Listener(endings));
         SecurePort port = new SecurePort(identity, server);
         switch (beginning) {
@@ -246,7 +252,8 @@ public final class ManagerRole implements AutoCloseable {
 
     /// Has the leader carry out a command, and waits until this node's view contains the result.
     public Answer submit(Command command, Duration patience) throws InterruptedException {
-        return requests.submit(command, Deadline.after(patience));
+        Optional<Answer> refusal = OwnCertificates.refusal(command, state.view());
+        return refusal.isPresent() ? refusal.get() : requests.submit(command, Deadline.after(patience));
     }
 
     /// Has the leader relay a node's stream to this manager.
@@ -309,10 +316,30 @@ public final class ManagerRole implements AutoCloseable {
 
     @Override
     public void close() {
+        issuer.close();
         liveness.close();
         server.close();
         member.get().ifPresent(Consensus::close);
         runtime.close();
+    }
+
+    private final class IssuersLog implements CertificateIssuer.Log {
+        private static final Duration PATIENCE = Duration.ofSeconds(20);
+
+        @Override
+        public boolean isLeading() {
+            return runtime.isLeading();
+        }
+
+        @Override
+        public View view() {
+            return state.view();
+        }
+
+        @Override
+        public Answer submit(Command command) throws InterruptedException {
+            return requests.submit(command, Deadline.after(PATIENCE));
+        }
     }
 
     private final class OwnLead implements ManagerCalls.Lead {
@@ -377,6 +404,7 @@ public final class ManagerRole implements AutoCloseable {
             whenStarted(() -> {
                 liveness.deposed();
                 runtime.deposed();
+                issuer.wake();
                 leadership.signal();
             });
         }

@@ -4,6 +4,7 @@ import io.panal.consensus.link.ByteStream;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.network.dataplane.Dataplane;
 import io.panal.node.backup.Restic;
+import io.panal.node.https.HttpsProxy;
 import io.panal.node.usage.UsageRecorder;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -12,7 +13,12 @@ import java.nio.file.Path;
 ///
 /// @param engine socket on which the daemon answers requests about tasks
 public record NodeStreams(
-        Containers containers, Dataplane dataplane, Path engine, Restic.Setup restic, UsageRecorder usage)
+        Containers containers,
+        Dataplane dataplane,
+        Path engine,
+        Restic.Setup restic,
+        UsageRecorder usage,
+        HttpsProxy proxy)
         implements WorkerRole.Streams {
     @Override
     public void opened(String kind, byte[] request, ByteStream stream) throws IOException, InterruptedException {
@@ -22,6 +28,7 @@ public record NodeStreams(
             case SwarmEngines.KIND -> SwarmEngines.answer(engine, stream);
             case NodeSnapshots.KIND -> NodeSnapshots.answer(restic, request, stream);
             case SwarmUsages.KIND -> SwarmUsages.answer(usage, request, stream);
+            case SwarmProxies.KIND -> SwarmProxies.answer(proxy, request, stream);
             default -> throw new IOException("this node does not know streams of kind " + kind);
         }
     }

@@ -16,6 +16,7 @@ import io.panal.network.dataplane.Dataplane;
 import io.panal.network.dataplane.Sandbox;
 import io.panal.network.local.LocalNetworks;
 import io.panal.network.plan.TaskNetwork;
+import io.panal.node.https.HttpsProxy;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -38,6 +39,7 @@ final class NetworkWork implements AutoCloseable {
 
     private final Dataplane dataplane;
     private final LocalNetworks networks;
+    private final HttpsProxy proxy;
     /// A single thread, so that a task is attached only after the networks that were ordered before it.
     private final SerialWork thread = new SerialWork("network");
 
@@ -51,14 +53,15 @@ final class NetworkWork implements AutoCloseable {
     /// Written only on the thread.
     private volatile NetworkOrders last = NetworkOrders.NONE;
 
-    NetworkWork(Dataplane dataplane, LocalNetworks networks) {
+    NetworkWork(Dataplane dataplane, LocalNetworks networks, HttpsProxy proxy) {
+        this.proxy = proxy;
         this.dataplane = dataplane;
         this.networks = networks;
     }
 
     /// Applies new orders. If several arrive while others are being applied, only the last are.
     ///
-    /// @param done called when the kernel matches these orders or later ones
+    /// @param done called when the kernel and the proxy match these orders or later ones
     void connect(NetworkOrders orders, Runnable done) {
         if (ordered.getAndSet(Optional.of(new Wanted(orders, done))).isEmpty()) {
             thread.perform(() -> ordered.getAndSet(Optional.empty()).ifPresent(newest -> apply(newest, FIRST_PAUSE)));
@@ -77,7 +80,8 @@ final class NetworkWork implements AutoCloseable {
         try {
             boolean isWhole =
                     dataplane.apply(NetworkPlans.state(wanted.orders(), known)).isEmpty();
-            wanted.done().run();
+            // The proxy follows the kernel, because it must reach a task before it sends it requests.
+            proxy.order(wanted.orders(), wanted.done());
             return isWhole;
         } catch (IOException | RuntimeException failed) {
             LOG.log(WARNING, "could not apply the ordered network state, trying again", failed);

@@ -92,6 +92,7 @@ final class TaskReadiness {
         service.ports().stream()
                 .filter(port -> port.protocol() == PortConfig.Protocol.TCP)
                 .forEach(port -> ports.add(port.targetPort()));
+        service.routes().forEach(route -> ports.add(route.port()));
         return ports;
     }
 

@@ -33,6 +33,7 @@ import io.panal.network.local.LocalNetworks;
 import io.panal.network.plan.TaskNetwork;
 import io.panal.node.host.ContainerCreation;
 import io.panal.node.host.ContainerServices;
+import io.panal.node.https.HttpsProxy;
 import io.panal.node.volumes.VolumeKeeper;
 import java.io.IOException;
 import java.time.Duration;
@@ -85,6 +86,7 @@ public final class TaskWork implements AutoCloseable {
     public TaskWork(
             ContainerServices host,
             Dataplane dataplane,
+            HttpsProxy proxy,
             ImageSource images,
             VolumeKeeper volumes,
             TaskDirectories here,
@@ -92,7 +94,7 @@ public final class TaskWork implements AutoCloseable {
         this.containers = host.containers();
         this.networks = host.networks().local();
         this.dataplane = dataplane;
-        this.network = new NetworkWork(dataplane, networks);
+        this.network = new NetworkWork(dataplane, networks, proxy);
         this.images = images;
         this.volumes = volumes;
         this.files = new TaskFiles(here.run().resolve("files"));

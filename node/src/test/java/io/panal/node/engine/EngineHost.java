@@ -12,6 +12,7 @@ import io.panal.containers.specification.DockerPaths;
 import io.panal.containers.specification.Volumes;
 import io.panal.containers.store.Containerd;
 import io.panal.containers.store.ContainerdProcess;
+import io.panal.core.agent.Report;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.http.ClientLimits;
@@ -30,6 +31,7 @@ import io.panal.node.images.LocalImages;
 import io.panal.node.registry.SwarmRegistry;
 import io.panal.node.sharing.SharedImages;
 import io.panal.node.swarm.NodeEngines;
+import io.panal.node.swarm.NodeProxies;
 import io.panal.node.swarm.Swarm;
 import io.panal.node.swarm.TaskLogs;
 import java.io.IOException;
@@ -97,6 +99,17 @@ final class EngineHost implements AutoCloseable {
                         engines,
                         (_, _) -> {
                             throw new IOException("this host does not measure");
+                        },
+                        new NodeProxies() {
+                            @Override
+                            public Optional<String> ownProblem() {
+                                return Optional.empty();
+                            }
+
+                            @Override
+                            public Report ask(Id<Node> node, int requests) throws IOException {
+                                throw new IOException("this host has no proxy");
+                            }
                         },
                         events,
                         registries),

@@ -5,6 +5,7 @@ import io.panal.core.model.Network;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.TaskSpec;
+import io.panal.core.route.Routes;
 import io.panal.core.store.View;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,10 +15,11 @@ import java.util.Optional;
 public final class Attachments {
     private Attachments() {}
 
-    /// The networks of a service's tasks: those in its spec, and the ingress network if it publishes a port there.
+    /// The networks of a service's tasks: those in its spec, and the ingress network if it has a port there or a route.
     public static List<Id<Network>> wantedBy(Service service, View view) {
         List<Id<Network>> wanted = new ArrayList<>(namedBy(service.spec(), view));
-        if (!service.spec().ingressPorts().isEmpty()) {
+        if (!service.spec().ingressPorts().isEmpty()
+                || !Routes.of(service.spec(), view).isEmpty()) {
             ingress(view).map(Network::id).filter(id -> !wanted.contains(id)).ifPresent(wanted::addFirst);
         }
         return wanted;

@@ -83,7 +83,9 @@ public final class ClusterControl {
         if (isBackwards) {
             return Answers.invalid("heartbeat time period cannot be a negative duration");
         }
-        Optional<Answer> refusal = registryRefusal(cluster, command.spec(), turn.view());
+        Optional<Answer> refusal = registryRefusal(cluster, command.spec(), turn.view())
+                .or(() -> RouteControl.refusal(cluster.respecified(command.spec()), turn)
+                        .map(Answers::invalid));
         if (refusal.isPresent()) {
             return refusal.get();
         }

@@ -1,10 +1,13 @@
 package io.panal.core.manager.control;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.panal.core.codec.Since;
+import io.panal.core.model.Certificate;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Config;
 import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
+import io.panal.core.model.Issuer;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
 import io.panal.core.model.Secret;
@@ -134,4 +137,16 @@ public sealed interface Command {
     record UpdateConfig(Id<Config> id, long version, Map<String, String> labels) implements Command {}
 
     record RemoveConfig(Id<Config> id) implements Command {}
+
+    @Since("0.2.0")
+    record CreateIssuer(Issuer issuer) implements Command {}
+
+    /// Replaces and deletes records. Each has the version on which it is based.
+    @Since("0.2.0")
+    record StoreCertificates(List<Certificate> put, List<Certificate> gone) implements Command {
+        public StoreCertificates {
+            put = List.copyOf(put);
+            gone = List.copyOf(gone);
+        }
+    }
 }

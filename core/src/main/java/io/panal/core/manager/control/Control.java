@@ -36,6 +36,8 @@ public final class Control {
             case Command.HostGuest host -> GuestControl.host(host, turn);
             case Command.DropGuests drop -> GuestControl.drop(drop, turn);
             case Command.ChangeVolume change -> VolumeControl.apply(change, turn);
+            case Command.CreateIssuer create -> RouteControl.create(create, turn);
+            case Command.StoreCertificates store -> RouteControl.store(store, turn);
             case Command.CreateSecret create -> FileControl.create(create, turn);
             case Command.CreateConfig create -> FileControl.create(create, turn);
             case Command.UpdateSecret update ->

@@ -103,7 +103,11 @@ final class FileControl {
         if (name.isEmpty()) {
             return Answers.missing(kind, id);
         }
-        List<String> users = Stream.concat(turn.view().servicesWith(id).stream(), backedUpTo(id, turn.view()))
+        List<String> users = Stream.of(
+                        turn.view().servicesWith(id).stream(),
+                        backedUpTo(id, turn.view()),
+                        RouteControl.certifiedBy(id, turn.view()))
+                .flatMap(services -> services)
                 .distinct()
                 .map(service -> service.spec().name())
                 .sorted()

@@ -1,9 +1,13 @@
 package io.panal.core.manager.control;
 
 import io.panal.core.codec.Release;
+import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Node;
+import io.panal.core.model.Route;
 import io.panal.core.model.ServiceExtensions;
+import io.panal.core.route.Routes;
 import io.panal.core.store.View;
+import java.util.List;
 import java.util.Optional;
 
 /// Refuses commands that some nodes of the swarm are too old to understand.
@@ -18,6 +22,7 @@ public final class MixedReleases {
     public static Optional<Answer> refusal(Object command, View view) {
         return Release.neededBy(command)
                 .or(() -> extensions(command).flatMap(Release::neededBy))
+                .or(() -> Release.neededBy(routes(command, view)))
                 .flatMap(needed -> view.nodes().all().stream()
                         .filter(node -> Release.isOlder(release(node), needed))
                         .findFirst()
@@ -37,6 +42,21 @@ public final class MixedReleases {
         } catch (ServiceExtensions.Malformed refusedByTheLeader) {
             return Optional.empty();
         }
+    }
+
+    /// The routes that a command gives to services.
+    private static List<Route> routes(Object command, View view) {
+        return switch (command) {
+            case Command.CreateService create -> Routes.of(create.spec(), view);
+            case Command.UpdateService update -> Routes.of(update.spec(), view);
+            case Command.UpdateCluster update
+            when !view.httpsSettings().readsTraefikLabels()
+                    && new HttpsSettings(update.spec().labels()).readsTraefikLabels() ->
+                view.servicesClaimingRoutes().stream()
+                        .flatMap(own -> own.spec().routeClaim().routes().stream())
+                        .toList();
+            default -> List.of();
+        };
     }
 
     private static String release(Node node) {

@@ -51,7 +51,9 @@ public final class Repetition {
                     Command.AdmitNode _,
                     Command.EnlistMember _,
                     Command.PartNode _,
-                    Command.FarewellNode _ -> false;
+                    Command.FarewellNode _,
+                    Command.CreateIssuer _,
+                    Command.StoreCertificates _ -> false;
         };
     }
 
@@ -122,7 +124,9 @@ public final class Repetition {
                     Command.AdmitNode _,
                     Command.EnlistMember _,
                     Command.PartNode _,
-                    Command.FarewellNode _ -> last;
+                    Command.FarewellNode _,
+                    Command.CreateIssuer _,
+                    Command.StoreCertificates _ -> last;
         };
     }
 

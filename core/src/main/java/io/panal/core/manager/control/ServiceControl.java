@@ -53,6 +53,7 @@ final class ServiceControl {
         turn.put(service);
         List<String> warnings = new ArrayList<>(VolumeChecks.warnings(service, before));
         warnings.addAll(PortAddressChecks.warnings(service.spec(), before));
+        warnings.addAll(RouteControl.warnings(service.spec(), before));
         return new Answer.Done(service.id().value(), 0, warnings);
     }
 
@@ -74,7 +75,7 @@ final class ServiceControl {
                 return refusal;
             }
         }
-        return Optional.empty();
+        return RouteControl.refusal(spec, self, turn.view()).map(Answers::invalid);
     }
 
     static Answer update(Command.UpdateService command, Turn turn) {

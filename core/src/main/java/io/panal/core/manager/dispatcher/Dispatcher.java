@@ -342,7 +342,7 @@ public final class Dispatcher {
                             stale(node, session);
                         }));
         if (concern.everyNode()) {
-            endpoints.forgetSenders();
+            endpoints.forgetShared();
             sessions.forEach(this::stale);
         }
         version = view.version();

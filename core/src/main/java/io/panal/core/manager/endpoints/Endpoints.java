@@ -2,10 +2,13 @@ package io.panal.core.manager.endpoints;
 
 import io.panal.core.agent.NetworkOrders;
 import io.panal.core.agent.NetworkOrders.Overlay;
+import io.panal.core.model.Certificate;
 import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
+import io.panal.core.model.Issuer;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
+import io.panal.core.route.Routes;
 import io.panal.core.store.View;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,6 +26,9 @@ public final class Endpoints {
     private final Map<Id<Network>, Mesh> meshes = new LinkedHashMap<>();
     /// The same list for all nodes, so that their orders compare quickly.
     private Optional<List<String>> senders = Optional.empty();
+
+    /// The same object for all nodes too.
+    private Optional<NetworkOrders.Https> https = Optional.empty();
 
     /// Follows a change of the state.
     ///
@@ -46,11 +52,12 @@ public final class Endpoints {
 
     public void forget() {
         meshes.clear();
-        forgetSenders();
+        forgetShared();
     }
 
-    /// A node may have come, left or changed its addresses.
-    public void forgetSenders() {
+    /// A node may have come, left or changed its addresses; or a route or a certificate has changed.
+    public void forgetShared() {
+        https = Optional.empty();
         senders = Optional.empty();
     }
 
@@ -61,6 +68,22 @@ public final class Endpoints {
             senders = Optional.of(List.copyOf(all));
         }
         return senders.get();
+    }
+
+    private NetworkOrders.Https https(View view) {
+        if (https.isEmpty()) {
+            List<NetworkOrders.Served> served = Routes.hosts(view).keySet().stream()
+                    .flatMap(host -> view
+                            .certificates()
+                            .find(new Id<>(host))
+                            .flatMap(Certificate::issued)
+                            .map(issued -> new NetworkOrders.Served(host, issued.pem()))
+                            .stream())
+                    .toList();
+            https = Optional.of(new NetworkOrders.Https(
+                    view.issuer().map(Issuer::thumbprint).orElse(""), served));
+        }
+        return https.get();
     }
 
     /// The nodes that may send packets to tasks in a network.
@@ -88,7 +111,7 @@ public final class Endpoints {
             network.filter(own -> !own.departing())
                     .ifPresent(own -> known.add(mesh.map(Mesh::unsealed).orElseGet(own::unsealed)));
         }
-        return new NetworkOrders(node.status().addr(), port, overlays, guests, known, senders(view));
+        return new NetworkOrders(node.status().addr(), port, overlays, guests, known, senders(view), https(view));
     }
 
     /// An encrypted network without keys is in no orders, so that no node sends its packets unencrypted.

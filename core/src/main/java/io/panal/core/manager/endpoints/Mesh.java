@@ -14,11 +14,13 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
 import io.panal.core.model.PortConfig;
+import io.panal.core.model.Route;
 import io.panal.core.model.Service;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
 import io.panal.core.model.TaskStatus;
 import io.panal.core.model.TaskTemplate;
+import io.panal.core.route.Routes;
 import io.panal.core.store.View;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -85,6 +87,9 @@ final class Mesh {
         view.tasksIn(network.id()).forEach(task -> all.tasks().add(task.id()));
         view.guestsIn(network.id()).forEach(guest -> all.guests().add(guest.id()));
         view.servicesIn(network).forEach(service -> all.services().add(service.id()));
+        if (network.spec().ingress()) {
+            view.servicesClaimingRoutes().forEach(service -> all.services().add(service.id()));
+        }
         var _ = update(all, view);
     }
 
@@ -248,20 +253,18 @@ final class Mesh {
         return node.isDown() && !task.isWanted();
     }
 
-    /// A service in this network; empty if it has no address or task here.
+    /// A service in this network; empty if it has no address, task or route here.
     private Optional<Balanced> balanced(Id<Service> id, View view) {
         return view.services()
                 .find(id)
-                .filter(service -> backends.containsKey(id) || hasVirtualIp(service))
-                .map(this::balanced);
+                .map(service ->
+                        balanced(service, network.spec().ingress() ? Routes.of(service.spec(), view) : List.of()))
+                .filter(own -> backends.containsKey(id)
+                        || !own.vip().isEmpty()
+                        || !own.routes().isEmpty());
     }
 
-    private boolean hasVirtualIp(Service service) {
-        return service.endpoint().virtualIps().stream()
-                .anyMatch(vip -> vip.networkId().equals(network.id()));
-    }
-
-    private Balanced balanced(Service service) {
+    private Balanced balanced(Service service, List<Route> routes) {
         String vip = service.endpoint().virtualIps().stream()
                 .filter(own -> own.networkId().equals(network.id()))
                 .map(own -> bare(own.addr()))
@@ -276,7 +279,7 @@ final class Mesh {
                         .toList()
                 : List.of();
         List<String> aliases = Attachments.aliases(service.spec(), network);
-        return new Balanced(service.id(), service.spec().name(), aliases, vip, ready, ports);
+        return new Balanced(service.id(), service.spec().name(), aliases, vip, ready, ports, routes);
     }
 
     /// Returns `web.1.ID`, or `web.NODE.ID` for a global service.

@@ -19,6 +19,7 @@ import io.panal.node.host.ContainerNetworks;
 import io.panal.node.host.ContainerServices;
 import io.panal.node.host.EventFeed;
 import io.panal.node.host.HostFacts;
+import io.panal.node.swarm.NodeProxies;
 import io.panal.node.swarm.Swarm;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -39,8 +40,10 @@ public final class InfoCalls {
     private final Containers containers;
     private final ContainerNetworks networks;
     private final EventFeed events;
+    private final NodeProxies proxies;
 
-    public InfoCalls(EngineFacts facts, Swarm swarm, ContainerServices host, EventFeed events) {
+    public InfoCalls(EngineFacts facts, Swarm swarm, ContainerServices host, EventFeed events, NodeProxies proxies) {
+        this.proxies = proxies;
         this.facts = facts;
         this.swarm = swarm;
         this.containers = host.containers();
@@ -127,6 +130,7 @@ public final class InfoCalls {
             node.withObjectProperty("Swarm").putArray("Warnings").add(problem);
         });
         warnings.addAll(networks.problems());
+        proxies.ownProblem().ifPresent(warnings::add);
         if (warnings.isEmpty()) {
             node.putNull("Warnings");
         } else {

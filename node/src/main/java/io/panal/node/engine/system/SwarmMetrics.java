@@ -5,11 +5,15 @@ import io.panal.core.model.Node;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
 import io.panal.core.model.Volume;
+import io.panal.core.route.RouteStatus;
 import io.panal.core.store.View;
 import io.panal.core.volume.VolumeWaits;
 import io.panal.node.metrics.Exposition;
+import io.panal.node.swarm.NodeProxies;
 import io.panal.node.swarm.Swarm;
+import java.time.Instant;
 import java.util.Collection;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -20,7 +24,7 @@ import java.util.stream.Collectors;
 /// Metrics of the swarm: swarmkit's (observed with dockerd 28.5) and our own.
 ///
 /// A manager reads its own copy of the state, so it answers without a leader too.
-public record SwarmMetrics(Swarm swarm) {
+public record SwarmMetrics(Swarm swarm, NodeProxies proxies) {
     void write(Exposition out) {
         Swarm.Membership membership = swarm.membership();
         Optional<Swarm.Measures> measures = swarm.measures();
@@ -35,6 +39,10 @@ public record SwarmMetrics(Swarm swarm) {
                     "panal_swarm_root_certificate_end_seconds",
                     "Expiry of the swarm's root certificate in Unix seconds; docker swarm ca --rotate replaces it",
                     own.rootEnd().getEpochSecond());
+            out.gauge(
+                    "panal_proxy_failing",
+                    "Whether this node does not serve all routes; docker info says why",
+                    proxies.ownProblem().isPresent() ? 1 : 0);
         });
         out.gauge("swarm_node_manager", "Whether this node is a manager", membership.control() ? 1 : 0);
         Optional<View> copy = swarm.copy();
@@ -42,6 +50,7 @@ public record SwarmMetrics(Swarm swarm) {
             standing(out, standing, copy.get());
             objects(out, copy.get());
             volumes(out, copy.get());
+            routes(out, copy.get());
             measures.flatMap(Swarm.Measures::transactions)
                     .ifPresent(times -> out.family(
                                     "swarm_raft_transaction_latency_seconds",
@@ -113,6 +122,27 @@ public record SwarmMetrics(Swarm swarm) {
                         .lastGood()
                         .map(good -> good.at().getEpochSecond())
                         .orElse(0L)));
+    }
+
+    private static void routes(Exposition out, View view) {
+        List<RouteStatus> routes = RouteStatus.all(view);
+        Exposition.Family ready = out.family("panal_route_ready_tasks", "gauge", "Tasks that get a route's requests");
+        routes.forEach(route -> ready.sample(labels(route), route.ready()));
+        Exposition.Family ends = out.family(
+                "panal_route_certificate_end_seconds",
+                "gauge",
+                "Expiry of a route's certificate in Unix seconds; 0 if there is none");
+        routes.forEach(route -> ends.sample(
+                labels(route), route.end().map(Instant::getEpochSecond).orElse(0L)));
+        Exposition.Family failing = out.family(
+                "panal_route_failing",
+                "gauge",
+                "Whether a route gets no certificate or no new one; panal route ls says why");
+        routes.forEach(route -> failing.sample(labels(route), route.problem().isEmpty() ? 0 : 1));
+    }
+
+    private static Map<String, String> labels(RouteStatus route) {
+        return Map.of("route", route.name(), "service", route.service());
     }
 
     private static Map<String, String> labels(Volume volume) {

@@ -1,0 +1,91 @@
+package io.panal.cli.route;
+
+import io.panal.cli.client.RequestPath;
+import io.panal.cli.command.CommandUsage;
+import io.panal.cli.command.Subcommand;
+import io.panal.cli.json.JsonObject;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/// The commands behind `route`.
+public final class RouteCommands {
+    private static final List<String> NAMES = List.of("ca", "logs", "ls", "renew", "settings");
+
+    private RouteCommands() {}
+
+    public static Subcommand group() {
+        return new Subcommand.Group("panal route", "Manage HTTPS by host name", NAMES, RouteCommands::find);
+    }
+
+    private static Optional<Subcommand> find(String name) {
+        return Optional.ofNullable(
+                switch (name) {
+                    case "ca" -> authority();
+                    case "logs" -> logs();
+                    case "ls", "list" -> RouteList.command();
+                    case "renew" -> renew();
+                    case "settings" -> RouteSettings.command();
+                    default -> null;
+                });
+    }
+
+    private static Subcommand authority() {
+        var usage = CommandUsage.of(
+                "panal route ca",
+                "",
+                "Print the root certificate for .test, .localhost and .internal",
+                "",
+                CommandUsage.Arity.NONE);
+        return new Subcommand.Leaf(usage, (_, session) -> {
+            session.out().print(session.engine().get("/panal/routes/authority").text("Certificate"));
+            return 0;
+        });
+    }
+
+    private static Subcommand renew() {
+        var usage = CommandUsage.of(
+                "panal route renew",
+                "HOST",
+                "Ask for a new certificate now, also after a failure",
+                "",
+                CommandUsage.Arity.ONE);
+        return new Subcommand.Leaf(usage, (arguments, session) -> {
+            session.engine()
+                    .post(
+                            RequestPath.of("/panal/routes/", arguments.operand(0), "/renew")
+                                    .toString(),
+                            null);
+            session.out().println("Asked for a new certificate. `panal route ls` shows the result.");
+            return 0;
+        });
+    }
+
+    private static Subcommand logs() {
+        var usage = CommandUsage.of(
+                "panal route logs",
+                "[OPTIONS]",
+                "Show the last requests to all nodes",
+                "-n, --tail string   Number of lines, at most 1000 (default \"100\")\n",
+                CommandUsage.Arity.NONE);
+        return new Subcommand.Leaf(usage, (arguments, session) -> {
+            String count = arguments.text("tail", "100");
+            List<String> lines = new ArrayList<>();
+            for (JsonObject node : session.engine()
+                    .list(RequestPath.of("/panal/proxies")
+                            .with("requests", count)
+                            .toString())) {
+                SwarmRoutes.problem(node).ifPresent(problem -> session.err().println("Warning: " + problem));
+                for (String line : node.texts("Requests")) {
+                    int end = line.indexOf(' ') + 1;
+                    lines.add(line.substring(0, end) + node.text("Hostname") + " " + line.substring(end));
+                }
+            }
+            lines.sort(Comparator.comparing(line -> line.substring(0, line.indexOf(' '))));
+            lines.subList(Math.max(0, lines.size() - Integer.parseInt(count)), lines.size())
+                    .forEach(session.out()::println);
+            return 0;
+        });
+    }
+}

@@ -1,0 +1,70 @@
+package io.panal.cli.route;
+
+import io.panal.cli.command.Arguments;
+import io.panal.cli.command.CommandFailure;
+import io.panal.cli.command.CommandUsage;
+import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
+import io.panal.cli.json.JsonObject;
+import io.panal.cli.table.ListKind;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// `route ls`.
+final class RouteList implements Subcommand.Action {
+    private static final CommandUsage USAGE = new CommandUsage(
+            "panal route ls",
+            "[OPTIONS]",
+            "List routes and their certificates",
+            List.of("panal route ls", "panal route list"),
+            CommandUsage.TABLE_FORMAT + "-q, --quiet   Only display names\n",
+            CommandUsage.Arity.NONE);
+
+    private static final ListKind LISTING = new ListKind(
+            "*route.routeContext",
+            "table {{.Name}}\t{{.Service}}\t{{.Port}}\t{{.Ready}}\t{{.Issuer}}\t{{.Expires}}\t{{.Status}}",
+            Map.of(
+                    "Name", "NAME", "Service", "SERVICE", "Port", "PORT", "Ready", "READY", "Issuer", "ISSUER",
+                    "Expires", "EXPIRES", "Status", "STATUS"));
+
+    private RouteList() {}
+
+    static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, new RouteList());
+    }
+
+    @Override
+    public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
+        List<Map<String, @Nullable Object>> rows = new ArrayList<>();
+        for (JsonObject route : session.engine().list("/panal/routes")) {
+            boolean isRoute = !route.text("Name").isEmpty();
+            Map<String, @Nullable Object> row = new HashMap<>();
+            row.put("Name", isRoute ? route.text("Name") : "(no route)");
+            row.put("Service", route.text("Service"));
+            row.put("Port", isRoute ? Long.toString(route.number("Port")) : "");
+            row.put("Ready", isRoute ? Long.toString(route.number("Ready")) : "");
+            row.put("Issuer", route.text("Issuer"));
+            row.put("Expires", route.text("End").replaceFirst("T.*", ""));
+            row.put(
+                    "Status",
+                    SwarmRoutes.trouble(route, session.now())
+                            .orElse(route.has("End") ? "ok" : "getting a certificate"));
+            if (isRoute || !arguments.isOn("quiet")) {
+                rows.add(row);
+            }
+        }
+        String format = arguments.text("format");
+        boolean isTable = format.isEmpty() || format.equals("table");
+        session.out().print(LISTING.render(arguments.isOn("quiet") && isTable ? "{{.Name}}" : format, rows));
+        if (!rows.isEmpty() && isTable && !arguments.isOn("quiet")) {
+            session.out().flush();
+            SwarmRoutes.nodeProblems(session.engine())
+                    .forEach(problem -> session.err().println("Warning: " + problem));
+        }
+        return 0;
+    }
+}

@@ -1,0 +1,66 @@
+package io.panal.compose.stack;
+
+import io.panal.compose.tree.Scalar;
+import io.panal.compose.tree.Sequence;
+import io.panal.compose.tree.Tree;
+import io.panal.core.model.Route;
+import io.panal.core.model.RouteClaim;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.text.Printable;
+import java.util.List;
+import java.util.Map;
+import java.util.SequencedMap;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// The routes of a stack's services.
+final class StackRoutes {
+    private static final String KEY = "x-ports";
+
+    /// uncloud's form for a name with HTTPS (its documentation, "Publishing services").
+    private static final Pattern HTTPS = Pattern.compile("([^:/]*[A-Za-z][^:/]*:[0-9]+)(/https)?");
+
+    private StackRoutes() {}
+
+    /// Adds the routes of `x-ports` to the label.
+    static void plan(ProjectPart service, Map<String, String> labels) {
+        // A key that begins with x- may be anybody's, such as an anchor for `ports`.
+        if (!(service.mapping().at(KEY).orElse(null) instanceof Sequence entries)) {
+            return;
+        }
+        for (Tree item : entries.items()) {
+            String entry = item instanceof Scalar scalar ? scalar.text() : "";
+            Matcher https = HTTPS.matcher(entry);
+            if (https.matches()) {
+                try {
+                    var _ = Route.parse(https.group(1));
+                    labels.merge(Route.LABEL, https.group(1), (before, next) -> before + ", " + next);
+                } catch (IllegalArgumentException wrong) {
+                    service.refuse(KEY, String.valueOf(wrong.getMessage()));
+                }
+            } else if (entry.matches("(?s).*(/https?|@host)")) {
+                service.refuse(
+                        KEY,
+                        "\"%s\" is not supported: write NAME:PORT/https for a route, or use `ports`"
+                                .formatted(Printable.line(entry)));
+            }
+        }
+    }
+
+    /// Reports services that claim the same route.
+    ///
+    /// @param planned by service name
+    static void noteClashes(SequencedMap<String, ServiceSpec> planned, ProjectPart services) {
+        Map<String, String> owners = new TreeMap<>();
+        planned.forEach((name, spec) -> {
+            RouteClaim claim = spec.routeClaim();
+            for (Route route : claim.isOfTraefik() ? List.<Route>of() : claim.routes()) {
+                String owner = owners.putIfAbsent(route.name(), name);
+                if (owner != null) {
+                    services.part(name).refuse("service %s already has the route %s".formatted(owner, route.name()));
+                }
+            }
+        });
+    }
+}

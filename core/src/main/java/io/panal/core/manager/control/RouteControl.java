@@ -1,0 +1,202 @@
+package io.panal.core.manager.control;
+
+import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Certificate;
+import io.panal.core.model.Cluster;
+import io.panal.core.model.HttpsSettings;
+import io.panal.core.model.Id;
+import io.panal.core.model.Issuer;
+import io.panal.core.model.Meta;
+import io.panal.core.model.PortConfig;
+import io.panal.core.model.Route;
+import io.panal.core.model.RouteClaim;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.route.Routes;
+import io.panal.core.store.Batch;
+import io.panal.core.store.Change;
+import io.panal.core.store.Kind;
+import io.panal.core.store.View;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Checks the routes of services, and stores their certificates.
+final class RouteControl {
+    /// Every node holds all routes and certificates in its orders and in its proxy.
+    private static final int ROUTES_MAX = 2000;
+
+    private static final List<Integer> PORTS = List.of(80, 443);
+
+    private RouteControl() {}
+
+    /// Why a service may not have this spec, beside the other services.
+    static Optional<String> refusal(ServiceSpec spec, Id<Service> self, View view) {
+        List<Route> routes = Routes.of(spec, view);
+        if (routes.isEmpty()) {
+            return Routes.secretOf(spec).isPresent() && spec.routeClaim().equals(RouteClaim.NONE)
+                    ? Optional.of("the label %s needs the label %s".formatted(Route.CERTIFICATE, Route.LABEL))
+                    : portOfRoutes(spec, self, view);
+        }
+        return unreachable(spec, view)
+                .or(() -> portHolder(spec, self, view))
+                .or(() -> Routes.secretOf(spec)
+                        .filter(name -> view.secretNamed(name).isEmpty())
+                        .map("secret not found: "::concat))
+                .or(() -> tooMany(routes.size(), self, view))
+                .or(() -> secondClaim(spec, self, view));
+    }
+
+    private static Optional<String> unreachable(ServiceSpec spec, View view) {
+        if (view.ingress().isEmpty()) {
+            return Optional.of("routes need the ingress network, but no ingress network is present");
+        }
+        return ServiceChecks.isOnHost(spec, view)
+                ? Optional.of("a service on network host cannot have routes: its tasks have no address of their own")
+                : Optional.empty();
+    }
+
+    private static Optional<Integer> proxyPort(ServiceSpec spec) {
+        return spec.ports().stream()
+                .filter(port -> port.protocol() == PortConfig.Protocol.TCP)
+                .map(PortConfig::publishedPort)
+                .filter(PORTS::contains)
+                .findFirst();
+    }
+
+    private static Stream<Service> others(Collection<Service> services, Id<Service> self) {
+        return services.stream().filter(service -> !service.id().equals(self));
+    }
+
+    /// A service's spec, and the one that a failed update would bring back without any check.
+    private static Stream<ServiceSpec> specs(Service service) {
+        return Stream.concat(Stream.of(service.spec()), service.fallback().stream());
+    }
+
+    private static Optional<String> portOfRoutes(ServiceSpec spec, Id<Service> self, View view) {
+        return proxyPort(spec)
+                .flatMap(port -> others(view.servicesClaimingRoutes(), self)
+                        .flatMap(RouteControl::specs)
+                        .filter(other -> !Routes.of(other, view).isEmpty())
+                        .findFirst()
+                        .map(other ->
+                                "port '%d' is already in use by routes, such as that of service '%s': publish another port, or give this service a route with the label %s"
+                                        .formatted(port, other.name(), Route.LABEL)));
+    }
+
+    private static Optional<String> portHolder(ServiceSpec spec, Id<Service> self, View view) {
+        Stream<ServiceSpec> others = PORTS.stream()
+                .flatMap(port -> others(view.servicesAt(PortConfig.Protocol.TCP, port), self))
+                .map(Service::spec);
+        return Stream.concat(Stream.of(spec), others)
+                .flatMap(holder -> proxyPort(holder)
+                        .map(port ->
+                                "routes need the ports 80 and 443, and service '%s' publishes %d: remove that port first"
+                                        .formatted(holder.name(), port))
+                        .stream())
+                .findFirst();
+    }
+
+    private static Optional<String> tooMany(int own, Id<Service> self, View view) {
+        int all = own
+                + others(view.servicesClaimingRoutes(), self)
+                        .mapToInt(other -> Routes.of(other.spec(), view).size())
+                        .sum();
+        return all > ROUTES_MAX
+                ? Optional.of("%d routes are more than the limit of %d for a swarm".formatted(all, ROUTES_MAX))
+                : Optional.empty();
+    }
+
+    private static Optional<String> secondClaim(ServiceSpec spec, Id<Service> self, View view) {
+        RouteClaim claim = spec.routeClaim();
+        Map<Id<Service>, Service> neighbours = new TreeMap<>();
+        claim.hosts()
+                .forEach(host ->
+                        others(view.servicesClaiming(host), self).forEach(other -> neighbours.put(other.id(), other)));
+        Set<String> names = claim.routes().stream().map(Route::name).collect(Collectors.toCollection(TreeSet::new));
+        Set<String> hosts = new TreeSet<>(claim.hosts());
+        for (ServiceSpec other :
+                neighbours.values().stream().flatMap(RouteControl::specs).toList()) {
+            boolean hasOtherSecret = Routes.secretOf(spec).isPresent()
+                    && Routes.secretOf(other).isPresent()
+                    && !Routes.secretOf(spec).equals(Routes.secretOf(other));
+            for (Route route : Routes.of(other, view)) {
+                if (names.contains(route.name())) {
+                    return Optional.of(
+                            "route %s is already in use by service '%s'".formatted(route.name(), other.name()));
+                }
+                if (hasOtherSecret && hosts.contains(route.host())) {
+                    return Optional.of(
+                            "service '%s' names another certificate for %s: keep the label %s on one service only"
+                                    .formatted(other.name(), route.host(), Route.CERTIFICATE));
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    static List<String> warnings(ServiceSpec spec, View view) {
+        String problem = spec.routeClaim().under(view.httpsSettings()).problem();
+        return problem.isEmpty() ? List.of() : List.of("the service gets no route: " + problem);
+    }
+
+    /// Why the swarm may not have these settings: with Traefik's labels, existing services get routes.
+    static Optional<String> refusal(Cluster next, Turn turn) {
+        var settings = new HttpsSettings(next.spec().labels());
+        if (settings.refusal().isPresent()
+                || !settings.readsTraefikLabels()
+                || turn.view().httpsSettings().readsTraefikLabels()) {
+            return settings.refusal();
+        }
+        View then = turn.view().after(new Batch(turn.now(), List.of(new Change.Put(next))));
+        return then.servicesClaimingRoutes().stream()
+                .flatMap(service -> refusal(service.spec(), service.id(), then)
+                        .map(why -> "cannot read Traefik's labels of service '%s': %s"
+                                .formatted(service.spec().name(), why))
+                        .stream())
+                .findFirst();
+    }
+
+    /// The services whose certificate is in a secret.
+    static Stream<Service> certifiedBy(Id<?> secret, View view) {
+        return view.servicesClaimingRoutes().stream()
+                .filter(service -> specs(service)
+                        .flatMap(spec -> Routes.secretOf(spec).flatMap(view::secretNamed).stream())
+                        .anyMatch(own -> own.id().equals(secret)));
+    }
+
+    static Answer create(Command.CreateIssuer command, Turn turn) {
+        if (turn.view().issuer().isPresent()) {
+            return Answers.exists("the swarm has its keys for certificates already");
+        }
+        turn.put(command.issuer());
+        return Answers.done(Issuer.ID);
+    }
+
+    /// Refuses a record that has changed since it was read, so that a former leader overwrites nothing.
+    static Answer store(Command.StoreCertificates command, Turn turn) {
+        boolean isStale = Stream.concat(command.put().stream(), command.gone().stream())
+                .anyMatch(next -> !turn.view()
+                        .certificates()
+                        .find(next.id())
+                        .map(Certificate::meta)
+                        .orElse(Meta.UNSTAMPED)
+                        .version()
+                        .equals(next.meta().version()));
+        if (isStale) {
+            return Answers.OUT_OF_SEQUENCE;
+        }
+        for (Certificate next : command.put()) {
+            turn.put(next);
+            turn.weigh(next.issued().map(own -> own.pem().length()).orElse(0));
+        }
+        command.gone().forEach(former -> turn.delete(Kind.CERTIFICATE, former.id()));
+        return Answers.done(Issuer.ID);
+    }
+}

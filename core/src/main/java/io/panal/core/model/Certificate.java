@@ -1,0 +1,86 @@
+package io.panal.core.model;
+
+import io.panal.core.codec.Since;
+import java.time.Instant;
+import java.util.Optional;
+
+/// The certificate of one host name of a [Route], and the leader's attempts to get the next one.
+///
+/// A `source` says where a certificate comes from: `swarm`, `secret ID`, or the address of an ACME directory.
+///
+/// @param id the host name
+/// @param order under way at an authority; the next leader continues it
+/// @param failure of the last attempt; empty after a success
+@Since("0.2.0")
+public record Certificate(
+        Id<Certificate> id, Meta meta, Optional<Issued> issued, Optional<Order> order, Optional<Failure> failure)
+        implements Stored<Certificate> {
+
+    /// @param pem the chain, then the key; never shown by the API
+    /// @param issuer the authority's name, for people
+    public record Issued(String source, String pem, String issuer, Instant end, Renewal renewal) {
+        public Issued renewing(Renewal next) {
+            return new Issued(source, pem, issuer, end, next);
+        }
+
+        @Override
+        public String toString() {
+            return "certificate of %s until %s".formatted(issuer, end);
+        }
+    }
+
+    /// @param at when to get the next certificate; empty if the user brings it
+    /// @param askAt when to ask the authority again for that time (RFC 9773); empty if it does not tell
+    public record Renewal(Optional<Instant> at, Optional<Instant> askAt) {
+        public static final Renewal NEVER = new Renewal(Optional.empty(), Optional.empty());
+    }
+
+    /// @param keys PEM of the public and the private key that the certificate will have
+    public record Order(String source, String url, String keys) {
+        @Override
+        public String toString() {
+            return url;
+        }
+    }
+
+    /// @param count failures in a row
+    /// @param isCounted whether the authority counts them against its limits
+    public record Failure(String source, String why, int count, boolean isCounted, Instant retryAt) {}
+
+    public static Certificate wanted(String host) {
+        return new Certificate(new Id<>(host), Meta.UNSTAMPED, Optional.empty(), Optional.empty(), Optional.empty());
+    }
+
+    public String host() {
+        return id.value();
+    }
+
+    /// @param next empty gives an order up
+    public Certificate ordered(Optional<Order> next) {
+        return new Certificate(id, meta, issued, next, failure);
+    }
+
+    public Certificate received(Issued next) {
+        return new Certificate(id, meta, Optional.of(next), Optional.empty(), Optional.empty());
+    }
+
+    public Certificate renewing(Renewal next) {
+        return new Certificate(id, meta, issued.map(own -> own.renewing(next)), order, failure);
+    }
+
+    /// Nodes keep serving the former certificate.
+    public Certificate failed(Failure next) {
+        return new Certificate(id, meta, issued, order, Optional.of(next));
+    }
+
+    /// A user asks for a new certificate now, without the wait after a failure.
+    public Certificate dueAtOnce() {
+        return new Certificate(id, meta, issued, order, Optional.empty())
+                .renewing(new Renewal(Optional.of(Instant.EPOCH), Optional.empty()));
+    }
+
+    @Override
+    public Certificate stamped(Meta stamp) {
+        return new Certificate(id, stamp, issued, order, failure);
+    }
+}

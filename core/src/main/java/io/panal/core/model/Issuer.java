@@ -1,0 +1,26 @@
+package io.panal.core.model;
+
+import io.panal.core.codec.Since;
+
+/// The keys with which the swarm gets [Certificate]s. The state has one such object from the first route on.
+///
+/// @param rootCertificate PEM of the authority for private names; it has nothing to do with that of the nodes
+/// @param rootKey PEM; never shown by the API
+/// @param accountKeys PEM of the public and the private key of the account at any ACME directory; never shown
+/// @param thumbprint of the account's key (RFC 7638), with which nodes answer challenges
+@Since("0.2.0")
+public record Issuer(
+        Id<Issuer> id, Meta meta, String rootCertificate, String rootKey, String accountKeys, String thumbprint)
+        implements Stored<Issuer> {
+    public static final Id<Issuer> ID = new Id<>("issuer");
+
+    @Override
+    public Issuer stamped(Meta stamp) {
+        return new Issuer(id, stamp, rootCertificate, rootKey, accountKeys, thumbprint);
+    }
+
+    @Override
+    public String toString() {
+        return "issuer " + thumbprint;
+    }
+}

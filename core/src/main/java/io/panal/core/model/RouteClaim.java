@@ -1,0 +1,38 @@
+package io.panal.core.model;
+
+import java.util.List;
+import java.util.Map;
+
+/// The routes that a service's labels ask for.
+///
+/// @param isOfTraefik whether they come from Traefik's labels, which count only if [HttpsSettings] says so
+/// @param problem why the labels give no routes; empty if they are understood
+public record RouteClaim(List<Route> routes, boolean isOfTraefik, String problem) {
+    public static final RouteClaim NONE = new RouteClaim(List.of(), false, "");
+
+    public RouteClaim {
+        routes = List.copyOf(routes);
+    }
+
+    /// Panal's own label replaces all of Traefik's.
+    public static RouteClaim of(Map<String, String> labels) {
+        String own = labels.get(Route.LABEL);
+        if (own == null && !labels.getOrDefault(TraefikLabels.ENABLE, "").equalsIgnoreCase("true")) {
+            return NONE;
+        }
+        try {
+            return new RouteClaim(own == null ? TraefikLabels.routes(labels) : Route.parse(own), own == null, "");
+        } catch (IllegalArgumentException wrong) {
+            return new RouteClaim(List.of(), own == null, String.valueOf(wrong.getMessage()));
+        }
+    }
+
+    /// What counts of it in a swarm with these settings.
+    public RouteClaim under(HttpsSettings settings) {
+        return isOfTraefik && !settings.readsTraefikLabels() ? NONE : this;
+    }
+
+    public List<String> hosts() {
+        return routes.stream().map(Route::host).distinct().toList();
+    }
+}

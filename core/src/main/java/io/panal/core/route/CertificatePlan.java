@@ -1,0 +1,121 @@
+package io.panal.core.route;
+
+import io.panal.core.model.Certificate;
+import io.panal.core.model.Id;
+import io.panal.core.store.View;
+import io.panal.core.text.Printable;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// What the leader has to do about certificates.
+///
+/// @param obtain the hosts that need a new certificate now
+/// @param inquire those whose authority should be asked when to renew
+/// @param forget records that nothing needs any more
+/// @param askAgain when the plan changes without a change of the state
+public record CertificatePlan(
+        List<Job> obtain, List<Job> inquire, List<Certificate> forget, Optional<Instant> askAgain) {
+    /// A name that does not reach the swarm, or an authority that is down, costs nobody's quota.
+    private static final Duration FIRST_WAIT = Duration.ofSeconds(5);
+
+    private static final Duration LONGEST_WAIT = Duration.ofMinutes(15);
+
+    /// Let's Encrypt allows five failed validations of a name in an hour (2026): at 0, 2, 6, 14 and 30 minutes.
+    private static final Duration FIRST_COUNTED_WAIT = Duration.ofMinutes(2);
+
+    private static final Duration LONGEST_COUNTED_WAIT = Duration.ofHours(6);
+    private static final int REASON_CHARACTERS_MAX = 400;
+
+    /// @param present as it is stored, or [Certificate#wanted]
+    public record Job(Certificate present, CertificateSource source) {
+        /// The record after a failed attempt. Each failure in a row doubles the wait.
+        ///
+        /// @param isCounted whether the authority has refused
+        /// @param earliest the time that the authority names for the next attempt
+        public Certificate failed(String why, boolean isCounted, Instant now, Optional<Instant> earliest) {
+            Optional<Certificate.Failure> former = present.failure()
+                    .filter(own -> own.source().equals(source.key()) && (own.isCounted() || !isCounted));
+            int count = former.map(Certificate.Failure::count).orElse(0) + 1;
+            Duration wait = (isCounted ? FIRST_COUNTED_WAIT : FIRST_WAIT).multipliedBy(1L << Math.min(count - 1, 20));
+            Instant retryAt = now.plus(Collections.min(List.of(wait, isCounted ? LONGEST_COUNTED_WAIT : LONGEST_WAIT)));
+            return present.failed(new Certificate.Failure(
+                    source.key(),
+                    Printable.line(why, REASON_CHARACTERS_MAX),
+                    count,
+                    isCounted || former.filter(Certificate.Failure::isCounted).isPresent(),
+                    earliest.filter(retryAt::isBefore).orElse(retryAt)));
+        }
+
+        /// The certificate that this source has given.
+        public Optional<Certificate.Issued> issued() {
+            return present.issued().filter(own -> own.source().equals(source.key()));
+        }
+
+        private Optional<Instant> obtainAt() {
+            Optional<Instant> due = issued().isEmpty()
+                            || present.order()
+                                    .filter(own -> own.source().equals(source.key()))
+                                    .isPresent()
+                    ? Optional.of(Instant.EPOCH)
+                    : issued().flatMap(own -> own.renewal().at());
+            Optional<Instant> retry = present.failure()
+                    .filter(own -> own.source().equals(source.key()))
+                    .map(Certificate.Failure::retryAt);
+            return due.map(at -> retry.filter(at::isBefore).orElse(at));
+        }
+    }
+
+    public static CertificatePlan of(View view, Instant now) {
+        NavigableMap<String, CertificateSource> hosts = Routes.hosts(view);
+        List<Job> obtain = new ArrayList<>();
+        List<Job> inquire = new ArrayList<>();
+        List<Instant> times = new ArrayList<>();
+        hosts.forEach((host, source) -> {
+            if (!(source instanceof CertificateSource.None)) {
+                var job = new Job(
+                        view.certificates().find(new Id<>(host)).orElseGet(() -> Certificate.wanted(host)), source);
+                Optional<Instant> askAt =
+                        job.issued().flatMap(own -> own.renewal().askAt());
+                if (isDue(job.obtainAt(), now, times)) {
+                    obtain.add(job);
+                } else if (isDue(askAt, now, times)) {
+                    inquire.add(job);
+                }
+            }
+        });
+        List<Certificate> forget = new ArrayList<>();
+        for (Certificate stored : view.certificates().all()) {
+            if (!hosts.containsKey(stored.host()) && isDue(Optional.of(keptUntil(stored)), now, times)) {
+                forget.add(stored);
+            }
+        }
+        return new CertificatePlan(obtain, inquire, forget, times.stream().min(Comparator.naturalOrder()));
+    }
+
+    /// @param later receives the time if it is still to come
+    private static boolean isDue(Optional<Instant> at, Instant now, List<Instant> later) {
+        at.filter(now::isBefore).ifPresent(later::add);
+        return at.isPresent() && !now.isBefore(at.get());
+    }
+
+    /// A stack that is removed and deployed again must cost no new order, and must not skip a wait.
+    private static Instant keptUntil(Certificate unused) {
+        Stream<Instant> end =
+                unused.issued().filter(own -> own.source().startsWith("https:")).map(Certificate.Issued::end).stream();
+        Stream<Instant> wait =
+                unused.failure().filter(Certificate.Failure::isCounted).map(Certificate.Failure::retryAt).stream();
+        return Stream.concat(end, wait).max(Comparator.naturalOrder()).orElse(Instant.EPOCH);
+    }
+
+    /// When to renew if the authority does not say: after two thirds of the validity.
+    public static Instant usualRenewal(Instant begin, Instant end) {
+        return end.minus(Duration.between(begin, end).dividedBy(3));
+    }
+}

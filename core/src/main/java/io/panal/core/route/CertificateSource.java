@@ -1,0 +1,48 @@
+package io.panal.core.route;
+
+import io.panal.core.model.HttpsSettings;
+import io.panal.core.model.Route;
+import io.panal.core.model.Secret;
+import io.panal.core.store.View;
+
+/// Where the certificate of a host name comes from.
+public sealed interface CertificateSource {
+    /// The user's own certificate.
+    record Own(Secret secret) implements CertificateSource {}
+
+    /// The swarm's authority for private names.
+    record Local() implements CertificateSource {}
+
+    record Acme(String directory) implements CertificateSource {}
+
+    /// @param why says what to do
+    record None(String why) implements CertificateSource {}
+
+    /// The source as a [Certificate] stores it.
+    default String key() {
+        return switch (this) {
+            case Own(Secret secret) -> "secret " + secret.id();
+            case Local _ -> "swarm";
+            case Acme(String directory) -> directory;
+            case None _ -> "";
+        };
+    }
+
+    static CertificateSource of(String host, HttpsSettings settings) {
+        if (Route.isPrivate(host)) {
+            return new Local();
+        }
+        if (host.startsWith("*.")) {
+            return new None("a wildcard needs your own certificate: name its secret in the label " + Route.CERTIFICATE);
+        }
+        return settings.areTermsAccepted()
+                ? new Acme(settings.directory())
+                : new None("accept the authority's terms first: panal route settings --accept-terms");
+    }
+
+    static CertificateSource ofSecret(String name, View view) {
+        return view.secretNamed(name)
+                .<CertificateSource>map(Own::new)
+                .orElseGet(() -> new None("secret %s does not exist".formatted(name)));
+    }
+}

@@ -1,0 +1,88 @@
+package io.panal.core.route;
+
+import io.panal.core.model.Certificate;
+import io.panal.core.model.Id;
+import io.panal.core.model.Network;
+import io.panal.core.model.Route;
+import io.panal.core.model.RouteClaim;
+import io.panal.core.model.Service;
+import io.panal.core.model.TaskState;
+import io.panal.core.store.View;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+
+/// A route as users see it; the answer to `GET /panal/routes` is a list of these.
+///
+/// @param name host and path; empty for a service whose labels are not understood
+/// @param ready the tasks that get requests
+/// @param issuer of the certificate that nodes serve; empty if there is none
+/// @param own whether the user must renew it
+/// @param problem why there is no route, no certificate, or no new one; empty if all is well
+public record RouteStatus(
+        String name,
+        String service,
+        int port,
+        long ready,
+        String issuer,
+        Optional<Instant> end,
+        boolean own,
+        String problem) {
+
+    /// In the order of their names.
+    public static List<RouteStatus> all(View view) {
+        NavigableMap<String, CertificateSource> hosts = Routes.hosts(view);
+        List<RouteStatus> all = new ArrayList<>();
+        for (Service service : view.servicesClaimingRoutes()) {
+            RouteClaim claim = service.spec().routeClaim().under(view.httpsSettings());
+            if (!claim.problem().isEmpty()) {
+                all.add(new RouteStatus("", service.spec().name(), 0, 0, "", Optional.empty(), false, claim.problem()));
+            }
+            long ready = ready(service, view);
+            for (Route route : claim.routes()) {
+                var job = new CertificatePlan.Job(
+                        view.certificates()
+                                .find(new Id<>(route.host()))
+                                .orElseGet(() -> Certificate.wanted(route.host())),
+                        Objects.requireNonNull(hosts.get(route.host())));
+                all.add(of(route, service, ready, job));
+            }
+        }
+        all.sort(Comparator.comparing(RouteStatus::name).thenComparing(RouteStatus::service));
+        return all;
+    }
+
+    private static long ready(Service service, View view) {
+        Optional<Id<Network>> ingress = view.ingress().map(Network::id);
+        return view.tasksOf(service.id()).stream()
+                .filter(task -> task.isWanted() && task.status().state() == TaskState.RUNNING)
+                .filter(task ->
+                        task.networksAttachments().stream().anyMatch(own -> ingress.equals(Optional.of(own.network()))))
+                .count();
+    }
+
+    private static RouteStatus of(Route route, Service service, long ready, CertificatePlan.Job job) {
+        Optional<Certificate.Issued> issued = job.present().issued();
+        Optional<Certificate.Failure> failure = job.present()
+                .failure()
+                .filter(own -> own.source().equals(job.source().key()));
+        return new RouteStatus(
+                route.name(),
+                service.spec().name(),
+                route.port(),
+                ready,
+                issued.map(Certificate.Issued::issuer).orElse(""),
+                issued.map(Certificate.Issued::end),
+                job.source() instanceof CertificateSource.Own,
+                job.source() instanceof CertificateSource.None(String why)
+                        ? why
+                        : failure.map(own -> "%s (next attempt at %s)"
+                                        .formatted(own.why(), own.retryAt().truncatedTo(ChronoUnit.SECONDS)))
+                                .orElse(""));
+    }
+}

@@ -1,0 +1,47 @@
+package io.panal.core.route;
+
+import io.panal.core.model.HttpsSettings;
+import io.panal.core.model.Route;
+import io.panal.core.model.RouteClaim;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.store.View;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// The routes of services.
+public final class Routes {
+    private Routes() {}
+
+    /// Empty if the labels ask for none, are not understood, or are Traefik's and the swarm does not read those.
+    public static List<Route> of(ServiceSpec spec, View view) {
+        RouteClaim claim = spec.routeClaim();
+        return claim.routes().isEmpty()
+                ? List.of()
+                : claim.under(view.httpsSettings()).routes();
+    }
+
+    /// The host names of all routes, each with the source of its certificate.
+    public static NavigableMap<String, CertificateSource> hosts(View view) {
+        NavigableMap<String, CertificateSource> hosts = new TreeMap<>();
+        HttpsSettings settings = view.httpsSettings();
+        for (Service service : view.servicesClaimingRoutes()) {
+            Optional<String> secret = secretOf(service.spec());
+            for (String host : service.spec().routeClaim().under(settings).hosts()) {
+                if (secret.isPresent()) {
+                    hosts.put(host, CertificateSource.ofSecret(secret.get(), view));
+                } else {
+                    hosts.putIfAbsent(host, CertificateSource.of(host, settings));
+                }
+            }
+        }
+        return hosts;
+    }
+
+    /// The name of the secret with the service's own certificate.
+    public static Optional<String> secretOf(ServiceSpec spec) {
+        return Optional.ofNullable(spec.labels().get(Route.CERTIFICATE));
+    }
+}

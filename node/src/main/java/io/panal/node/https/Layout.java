@@ -1,0 +1,79 @@
+package io.panal.node.https;
+
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// What one HAProxy process has.
+///
+/// HAProxy 2.6 cannot add a backend while it runs, and a reload with a thousand certificates takes seconds. So it
+/// starts with spare backends, and a target keeps its backend as long as it has routes.
+///
+/// @param backends the position is the number in the backend's name
+/// @param routes the number of each route's backend
+/// @param certificates a digest for each host name
+record Layout(
+        List<Backend> backends, Map<String, Integer> routes, Map<String, String> certificates, String thumbprint) {
+    static final Layout NONE = new Layout(List.of(), Map.of(), Map.of(), "");
+
+    private static final int SPARE_MIN = 16;
+
+    /// @param target as in [Sites]; empty for a spare one
+    record Backend(String target, List<String> servers) {
+        static final Backend SPARE = new Backend("", List.of());
+    }
+
+    /// A task's port in a backend.
+    record Server(int backend, String address) {}
+
+    /// The layout for other sites. It has more backends only if the spare ones do not suffice.
+    ///
+    /// @param digests of the certificates, by host name
+    Layout next(Sites wanted, Map<String, String> digests) {
+        List<Backend> next = new ArrayList<>();
+        Map<String, Integer> numbers = new HashMap<>();
+        // A backend that becomes spare in this step still has its former routes while the new ones are added.
+        Deque<Integer> spare = new ArrayDeque<>();
+        for (Backend backend : backends) {
+            List<String> servers = wanted.servers().get(backend.target());
+            if (servers != null) {
+                numbers.put(backend.target(), next.size());
+            } else if (backend.target().isEmpty()) {
+                spare.add(next.size());
+            }
+            next.add(servers == null ? Backend.SPARE : new Backend(backend.target(), servers));
+        }
+        int missing = wanted.servers().size() - numbers.size() - spare.size();
+        for (int more = missing > 0
+                        ? missing + Math.max(SPARE_MIN, wanted.servers().size() / 4)
+                        : 0;
+                more > 0;
+                more--) {
+            spare.add(next.size());
+            next.add(Backend.SPARE);
+        }
+        wanted.servers()
+                .forEach((target, servers) ->
+                        next.set(numbers.computeIfAbsent(target, _ -> spare.remove()), new Backend(target, servers)));
+        Map<String, Integer> numbered = new TreeMap<>();
+        wanted.targets().forEach((name, target) -> numbered.put(name, Objects.requireNonNull(numbers.get(target))));
+        return new Layout(next, numbered, digests, wanted.thumbprint());
+    }
+
+    Set<Server> servers() {
+        Set<Server> servers = new LinkedHashSet<>();
+        for (int number = 0; number < backends.size(); number++) {
+            for (String address : backends.get(number).servers()) {
+                servers.add(new Server(number, address));
+            }
+        }
+        return servers;
+    }
+}

@@ -1,0 +1,58 @@
+package io.panal.node.https;
+
+import io.panal.core.agent.NetworkOrders;
+import io.panal.core.model.Route;
+import java.net.Inet4Address;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// What the orders want of the proxy.
+///
+/// @param targets by the name of a route, a service and a port of its tasks
+/// @param servers by target, the address and port of each ready task
+/// @param certificates PEM by host name
+record Sites(
+        Map<String, String> targets,
+        Map<String, List<String>> servers,
+        Map<String, String> certificates,
+        String thumbprint) {
+    static final Sites NONE = new Sites(Map.of(), Map.of(), Map.of(), "");
+
+    /// @throws IllegalArgumentException if a leader has sent what it should have refused
+    static Sites of(NetworkOrders orders) {
+        Map<String, String> targets = new TreeMap<>();
+        Map<String, List<String>> servers = new TreeMap<>();
+        for (NetworkOrders.Overlay overlay : orders.overlays()) {
+            for (NetworkOrders.Balanced service :
+                    overlay.ingress() ? overlay.services() : List.<NetworkOrders.Balanced>of()) {
+                for (Route route : service.routes()) {
+                    String target = service.id() + ":" + route.port();
+                    targets.put(route.name(), target);
+                    servers.computeIfAbsent(
+                            target,
+                            _ -> service.backends().stream()
+                                    .map(task ->
+                                            Inet4Address.ofLiteral(task.ip()).getHostAddress() + ":" + route.port())
+                                    .toList());
+                }
+            }
+        }
+        if (targets.isEmpty()) {
+            return NONE;
+        }
+        Map<String, String> certificates = new TreeMap<>();
+        orders.https().certificates().forEach(own -> certificates.put(own.host(), own.pem()));
+        if (!orders.https().thumbprint().matches("[\\w-]*")) {
+            throw new IllegalArgumentException("the thumbprint is not base64url");
+        }
+        return new Sites(targets, servers, certificates, orders.https().thumbprint());
+    }
+
+    Sites withoutCertificates(Set<String> hosts) {
+        Map<String, String> rest = new TreeMap<>(certificates);
+        rest.keySet().removeAll(hosts);
+        return new Sites(targets, servers, rest, thumbprint);
+    }
+}

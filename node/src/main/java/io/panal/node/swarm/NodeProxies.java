@@ -1,0 +1,34 @@
+package io.panal.node.swarm;
+
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.text.Printable;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/// The proxies for routes on the swarm's nodes.
+public interface NodeProxies {
+    /// The most lines of its access log that a node reports.
+    int REQUESTS_MAX = 1000;
+
+    /// A node may be hostile, so its texts are cut and lose their control characters.
+    ///
+    /// @param problem why the node does not serve all routes; empty if it does
+    /// @param requests the last lines of its access log, oldest first
+    record Report(String problem, List<String> requests) {
+        public Report {
+            problem = Printable.line(problem, 1000);
+            requests = requests.stream()
+                    .limit(REQUESTS_MAX)
+                    .map(line -> Printable.line(line, 2048))
+                    .toList();
+        }
+    }
+
+    /// Why this node does not serve all routes.
+    Optional<String> ownProblem();
+
+    /// Only a manager can ask another node.
+    Report ask(Id<Node> node, int requests) throws IOException, InterruptedException;
+}

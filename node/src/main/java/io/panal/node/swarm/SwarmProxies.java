@@ -1,0 +1,45 @@
+package io.panal.node.swarm;
+
+import io.panal.consensus.link.ByteStream;
+import io.panal.core.agent.Report;
+import io.panal.core.codec.Codec;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.node.https.HttpsProxy;
+import java.io.IOException;
+import java.util.Optional;
+
+/// Asks nodes about their proxies for routes: one question and one answer over a link.
+///
+/// @param own this node's
+public record SwarmProxies(SwarmNode swarm, HttpsProxy own) implements NodeProxies {
+    static final String KIND = "proxy";
+
+    private record Question(int requests) {}
+
+    @Override
+    public Optional<String> ownProblem() {
+        return own.problem();
+    }
+
+    @Override
+    public Report ask(Id<Node> node, int requests) throws IOException, InterruptedException {
+        if (swarm.nodeId().equals(Optional.of(node))) {
+            return report(own, requests);
+        }
+        try (ByteStream stream = swarm.open(node, KIND, Codec.BINARY.write(new Question(requests)))) {
+            return NodeAnswers.receive(stream, Report.class);
+        }
+    }
+
+    /// Serves a manager.
+    static void answer(HttpsProxy proxy, byte[] request, ByteStream stream) throws IOException, InterruptedException {
+        stream.send(Codec.BINARY.write(
+                report(proxy, Codec.BINARY.read(request, Question.class).requests())));
+        stream.end();
+    }
+
+    private static Report report(HttpsProxy proxy, int requests) throws IOException {
+        return new Report(proxy.problem().orElse(""), proxy.requests(requests));
+    }
+}

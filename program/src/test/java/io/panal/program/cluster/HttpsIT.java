@@ -1,0 +1,478 @@
+package io.panal.program.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+
+/// Routes on three managers, with real HAProxy, Pebble, curl and Chromium. Machine `c` has HAProxy 3.0, and the others
+/// this host's.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class HttpsIT {
+    private static final List<String> MACHINES = List.of("a", "b", "c");
+    private static final String HAPROXY = "pgrep -f '[-]db -f /run/panal/https/haproxy'";
+
+    private final Place place = Place.in("192.168.164.1/24");
+    private final Path root = place.storage().resolve("root.pem");
+    private Path programs;
+
+    @BeforeAll
+    void makeSwarm() throws IOException {
+        programs = Path.of(Commands.run("sh", "-c", ". ../setup/host.sh && panal_https_programs")
+                .must());
+        place.create(MACHINES.toArray(String[]::new));
+        place.inside("c", "mkdir -p /usr/local/sbin && cp %s/haproxy /usr/local/sbin/".formatted(programs))
+                .must();
+        docker("swarm init --advertise-addr " + place.address("a")).must();
+        String token = docker("swarm join-token -q manager").must();
+        Path archive = place.storage().resolve("web.tar");
+        Commands.run("sh", "-ec", """
+                mkdir "$0.d"; cp src/test/resources/web.js "$0.d"; cd "$0.d"; ln -s usr/lib usr/lib64 .; tar -cf "$0" *""", archive.toString()).must();
+        for (String machine : MACHINES) {
+            if (!machine.equals("a")) {
+                place.docker(machine, "swarm", "join", "--token", token, place.address("a") + ":2377")
+                        .must();
+            }
+            place.docker(machine, "import", archive.toString(), "web").must();
+            assertThat(place.inside(machine, HAPROXY).out())
+                    .as("without routes")
+                    .isEmpty();
+        }
+        create("web", "--replicas=2 --label=io.panal.https=web.test:8080").must();
+        Files.writeString(
+                root,
+                Eventually.holds("the root", () -> panal("route ca"), Ran::isWell)
+                        .out());
+        awaitAnswer("web.test", "/", "\"name\":\"web\"");
+    }
+
+    @AfterAll
+    void leaveSwarm() {
+        try (place) {
+            docker("service rm " + docker("service ls -q").must().replace('\n', ' '))
+                    .must();
+            for (String machine : MACHINES) {
+                Eventually.is(
+                        "HAProxy and keys without routes",
+                        "",
+                        () -> place.inside(machine, HAPROXY + "; ls /run/panal/https")
+                                .out());
+            }
+        }
+    }
+
+    private Ran docker(String line) {
+        return place.docker("a", line.split(" "));
+    }
+
+    private Ran panal(String line) {
+        return place.panal("a", line.split(" "));
+    }
+
+    private Ran create(String name, String options) {
+        return docker(
+                "service create -d --no-resolve-image --name=%1$s --env=NAME=%1$s --mount=type=bind,src=/usr,dst=/usr,ro %2$s web %3$s /web.js"
+                        .formatted(name, options, Commands.require("node")));
+    }
+
+    private Ran curl(String machine, Path authority, String url, String... options) {
+        List<String> words = new ArrayList<>(List.of(
+                "curl",
+                "-sS",
+                "--max-time",
+                "30",
+                "--cacert",
+                authority.toString(),
+                "--connect-to",
+                "::%s:".formatted(place.address(machine)),
+                url));
+        words.addAll(List.of(options));
+        return Commands.run(Map.of(), words);
+    }
+
+    private void awaitAnswer(String host, String path, String part) {
+        awaitAnswer(root, "https://" + host + path, part);
+    }
+
+    private void awaitAnswer(Path authority, String url, String part) {
+        for (String machine : MACHINES) {
+            Eventually.asserted(() ->
+                    assertThat(curl(machine, authority, url).said()).as(machine).contains(part));
+        }
+    }
+
+    private void awaitListed(String pattern) {
+        Eventually.asserted(() -> assertThat(panal("route ls").said()).containsPattern(pattern));
+    }
+
+    @Test
+    void everyNodeRedirectsAndNamesTheClient() {
+        for (String machine : MACHINES) {
+            assertThat(curl(machine, root, "http://web.test/a?b", "-w", "%{http_code} %{redirect_url}")
+                            .must())
+                    .isEqualTo("308 https://web.test/a?b");
+            assertThat(curl(
+                                    machine,
+                                    root,
+                                    "https://web.test/seen?token=1",
+                                    "-w",
+                                    " HTTP/%{http_version}",
+                                    "-H",
+                                    "X-Forwarded-For: 203.0.113.9",
+                                    "-H",
+                                    "X_Forwarded_For: 203.0.113.9",
+                                    "-H",
+                                    "Forwarded: for=203.0.113.9",
+                                    "-H",
+                                    "X-Real-IP: 203.0.113.9")
+                            .must())
+                    .contains("\"x-forwarded-for\":\"%s\"".formatted(place.host()), "\"x-forwarded-proto\":\"https\"")
+                    .doesNotContain("203.0.113.9")
+                    .endsWith("HTTP/2");
+            assertThat(curl(machine, root, "https://other.test/").isWell()).isFalse();
+            assertThat(curl(machine, root, "http://other.test/").must()).isEqualTo("No route has this name.");
+            assertThat(place.inside(machine, "ps -o user= -p $(%s -n)".formatted(HAPROXY))
+                            .must())
+                    .isEqualTo("haproxy");
+        }
+        assertThat(panal("route logs").must())
+                .containsPattern("Z c %s 200 .* \"web.test\" \"/seen\"".formatted(place.host()))
+                .doesNotContain("token");
+        assertThat(Wire.to(place.socket("b")).get("/metrics").text())
+                .contains("panal_route_ready_tasks{route=\"web.test\",service=\"web\"}");
+    }
+
+    @Test
+    void streamsAndGrpcPass() throws IOException {
+        Path sent = place.storage().resolve("sent");
+        Path received = place.storage().resolve("received");
+        byte[] noise = new byte[20 << 20];
+        new Random(1).nextBytes(noise);
+        Files.write(sent, noise);
+        for (String machine : List.of("a", "c")) {
+            for (String type : List.of("application/octet-stream", "application/grpc")) {
+                String head = curl(
+                                machine,
+                                root,
+                                "https://web.test/echo",
+                                "--data-binary",
+                                "@" + sent,
+                                "-H",
+                                "Content-Type: " + type,
+                                "-H",
+                                "TE: trailers",
+                                "-D-",
+                                "-o",
+                                received.toString())
+                        .must();
+                assertThat(Files.mismatch(sent, received)).isEqualTo(-1);
+                assertThat(head.contains("grpc-status: 0")).isEqualTo(type.endsWith("grpc"));
+            }
+            try (var client = new TlsClient(place.address(machine), "web.test", root)) {
+                client.send("GET", "/endless", "");
+                assertThat(client.read(13)).endsWith("first line");
+            }
+        }
+    }
+
+    @Test
+    void chromiumTrustsTheSwarmsRoot() {
+        create("page", "--label=io.panal.https=page.internal:8080").must();
+        awaitAnswer("page.internal", "/", "page");
+        assertThat(Commands.run(
+                                "sh",
+                                "-ec",
+                                """
+                        export HOME="$0"; mkdir -p "$0/.pki/nssdb"; certutil -d "sql:$0/.pki/nssdb" -N --empty-password
+                        certutil -d "sql:$0/.pki/nssdb" -A -t C -n panal -i "$1"
+                        chromium --headless --no-sandbox --disable-gpu --disable-background-networking --no-proxy-server \
+                        --host-resolver-rules="MAP page.internal $2" --dump-dom http://page.internal/page""",
+                                place.storage().resolve("browser").toString(),
+                                root.toString(),
+                                place.address("b"))
+                        .must())
+                .contains("<body>echo true h2</body>");
+    }
+
+    @Test
+    void theLongestPathWinsAndHasOneOwner() {
+        create("api", "--label=io.panal.https=web.test/api:8080,*.any.test:8080")
+                .must();
+        awaitAnswer("web.test", "/api/x", "\"name\":\"api\",\"url\":\"/api/x\"");
+        awaitAnswer("web.test", "/apiary", "\"name\":\"web\"");
+        awaitAnswer("x.any.test", "/", "\"name\":\"api\"");
+        assertThat(curl("a", root, "https://web.test/api/../x", "--path-as-is").must())
+                .contains("two dots");
+        assertThat(create("second", "--label=io.panal.https=WEB.test/api/:80").err())
+                .contains("route web.test/api is already in use by service 'api'");
+
+        docker("service scale -d api=0").must();
+        awaitAnswer("web.test", "/api", "This service has no task that is ready");
+        awaitListed("web.test/api +api +8080 +0 +this swarm +\\S+ +no task is ready");
+        docker("service rm api").must();
+        awaitAnswer("web.test", "/api", "\"name\":\"web\"");
+    }
+
+    /// Posts to all nodes without a pause, on kept connections and on new ones; some requests take a second.
+    private final class Load implements AutoCloseable {
+        private final List<Thread> threads = new ArrayList<>();
+        private final List<String> failures = new CopyOnWriteArrayList<>();
+        private final AtomicInteger answered = new AtomicInteger();
+        private volatile boolean isOver;
+
+        Load() {
+            for (String machine : MACHINES) {
+                String address = place.address(machine);
+                threads.add(Thread.startVirtualThread(() -> ask(address, "/slow=10", 50)));
+                threads.add(Thread.startVirtualThread(() -> ask(address, "/slow=1000", 5)));
+            }
+        }
+
+        private void ask(String address, String path, int each) {
+            while (!isOver && failures.size() < 20) {
+                try (var client = new TlsClient(address, "web.test", root)) {
+                    for (int i = 0; i < each && !isOver && !client.isClosedByServer(); i++) {
+                        client.post(path);
+                        answered.incrementAndGet();
+                    }
+                } catch (IOException failed) {
+                    failures.add("%s %s %s: %s".formatted(Instant.now(), address, path, failed));
+                }
+            }
+        }
+
+        @Override
+        public void close() {
+            isOver = true;
+            Eventually.holds("the load ends", () -> threads.stream().noneMatch(Thread::isAlive), ended -> ended);
+            assertThat(failures).isEmpty();
+            assertThat(answered).hasValueGreaterThan(100);
+        }
+    }
+
+    private void awaitUpdate(String state) {
+        Eventually.is(
+                "the update",
+                state,
+                () -> docker("service inspect -f {{.UpdateStatus.State}} web")
+                        .out()
+                        .strip());
+    }
+
+    @Test
+    void noRequestFailsWhileTasksAreReplaced() {
+        try (var _ = new Load()) {
+            docker("service update -d --no-resolve-image --env-add=NEW=1 --update-monitor=1s --rollback-monitor=1s web")
+                    .must();
+            awaitUpdate("completed");
+            docker("service rollback -d web").must();
+            awaitUpdate("rollback_completed");
+            String tasks = "service ps --format {{.Node}}={{.CurrentState}} web";
+            String node = docker("service ps --filter desired-state=running --format {{.Node}} web")
+                    .must()
+                    .lines()
+                    .findFirst()
+                    .orElseThrow();
+            docker("node update --availability drain " + node).must();
+            Eventually.holds(
+                    "two tasks elsewhere",
+                    () -> docker(tasks).out(),
+                    now -> !now.contains(node + "=Running")
+                            && now.lines()
+                                            .filter(line -> line.contains("=Running"))
+                                            .count()
+                                    == 2);
+            docker("node update --availability active " + node).must();
+        }
+    }
+
+    @Test
+    void webSocketsSurviveNewRoutesARenewalAndRestartsOfDaemons() throws IOException {
+        try (var _ = new Load();
+                var older = new TlsClient(place.address("b"), "web.test", root).upgraded();
+                var newer = new TlsClient(place.address("c"), "web.test", root).upgraded()) {
+            Supplier<List<String>> processes = () -> MACHINES.stream()
+                    .map(machine -> place.inside(machine, HAPROXY + " -n").must())
+                    .toList();
+            List<String> first = processes.get();
+            create("one", "--replicas=0 --label=io.panal.https=one.test:80").must();
+            awaitAnswer("one.test", "/", "no task");
+            X509Certificate former = TlsClient.certificate(place.address("a"), "web.test", root);
+            panal("route renew web.test").must();
+            for (String machine : MACHINES) {
+                Eventually.asserted(() -> assertThat(TlsClient.certificate(place.address(machine), "web.test", root))
+                        .isNotEqualTo(former));
+            }
+            restartDaemon("b", "KILL");
+            restartDaemon("c", "TERM");
+            docker("service update -d --no-resolve-image --label-add=io.panal.https=two.test:80 one")
+                    .must();
+            awaitAnswer("two.test", "/", "no task");
+            assertThat(processes.get()).as("none of this needs a reload").isEqualTo(first);
+
+            // These are more than the spare backends.
+            create(
+                            "many",
+                            "--replicas=0 --label=io.panal.https="
+                                    + IntStream.rangeClosed(1, 60)
+                                            .mapToObj(n -> "many.test/%d:%d".formatted(n, n))
+                                            .collect(Collectors.joining(",")))
+                    .must();
+            awaitAnswer("many.test", "/60", "no task");
+            assertThat(processes.get()).isNotEqualTo(first);
+            older.echo();
+            newer.echo();
+        } finally {
+            docker("service rm one many");
+        }
+    }
+
+    private void restartDaemon(String machine, String signal) {
+        String before = place.inside(machine, "pgrep -o -x java").must();
+        place.inside(machine, "kill -%s %s".formatted(signal, before)).must();
+        Eventually.holds(
+                "another daemon",
+                () -> place.inside(machine, "pgrep -o -x java").out().strip(),
+                now -> !now.isEmpty() && !now.equals(before));
+        Eventually.is(
+                "all nodes",
+                "Ready\nReady\nReady",
+                () -> place.docker(machine, "node", "ls", "--format", "{{.Status}}")
+                        .out()
+                        .strip());
+    }
+
+    @Test
+    void haproxyComesBackAndNamesWhoHasItsPort() {
+        place.inside("c", "kill -KILL $(%s)".formatted(HAPROXY)).must();
+        awaitAnswer("web.test", "/", "web");
+
+        place.inside("b", """
+                daemon=$(pgrep -o -x java); kill -STOP $daemon; kill -KILL $(%s)
+                until busybox httpd -p 80 2>/dev/null; do sleep 0.05; done; kill -CONT $daemon""".formatted(HAPROXY)).must();
+        awaitListed("Warning: node b: .* port 80/tcp is in use by busybox");
+        assertThat(panal("doctor").out()).contains("WRONG  routes: node b");
+        place.inside("b", "pkill -x busybox").must();
+        awaitAnswer("web.test", "/", "web");
+    }
+
+    @Test
+    void yourOwnCertificateMustFitAndCannotCloseOtherRoutes() {
+        Path files = place.storage();
+        Commands.run("sh", "-ec", """
+                cd "$0"; make() { openssl req -x509 -newkey $2 -nodes -subj /CN=$1 -addext subjectAltName=DNS:*.example.com -keyout $1.key -out $1.crt; }
+                make own rsa:2048; make weak rsa:1024
+                cat own.crt own.key >own; cat own.crt weak.key >unfit; cat weak.crt weak.key >weak""", files.toString()).must();
+        Stream.of("own", "unfit", "weak")
+                .forEach(name -> docker("secret create %s %s".formatted(name, files.resolve(name)))
+                        .must());
+        String labels = "--replicas=0 --label=io.panal.https=%s:80 --label=io.panal.https.certificate=%s";
+
+        assertThat(create("unfit", labels.formatted("a.example.com", "unfit")).err())
+                .contains("the key does not belong");
+        assertThat(create("other", labels.formatted("example.org", "own")).err())
+                .contains("is for *.example.com, not for example.org");
+        create("weak", labels.formatted("weak.example.com", "weak")).must();
+        awaitListed("HAProxy cannot load the certificate of weak.example.com");
+        create("own", labels.formatted("a.example.com", "own")).must();
+
+        awaitAnswer(files.resolve("own.crt"), "https://a.example.com/", "no task");
+        awaitAnswer("web.test", "/", "web");
+        assertThat(docker("secret rm own").err()).contains("in use by the following service: own");
+        docker("service rm own weak").must();
+    }
+
+    @Test
+    void traefiksLabelsCountOnceTheyAreSwitchedOn() {
+        String labels =
+                "-l traefik.enable=true -l traefik.http.routers.r.rule=Host(`%s`) -l traefik.http.services.s.loadbalancer.server.port=8080";
+        create("blog", labels.formatted("blog.test")).must();
+        create("admin", labels.formatted("admin.test") + " --replicas=0 -l traefik.http.routers.r.middlewares=password")
+                .must();
+        Eventually.is(
+                "blog",
+                "1/1",
+                () -> docker("service ls -f name=blog --format {{.Replicas}}").must());
+        assertThat(panal("route ls").must()).doesNotContain("blog", "admin");
+
+        panal("route settings --traefik-labels").must();
+
+        awaitAnswer("blog.test", "/", "\"name\":\"blog\"");
+        awaitListed("\\(no route\\) +admin .*does not understand the label \"traefik.http.routers.r.middlewares\"");
+        assertThat(curl("a", root, "http://admin.test/").must()).contains("No route");
+        docker("service rm blog admin").must();
+    }
+
+    @Test
+    void aNewLeaderFinishesTheOrderAndNobodyOrdersTwice() throws IOException {
+        String leader = docker("node ls --format {{.Hostname}}={{.ManagerStatus}}")
+                .must()
+                .replaceFirst("(?s).*?(\\w+)=Leader.*", "$1");
+        String validated = leader.equals("c") ? "b" : "c";
+        for (String machine : MACHINES) {
+            place.inside(
+                            machine,
+                            "printf '%s shop.example.net\\n%s stray.example.net\\n' >>/etc/hosts"
+                                    .formatted(place.address(leader), place.host()))
+                    .must();
+        }
+        create("shop", "--replicas=0 --label=io.panal.https=shop.example.net:80,stray.example.net:80,lost.invalid:80")
+                .must();
+        awaitListed("shop.example.net .* accept the authority's terms");
+        // Nothing listens on this port.
+        panal("route settings --accept-terms --directory https://%s:14001/dir".formatted(place.host()))
+                .must();
+        awaitListed("shop.example.net .* does not answer");
+        awaitListed("stray.example.net points to %s, which is no node".formatted(place.host()));
+        awaitListed("lost.invalid does not resolve");
+
+        try (var pebble =
+                new Pebble(programs, place.storage().resolve("pebble"), place.host(), place.address(validated))) {
+            // The validation waits for this node, so the leader dies in the middle of the order.
+            place.inside(validated, "kill -STOP $(%s)".formatted(HAPROXY)).must();
+            panal("route settings --accept-terms --directory %s --directory-ca %s"
+                            .formatted(pebble.url(), pebble.own()))
+                    .must();
+            Eventually.holds("a validation", () -> pebble.count("Attempting to validate"), count -> count > 0);
+            place.inside(leader, "pkill -KILL -x java").must();
+            place.inside(validated, "kill -CONT $(%s)".formatted(HAPROXY)).must();
+
+            awaitAnswer(pebble.root(), "https://shop.example.net/", "no task");
+            assertThat(pebble.count("Added order")).isEqualTo(1);
+            assertThat(pebble.count("Issued certificate")).isEqualTo(1);
+            assertThat(pebble.count("renewalInfo")).isPositive();
+
+            Eventually.asserted(() -> panal("route ls").must());
+            X509Certificate former = TlsClient.certificate(place.address("a"), "shop.example.net", pebble.root());
+            panal("route renew shop.example.net").must();
+            Eventually.asserted(
+                    () -> assertThat(TlsClient.certificate(place.address("a"), "shop.example.net", pebble.root()))
+                            .isNotEqualTo(former));
+
+            docker("service rm shop").must();
+            create("shop", "--replicas=0 --label=io.panal.https=shop.example.net:80")
+                    .must();
+            awaitAnswer(pebble.root(), "https://shop.example.net/", "no task");
+            assertThat(pebble.count("Issued certificate")).isEqualTo(2);
+        } finally {
+            docker("service rm shop");
+        }
+    }
+}

@@ -1,0 +1,86 @@
+package io.panal.program.cluster;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+
+/// Let's Encrypt's server for tests, with a name server that resolves every name to one address.
+final class Pebble implements AutoCloseable {
+    private final String host;
+    private final Path directory;
+    private final List<Process> processes = new ArrayList<>();
+
+    /// @param host the address on which it listens
+    /// @param resolved where it looks for the answers to challenges
+    Pebble(Path programs, Path directory, String host, String resolved) throws IOException {
+        this.host = host;
+        this.directory = Files.createDirectories(directory);
+        Commands.run("sh", "-ec", """
+                cd "$0"; openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=pebble \
+                -addext subjectAltName=IP:$1 -keyout key.pem -out own.pem""", directory.toString(), host).must();
+        Files.writeString(directory.resolve("pebble.json"), """
+                {"pebble": {"listenAddress": "%1$s:14000", "managementListenAddress": "%1$s:15000", "certificate": "own.pem",
+                "privateKey": "key.pem", "httpPort": 80, "tlsPort": 443, "retryAfter": {"authz": 1, "order": 1}}}""".formatted(host));
+        start(
+                programs.resolve("usr/bin/pebble-challtestsrv").toString(),
+                "-dns01",
+                host + ":8053",
+                "-management",
+                host + ":8055",
+                "-http01=",
+                "-https01=",
+                "-tlsalpn01=",
+                "-doh=",
+                "-defaultIPv6=",
+                "-defaultIPv4=" + resolved);
+        start(programs.resolve("usr/bin/pebble").toString(), "-config", "pebble.json", "-dnsserver", host + ":8053");
+        Eventually.asserted(
+                () -> Commands.run("curl", "-skf", "-o", root().toString(), "https://%s:15000/roots/0".formatted(host))
+                        .must());
+    }
+
+    private void start(String... words) throws IOException {
+        var builder = new ProcessBuilder(words)
+                .directory(directory.toFile())
+                .redirectErrorStream(true)
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(
+                        directory.resolve("log").toFile()));
+        builder.environment()
+                .putAll(Map.of("PEBBLE_VA_NOSLEEP", "1", "PEBBLE_AUTHZREUSE", "0", "PEBBLE_WFE_NONCEREJECT", "0"));
+        processes.add(builder.start());
+    }
+
+    String url() {
+        return "https://%s:14000/dir".formatted(host);
+    }
+
+    /// The certificate with which the directory itself answers.
+    Path own() {
+        return directory.resolve("own.pem");
+    }
+
+    /// The root of the certificates that it issues.
+    Path root() {
+        return directory.resolve("root.pem");
+    }
+
+    /// How many lines of its log contain a text.
+    long count(String text) {
+        try {
+            return Files.readAllLines(directory.resolve("log")).stream()
+                    .filter(line -> line.contains(text))
+                    .count();
+        } catch (IOException failed) {
+            throw new UncheckedIOException(failed);
+        }
+    }
+
+    @Override
+    public void close() {
+        processes.forEach(Process::destroyForcibly);
+    }
+}

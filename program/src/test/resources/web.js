@@ -1,0 +1,50 @@
+// The application behind the routes of HttpsIT. One port speaks HTTP/1.1, WebSocket, and HTTP/2 without TLS, as gRPC does.
+// It ends at once on SIGTERM, so only the proxy's drain can save a request that is under way.
+const crypto = require('crypto');
+process.on('SIGTERM', () => process.exit(0));
+
+const PAGE = `<body><script>
+const socket = new WebSocket('wss://' + location.host + '/');
+socket.onopen = () => socket.send('echo');
+socket.onmessage = ({ data }) => {
+    document.body.textContent = [data, isSecureContext, performance.getEntriesByType('navigation')[0].nextHopProtocol].join(' ');
+    fetch('/done');
+};
+</script><img src="/until-done">`;
+
+let waiting;
+const plain = require('http').createServer((request, answer) => {
+    const count = Number(request.url.split('=')[1]);
+    if (request.url === '/page') return answer.writeHead(200, { 'content-type': 'text/html' }).end(PAGE);
+    if (request.url === '/until-done') return (waiting = answer);
+    if (request.url === '/done') waiting?.end();
+    if (request.url.startsWith('/slow=')) return setTimeout(() => answer.end('slow'), count);
+    if (request.url === '/echo') return request.pipe(answer);
+    if (request.url === '/endless') return answer.write('first line\n');
+    request.resume().on('end', () => answer.end(JSON.stringify({ name: process.env.NAME, url: request.url, headers: request.headers })));
+});
+plain.on('upgrade', (request, socket) => {
+    const accept = crypto.createHash('sha1').update(request.headers['sec-websocket-key'] + '258EAFA5-E914-47DA-95CA-C5AB0DC85B11').digest('base64');
+    socket.write(`HTTP/1.1 101 Switching Protocols\r\nUpgrade: websocket\r\nConnection: Upgrade\r\nSec-WebSocket-Accept: ${accept}\r\n\r\n`);
+    socket.on('data', (frame) => {
+        const text = frame.subarray(6).map((byte, at) => byte ^ frame[2 + (at % 4)]);
+        socket.write(Buffer.concat([Buffer.from([frame[0], text.length]), text]));
+    });
+});
+
+const framed = require('http2').createServer((request, answer) => {
+    answer.setHeader('content-type', 'application/grpc');
+    answer.addTrailers({ 'grpc-status': '0' });
+    request.pipe(answer);
+});
+
+require('net')
+    .createServer((socket) =>
+        socket.on('error', () => {}).once('readable', () => {
+            const first = socket.read();
+            if (!first) return;
+            socket.unshift(first);
+            (first.toString('latin1', 0, 3) === 'PRI' ? framed : plain).emit('connection', socket);
+        }),
+    )
+    .listen(8080);
