@@ -8,6 +8,8 @@ services:
     networks: [outside]
     deploy:
       replicas: 2
+      labels:
+        io.panal.https: greetings.test:80
 
   backend:
     image: 127.0.0.1:5000/backend:1

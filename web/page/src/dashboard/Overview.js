@@ -6,6 +6,7 @@ import { Icon } from '../parts/Icon.js';
 import { standingOf } from '../picture/Column.js';
 import { eventText } from '../picture/reasons.js';
 import { conditionOf } from '../picture/states.js';
+import { useRouteTroubles } from '../routes/Routes.js';
 import { Usage } from '../usage/Usage.js';
 import { say } from '../words.js';
 import { useVolumeTroubles } from '../volumes/troubles.js';
@@ -40,8 +41,8 @@ function cardOf(cluster, trouble, at) {
 function Troubles({ cluster }) {
     const isWhole = useSignal(false);
     const { picture, live } = cluster;
-    const ofVolumes = useVolumeTroubles(cluster).map(({ text, ...card }) => html`<${TroubleCard} ...${card}><p>${text}</p><//>`);
-    const cards = [...troublesOf(picture).map((trouble, at) => cardOf(cluster, trouble, at)), ...ofVolumes];
+    const others = [...useVolumeTroubles(cluster), ...useRouteTroubles(cluster)].map(({ text, ...card }) => html`<${TroubleCard} ...${card}><p>${text}</p><//>`);
+    const cards = [...troublesOf(picture).map((trouble, at) => cardOf(cluster, trouble, at)), ...others];
     if (cards.length) {
         const hidden = isWhole.value ? 0 : cards.length - FIRST_TROUBLES;
         return html`<${Section} title=${say('dashboard.needsYou')} note=${cards.length}>

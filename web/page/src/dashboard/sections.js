@@ -1,6 +1,7 @@
 // The dashboard's sections, in the order of its menu.
 import { html } from '../parts/html.js';
 import { Picture } from '../picture/Picture.js';
+import { Routes } from '../routes/Routes.js';
 import { pagesOf } from '../secrets/pages.js';
 import { VolumePage } from '../volumes/VolumePage.js';
 import { Volumes } from '../volumes/Volumes.js';
@@ -24,6 +25,7 @@ export const SECTIONS = [
     { key: 'services', icon: 'box', All: Services, One: ServicePage },
     { key: 'nodes', icon: 'server', All: Nodes, One: NodePage },
     { key: 'volumes', icon: 'disk', All: Volumes, One: VolumePage },
+    { key: 'routes', icon: 'globe', All: Routes },
     { key: 'secrets', icon: 'lock', ...pagesOf('secrets'), needsRights: true },
     { key: 'configs', icon: 'file', ...pagesOf('configs'), needsRights: true },
     { key: 'map', icon: 'grid', All: MapPage },

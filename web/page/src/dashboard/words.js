@@ -8,6 +8,7 @@ addWords({
     'dashboard.section.services': ['Services', 'Servicios'],
     'dashboard.section.nodes': ['Nodes', 'Nodos'],
     'dashboard.section.volumes': ['Volumes', 'Volúmenes'],
+    'dashboard.section.routes': ['Routes', 'Rutas'],
     'dashboard.section.secrets': ['Secrets', 'Secretos'],
     'dashboard.section.configs': ['Configs', 'Configs'],
     'dashboard.section.map': ['Map', 'Mapa'],

@@ -46,6 +46,12 @@ public final class SwarmRoutes {
 
     /// What needs a person's attention; a certificate that is on its way does not.
     public static Optional<String> trouble(JsonObject route, Instant now) {
+        return certificateTrouble(route, now)
+                .or(() -> Optional.of("no task is ready").filter(_ -> route.number("Ready") == 0));
+    }
+
+    /// The same without the tasks.
+    public static Optional<String> certificateTrouble(JsonObject route, Instant now) {
         if (!route.text("Problem").isEmpty()) {
             return Optional.of(route.text("Problem"));
         }
@@ -59,7 +65,7 @@ public final class SwarmRoutes {
                         "your certificate expires soon: create a new secret, and name it in the service's label");
             }
         }
-        return route.number("Ready") == 0 ? Optional.of("no task is ready") : Optional.empty();
+        return Optional.empty();
     }
 
     /// Prints the addresses of some services, each with the reason if it has no certificate.

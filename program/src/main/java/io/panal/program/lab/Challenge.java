@@ -20,6 +20,7 @@ import java.util.function.Predicate;
 final class Challenge {
     private static final String REGISTRY = "127.0.0.1:5000";
     private static final String BACKEND = "challenge_backend";
+    private static final String NAME = "greetings.test";
     private static final int PORT = 8080;
     /// The last lines of a command's output; some clients print advice first.
     private static final int SHOWN = 8;
@@ -89,8 +90,11 @@ final class Challenge {
         type("docker service update --detach --image %s/backend:2 %s".formatted(REGISTRY, BACKEND));
         greet(address, 2);
         pullThePlug(address);
+        greetByName(address);
         console.say("");
         console.say("The challenge is done (%s). Open http://%s:%d/".formatted(console.total(), address, PORT));
+        console.say("For https://%s, add \"%s %1$s\" to /etc/hosts, and import `panal route ca` into your browser."
+                .formatted(NAME, address));
         console.say("docker stack rm challenge removes the stack, panal lab rm the whole lab.");
         return 0;
     }
@@ -159,6 +163,19 @@ final class Challenge {
                                 == 4);
         greet(address, 2);
         type("panal machine start " + victim);
+    }
+
+    /// The frontend's label gives it a name, and the swarm's own authority a certificate.
+    private void greetByName(String address) throws CommandFailure {
+        console.step("14. Reach the frontend at https://" + NAME);
+        type("panal route ls");
+        String line =
+                "panal route ca | curl --silent --max-time 5 --cacert /dev/stdin --resolve %1$s:443:%2$s https://%1$s/api/greetings/es"
+                        .formatted(NAME, address);
+        String greeting = GREETINGS.getOrDefault("es", "");
+        console.command(line);
+        until("https://" + NAME, line, said -> said.contains(greeting));
+        console.note(greeting);
     }
 
     private void type(String line) throws CommandFailure {

@@ -6,9 +6,11 @@ import io.panal.http.Router;
 import io.panal.web.cluster.EngineProxy;
 import io.panal.web.cluster.PinnedVolumes;
 import io.panal.web.cluster.ServiceDetails;
+import io.panal.web.cluster.ShownRoute;
 import io.panal.web.http.JsonRecords;
 import io.panal.web.logs.MergedLogs;
 import java.io.IOException;
+import java.time.Instant;
 
 /// The calls of the dashboard's pages. The playground has the same ones for each session.
 record DashboardRoutes(ClusterAccess access) implements RouteGroup {
@@ -21,6 +23,7 @@ record DashboardRoutes(ClusterAccess access) implements RouteGroup {
         router.on("GET", access.path() + "/services/{id}/tasks", this::tasks);
         router.on("GET", access.path() + "/services/{id}/why", this::why);
         router.on("GET", access.path() + "/volumes", this::volumes);
+        router.on("GET", access.path() + "/routes", this::routes);
         new StackRoutes(access).add(router);
         new UsageRoutes(access).add(router);
     }
@@ -31,6 +34,10 @@ record DashboardRoutes(ClusterAccess access) implements RouteGroup {
 
     private void volumes(Call call) throws IOException {
         JsonRecords.respond(call.exchange(), 200, PinnedVolumes.read(access.manager(call), access.isReader(call)));
+    }
+
+    private void routes(Call call) throws IOException {
+        JsonRecords.respond(call.exchange(), 200, ShownRoute.read(access.manager(call), Instant.now()));
     }
 
     private void why(Call call) throws IOException {

@@ -1,0 +1,198 @@
+#!/usr/bin/env python3
+"""Measures routes on five machines, beside Traefik as a service of the same swarm.
+
+    speed    requests for each second of the proxy's processor time, and its resident memory: TLS, HTTP/1.1, kept connections, 4 kB
+    events   failed POST requests during an update, a rollback, a drain, a new route, a renewal and restarts of daemons
+    routes   from a new service's first ready task until all nodes answer for it, alone and among --routes others
+
+Needs root, a built tree, the docker client, wrk and haproxy, which is also the application. Takes about five minutes.
+"""
+import argparse, datetime, http.client, json, os, re, shutil, signal, socket, ssl, statistics, subprocess, tempfile, time
+
+from managers import PROGRAM
+
+arguments = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+arguments.add_argument("--traefik", metavar="PROGRAM", help="Traefik's program; without it, only Panal is measured")
+arguments.add_argument("--only", default="speed,events,routes")
+arguments.add_argument("--routes", type=int, default=1000)
+options = arguments.parse_args()
+STORAGE, NODES = "/var/lib/panal-bench-https", [f"https-{number}" for number in range(1, 6)]
+TRAEFIK_PORT = 8443
+work = tempfile.mkdtemp(prefix="https-")
+address = {}
+
+
+def run(*words, **more):
+    done = subprocess.run(words, capture_output=True, text=True, **more)
+    assert done.returncode == 0, f"{words}: {done.stderr}"
+    return done.stdout.strip()
+
+
+def machine(*words):
+    return run(f"{PROGRAM}/panal", "machine", "-s", STORAGE, *words)
+
+
+def reach(node):
+    return dict(os.environ, DOCKER_HOST=f"tcp://{address[node]}:2376", DOCKER_TLS_VERIFY="1", DOCKER_CERT_PATH=f"{STORAGE}/machines/{node}")
+
+
+def docker(line, node=NODES[0]):
+    return run("docker", *line.split(), env=reach(node))
+
+
+def until(condition, pause=0.2):
+    end = time.time() + 60
+    while not condition():
+        assert time.time() < end, "waited a minute in vain"
+        time.sleep(pause)
+
+
+def create(name, more):
+    docker(f"service create -d --no-resolve-image --name {name} --mount type=bind,src=/usr,dst=/usr,ro {more} web /usr/sbin/haproxy -W -f /web.cfg")
+
+
+def status(node, host, port=443):
+    try:
+        with ssl._create_unverified_context().wrap_socket(socket.create_connection((address[node], port), 5), server_hostname=host) as connection:
+            connection.sendall(f"GET / HTTP/1.1\r\nHost: {host}\r\n\r\n".encode())
+            return connection.recv(12)[9:].decode()
+    except OSError:
+        return ""
+
+
+def wrk(node, port, *words):
+    """wrk takes the name for TLS from the address, so it gets a hosts file of its own."""
+    with open(f"{work}/hosts-{node}", "w") as hosts:
+        hosts.write(f"{address[node]} web.test\n")
+    return subprocess.Popen(["unshare", "-m", "sh", "-c", 'mount --bind "$0" /etc/hosts && exec wrk "$@"', hosts.name, "-t1", "--timeout", "30s", *words,
+                             f"https://web.test:{port}/"], stdout=subprocess.PIPE, text=True)
+
+
+def counted(load):
+    said = load.communicate()[0]
+    failed = sum(int(number) for number in re.findall(r"(?:connect|read|write|timeout|responses:) (\d+)", said))
+    return int(re.search(r"(\d+) requests in", said)[1]), failed
+
+
+def usage(node, pattern):
+    """Processor seconds and resident megabytes of the newest process that matches."""
+    stat = machine("ssh", node, f"cat /proc/$(pgrep -n -f '{pattern}')/stat").rsplit(")", 1)[1].split()
+    return (int(stat[11]) + int(stat[12])) / os.sysconf("SC_CLK_TCK"), int(stat[21]) * os.sysconf("SC_PAGESIZE") / 2**20
+
+
+PROXIES = {"Panal": (443, "[-]db -f /run/panal/https")}
+
+
+def speed():
+    if options.traefik:
+        docker(f"service create -d --no-resolve-image --name traefik --constraint node.hostname=={NODES[0]} --network proxy --mount type=bind,src=/usr,dst=/usr,ro "
+               f"-p mode=host,target={TRAEFIK_PORT},published={TRAEFIK_PORT} --mount type=bind,src=/run/panal/docker.sock,dst=/var/run/docker.sock "
+               f"web /traefik --providers.swarm --providers.swarm.exposedbydefault=false --providers.swarm.network=proxy --entrypoints.websecure.address=:{TRAEFIK_PORT}")
+        until(lambda: status(NODES[0], "web.test", TRAEFIK_PORT) == "200")
+        PROXIES["Traefik"] = (TRAEFIK_PORT, "^/traefik")
+    rates = {name: [] for name in PROXIES}
+    for _ in range(3):
+        for name, (port, pattern) in PROXIES.items():
+            before = usage(NODES[0], pattern)[0]
+            requests, failed = counted(wrk(NODES[0], port, "-c8", "-d4s"))
+            assert not failed, f"{failed} requests to {name} failed"
+            rates[name].append(requests / (usage(NODES[0], pattern)[0] - before))
+    for name, (_, pattern) in PROXIES.items():
+        print(f"{name}: {statistics.median(rates[name]):.0f} requests for each processor second ({', '.join(f'{rate:.0f}' for rate in rates[name])}), "
+              f"{usage(NODES[0], pattern)[1]:.0f} MB", flush=True)
+    if options.traefik:
+        docker("service rm traefik")
+
+
+def events():
+    with open(f"{work}/post.lua", "w") as script:
+        script.write('wrk.method = "POST"\nwrk.body = "order"\nfunction delay() return 4 end\n')
+    loads = [wrk(node, 443, "-c3", "-d1h", "-s", script.name) for node in NODES]
+    state = lambda: docker("service inspect -f {{.UpdateStatus.State}} web") if "UpdateStatus" in docker("service inspect web") else ""
+    running = lambda: [line.split("=")[0] for line in docker("service ps --format {{.Node}}={{.CurrentState}} web").splitlines() if "=Running" in line]
+    try:
+        docker("service update -d --no-resolve-image --env-add NEW=1 web")
+        until(lambda: state() == "completed", 1)
+        docker("service rollback -d web")
+        until(lambda: state() == "rollback_completed", 1)
+        drained = running()[0]
+        docker(f"node update --availability drain {drained}")
+        until(lambda: drained not in (now := running()) and len(now) == 3, 1)
+        docker(f"node update --availability active {drained}")
+        create("more", "-l io.panal.https=more.test:8080")
+        until(lambda: all(status(node, "more.test") == "200" for node in NODES))
+        run(f"{PROGRAM}/panal", "route", "renew", "web.test", env=reach(NODES[0]))
+        for node in NODES:
+            former = machine("ssh", node, "pgrep -o -x java")
+            machine("ssh", node, f"kill {former}")
+            until(lambda: machine("ssh", node, "pgrep -o -x java || :") not in ("", former), 1)
+            until(lambda: subprocess.run(["docker", "node", "ls"], env=reach(NODES[0]), capture_output=True).returncode == 0, 1)
+    finally:
+        for load in loads:
+            load.send_signal(signal.SIGINT)
+    requests, failed = map(sum, zip(*map(counted, loads)))
+    print(f"events: {failed} failed of {requests}", flush=True)
+
+
+def delays(prefix):
+    found = []
+    for number in range(5):
+        name = f"{prefix}{number}"
+        create(name, f"-l io.panal.https={name}.test:8080")
+        for node in NODES:
+            until(lambda: status(node, f"{name}.test") == "200", 0.03)
+        answered = time.time()
+        ready = json.loads(docker("inspect " + docker(f"service ps -q {name}")))[0]["Status"]["Timestamp"]
+        found.append(answered - datetime.datetime.fromisoformat(ready).timestamp())
+    return f"{statistics.median(found):.2f} s, slowest {max(found):.2f} s"
+
+
+def routes():
+    print("a new route:", delays("few"), flush=True)
+    context = ssl._create_unverified_context(certfile=f"{STORAGE}/machines/{NODES[0]}/cert.pem", keyfile=f"{STORAGE}/machines/{NODES[0]}/key.pem")
+    engine, began = http.client.HTTPSConnection(address[NODES[0]], 2376, context=context), time.time()
+    for number in range(options.routes):
+        engine.request("POST", "/services/create", json.dumps({
+            "Name": f"s{number}", "Labels": {"io.panal.https": f"s{number}.test:80"}, "Mode": {"Replicated": {"Replicas": 0}},
+            "TaskTemplate": {"ContainerSpec": {"Image": "web"}}}), {"Content-Type": "application/json"})
+        answer = engine.getresponse()
+        assert answer.status == 201, answer.read()
+        answer.read()
+    until(lambda: all(status(node, f"s{options.routes - 1}.test") == "503" for node in NODES))
+    print(f"{options.routes} services with a route each: {time.time() - began:.0f} s; HAProxy {usage(NODES[-1], PROXIES['Panal'][1])[1]:.0f} MB", flush=True)
+    print("a new route among them:", delays("many"), flush=True)
+
+
+try:
+    os.makedirs(f"{work}/root")
+    for name in ("lib", "lib64"):
+        os.symlink(f"usr/{name}", f"{work}/root/{name}")
+    with open(f"{work}/root/web.cfg", "w") as web:
+        web.write("global\n maxconn 500\n nbthread 1\nfrontend web\n mode http\n timeout client 1m\n option http-buffer-request\n bind :8080\n"
+                  f" http-request return status 200 content-type text/plain string {'x' * 4096}\n")
+    if options.traefik:
+        shutil.copy(options.traefik, f"{work}/root/traefik")
+    run("tar", "-C", f"{work}/root", "-cf", f"{work}/web.tar", ".")
+    machine("create", "--cidr", "192.168.162.1/24", *NODES)
+    address.update({node: machine("ip", node) for node in NODES})
+    docker(f"swarm init --advertise-addr {address[NODES[0]]}")
+    token = docker("swarm join-token -q worker")
+    for node in NODES[1:]:
+        docker(f"swarm join --token {token} {address[NODES[0]]}:2377", node)
+    docker(f"import {work}/web.tar web")
+    docker("network create -d overlay proxy")
+    create("web", "--replicas 3 --network proxy -l io.panal.https=web.test:8080 -l traefik.enable=true -l traefik.http.routers.web.rule=Host(`web.test`) "
+                  "-l traefik.http.routers.web.tls=true -l traefik.http.services.web.loadbalancer.server.port=8080")
+    until(lambda: docker("service ls --format {{.Replicas}}") == "3/3" and all(status(node, "web.test") == "200" for node in NODES))
+    # So that every node has the image before a route is timed.
+    create("everywhere", "--mode global")
+    until(lambda: docker("service ls -f name=everywhere --format {{.Replicas}}") == "5/5", 1)
+    docker("service rm everywhere")
+    for step in options.only.split(","):
+        {"speed": speed, "events": events, "routes": routes}[step]()
+except AssertionError:
+    print(docker("service ls"), machine("ssh", NODES[0], "tail -n 20 /var/log/panal.log"), sep="\n")
+    raise
+finally:
+    machine("rm", "-f", "-y", *NODES)
+    shutil.rmtree(work)

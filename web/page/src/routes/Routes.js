@@ -1,0 +1,51 @@
+// The host names that the swarm answers by HTTPS, with their certificates.
+import './words.js';
+import { useAnswer } from '../dashboard/answers.js';
+import { Answered, Missing, Page } from '../dashboard/Page.js';
+import { Table } from '../dashboard/Table.js';
+import { html } from '../parts/html.js';
+import { reasonOf } from '../picture/reasons.js';
+import { serviceLinks } from '../volumes/Volumes.js';
+import { say } from '../words.js';
+
+/** @typedef {import('../dashboard/Dashboard.js').Cluster} Cluster */
+/** @typedef {{ name: string, service: string, ready: number, issuer: string, end: string, trouble: string }} Route */
+
+/** No event reports a certificate. @param {Cluster} cluster @param {number} everyMs @returns {import('../dashboard/answers.js').Answer<Route[]>} */
+const useRoutes = ({ scope, picture }, everyMs) => useAnswer(picture.nodes.size ? scope + '/routes' : null, [picture.services.size], everyMs);
+
+/** @param {Route} route */
+const nameOf = (route) => (route.name ? 'https://' + route.name : say('routes.refused'));
+
+/** A service without tasks has its own card. @param {Cluster} cluster */
+export function useRouteTroubles(cluster) {
+    const troubled = useRoutes(cluster, 15_000).value?.filter((route) => route.trouble) ?? [];
+    return troubled.map((route) => ({ key: `route/${route.name}/${route.service}`, kind: 'bad', name: route.name || route.service, link: cluster.link('routes'), text: reasonOf(route.trouble) }));
+}
+
+/** @param {Route} route */
+function stateOf(route) {
+    if (route.trouble) return html`<span class="mark bad">${say('routes.failing')}</span> ${reasonOf(route.trouble)}`;
+    if (!route.end) return html`<span class="mark busy">${say('routes.ordering')}</span>`;
+    return html`<span class=${'mark ' + (route.ready ? 'good' : 'bad')}>${say(route.ready ? 'routes.well' : 'routes.noTask')}</span>`;
+}
+
+/** @param {{ cluster: Cluster }} given */
+export function Routes({ cluster }) {
+    const answer = useRoutes(cluster, 5000);
+    const title = say('dashboard.section.routes');
+    /** @type {import('../dashboard/Table.js').Column<Route>[]} */
+    const columns = [
+        { label: say('picture.name'), value: nameOf, cell: nameOf },
+        { label: say('routes.service'), value: (route) => route.service, cell: (route) => serviceLinks(cluster, [route.service]) },
+        { label: say('routes.ready'), isMinor: true, isNumber: true, value: (route) => route.ready, cell: (route) => route.ready },
+        { label: say('routes.issuer'), isMinor: true, value: (route) => route.issuer, cell: (route) => (route.issuer === 'this swarm' ? say('routes.local') : route.issuer || '–') },
+        { label: say('routes.end'), isMinor: true, value: (route) => route.end, cell: (route) => route.end.slice(0, 10) || '–' },
+        { label: say('picture.state'), value: (route) => route.trouble, cell: stateOf },
+    ];
+    const table = (/** @type {Route[]} */ routes) =>
+        html`<${Table} label=${title} rows=${routes} columns=${columns} keyOf=${(/** @type {Route} */ route) => route.name + ' ' + route.service} empty=${say('routes.none')} searchable />`;
+    return html`<${Page} title=${title}>
+        ${cluster.picture.nodes.size ? html`<${Answered} answer=${answer}>${table}<//>` : html`<${Missing} text=${say('picture.none')} />`}
+    <//>`;
+}

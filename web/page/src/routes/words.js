@@ -1,0 +1,15 @@
+import { addWords } from '../words.js';
+
+addWords({
+    'routes.none': ['No service has a route. Give one the label io.panal.https: shop.test:8080.', 'Ningún servicio tiene una ruta. Ponle a uno la etiqueta io.panal.https: shop.test:8080.'],
+    'routes.refused': ['no route', 'sin ruta'],
+    'routes.service': ['Service', 'Servicio'],
+    'routes.ready': ['Ready tasks', 'Tareas listas'],
+    'routes.issuer': ['Issuer', 'Emisor'],
+    'routes.local': ['this swarm', 'este swarm'],
+    'routes.end': ['Expires', 'Caduca'],
+    'routes.well': ['ready', 'lista'],
+    'routes.noTask': ['no task is ready', 'ninguna tarea está lista'],
+    'routes.ordering': ['getting a certificate', 'obteniendo un certificado'],
+    'routes.failing': ['problem', 'problema'],
+});
