@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.codec.Since;
 import io.panal.core.manager.control.Answer;
+import io.panal.core.manager.control.Command;
 import io.panal.core.manager.control.MixedReleases;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
@@ -37,6 +38,18 @@ class MixedReleasesTest {
                 .mapToObj(i -> node("node-" + (i + 1), releases[i]))
                 .toList();
         return View.EMPTY.after(new Batch(Instant.EPOCH, nodes));
+    }
+
+    @Test
+    void routesNeedTheSecondRelease() {
+        var create = new Command.CreateService(
+                new Id<>("web"),
+                FakeCluster.replicated("web", 1, "web", ", \"Labels\": {\"io.panal.https\": \"a.test:80\"}"),
+                "");
+
+        assertThat(MixedReleases.refusal(create, swarm("0.2.0", "0.1.0")).toString())
+                .contains("node-2 runs 0.1.0");
+        assertThat(MixedReleases.refusal(create, swarm("0.2.0", "0.2.0"))).isEmpty();
     }
 
     @Test

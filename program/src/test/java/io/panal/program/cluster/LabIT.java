@@ -46,7 +46,8 @@ class LabIT {
         assertThat(lab("stop").must()).contains("6 machines are off");
         assertThat(lab("start").must()).contains(" Leader ").doesNotContain(" Down ");
         // The exercise itself checks the content of the pages.
-        assertThat(lab("challenge").must()).contains("¡Hola, mundo!", "Reach the frontend at https://greetings.test", "The challenge is done");
+        assertThat(lab("challenge").must())
+                .contains("¡Hola, mundo!", "Reach the frontend at https://greetings.test", "The challenge is done");
 
         Ran removed = lab("rm");
         assertThat(removed.must()).contains("6 machines removed");

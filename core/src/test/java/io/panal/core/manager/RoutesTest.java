@@ -1,0 +1,200 @@
+package io.panal.core.manager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.agent.NetworkOrders;
+import io.panal.core.manager.control.Answer;
+import io.panal.core.manager.control.Command;
+import io.panal.core.model.Certificate;
+import io.panal.core.model.Cluster;
+import io.panal.core.model.HttpsSettings;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.route.CertificatePlan;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// Who has a route, what nodes learn of it, and when its certificate is due.
+class RoutesTest {
+    private static final String DIRECTORY = "https://ca.example/dir";
+    private static final String PORT =
+            ", \"EndpointSpec\": {\"Ports\": [{\"TargetPort\": 80, \"PublishedPort\": 443}]}";
+    private static final String TRAEFIK = """
+            , "Labels": {"traefik.enable": "true", "traefik.http.routers.r.rule": "Host(`a.test`)",
+            "traefik.http.services.s.loadbalancer.server.port": "80"}""";
+
+    private final FakeCluster cluster = FakeCluster.of(2);
+
+    private static ServiceSpec routed(String name, String routes) {
+        return routed(name, routes, "web:1", "");
+    }
+
+    private static ServiceSpec routed(String name, String routes, String image, String more) {
+        return FakeCluster.replicated(
+                name, 2, image, ", \"Labels\": {\"io.panal.https\": \"%s\"}%s".formatted(routes, more));
+    }
+
+    private Answer set(Map<String, String> labels) {
+        Cluster now = cluster.view.cluster().orElseThrow();
+        var nothing = new Command.FreshKeys(new Cluster.JoinTokens("", ""), Optional.empty(), Optional.empty());
+        return cluster.ask(new Command.UpdateCluster(
+                now.meta().version().index(), now.spec().withLabels(labels), nothing));
+    }
+
+    private NetworkOrders orders() {
+        return cluster.settle()
+                .nodes
+                .get(new Id<Node>("node2"))
+                .told
+                .orElseThrow()
+                .network();
+    }
+
+    private List<String> served() {
+        return orders().overlays().stream()
+                .flatMap(overlay -> overlay.services().stream())
+                .flatMap(service -> service.routes().stream()
+                        .map(route -> route.name() + " " + service.backends().size()))
+                .toList();
+    }
+
+    private Answer store(Certificate next) {
+        return cluster.ask(new Command.StoreCertificates(List.of(next), List.of()));
+    }
+
+    private CertificatePlan plan(Duration later) {
+        return CertificatePlan.of(cluster.view, cluster.now.plus(later));
+    }
+
+    private Id<Service> publicName() {
+        set(Map.of(HttpsSettings.DIRECTORY, DIRECTORY, HttpsSettings.ACCEPTED, DIRECTORY));
+        return cluster.create(routed("shop", "shop.example.com:80"));
+    }
+
+    private Certificate issued() {
+        var renewal = new Certificate.Renewal(
+                Optional.of(cluster.now.plus(Duration.ofDays(4))), Optional.of(cluster.now.plus(Duration.ofHours(6))));
+        return Certificate.wanted("shop.example.com")
+                .received(
+                        new Certificate.Issued(DIRECTORY, "pem", "CA", cluster.now.plus(Duration.ofDays(6)), renewal));
+    }
+
+    @Test
+    void aRouteHasOneOwnerUntilThatGivesItUp() {
+        Id<Service> web = cluster.create(routed("web", "a.test:80"));
+        cluster.create(routed("api", "a.test/api:80"));
+        assertThat(served()).containsExactly("a.test 2", "a.test/api 2");
+        assertThat(cluster.tryCreate(routed("other", "b.test:80,A.test:81")).toString())
+                .contains("route a.test is already in use by service 'web'");
+
+        cluster.update(web, FakeCluster.replicated("web", 2, "web:1"));
+
+        assertThat(served()).containsExactly("a.test/api 2");
+        assertThat(cluster.tryCreate(routed("other", "a.test:81"))).isInstanceOf(Answer.Done.class);
+    }
+
+    @Test
+    void aRouteStaysTakenWhileARollbackMayBringItBack() {
+        String rollsBack = ", \"UpdateConfig\": {\"FailureAction\": \"rollback\", \"Monitor\": 60000000000}";
+        Id<Service> web = cluster.create(routed("web", "a.test:80", "web:1", rollsBack));
+        cluster.settle().update(web, routed("web", "b.test:80", "web:2", rollsBack));
+
+        assertThat(cluster.tryCreate(routed("other", "a.test:80")).toString()).contains("in use by service 'web'");
+        assertThat(cluster.advance(Duration.ofMinutes(3)).tryCreate(routed("other", "a.test:80")))
+                .isInstanceOf(Answer.Done.class);
+    }
+
+    @Test
+    void routesAndTheirPortsExcludeEachOther() {
+        Id<Service> proxy = cluster.create(FakeCluster.replicated("proxy", 1, "proxy", PORT));
+        assertThat(cluster.tryCreate(routed("web", "a.test:80")).toString()).contains("service 'proxy' publishes 443");
+
+        cluster.ask(new Command.RemoveService(proxy));
+        cluster.create(routed("web", "a.test:80"));
+
+        assertThat(cluster.tryCreate(FakeCluster.replicated("proxy", 1, "proxy", PORT))
+                        .toString())
+                .contains("port '443' is already in use by routes");
+    }
+
+    @Test
+    void traefiksLabelsAreSwitchedOnOnlyWithoutAClash() {
+        cluster.create(FakeCluster.replicated("blog", 2, "blog", TRAEFIK));
+        Id<Service> twin = cluster.create(FakeCluster.replicated("twin", 1, "blog", TRAEFIK));
+        assertThat(set(Map.of(HttpsSettings.TRAEFIK_LABELS, "true")).toString()).contains("in use by service 'twin'");
+        assertThat(served()).isEmpty();
+
+        cluster.ask(new Command.RemoveService(twin));
+        set(Map.of(HttpsSettings.TRAEFIK_LABELS, "true"));
+        cluster.advance(Duration.ofSeconds(20));
+        assertThat(served()).containsExactly("a.test 2");
+
+        set(Map.of());
+        assertThat(served()).isEmpty();
+    }
+
+    @Test
+    void nothingIsOrderedBeforeTheTermsOfThisDirectoryAreAccepted() {
+        publicName();
+        assertThat(plan(Duration.ZERO).obtain()).hasSize(1);
+
+        set(Map.of(HttpsSettings.ACCEPTED, DIRECTORY));
+
+        assertThat(plan(Duration.ZERO).obtain()).isEmpty();
+    }
+
+    @Test
+    void aCertificateIsRenewedWhenItsAuthoritySaysAlsoByAnotherLeader() {
+        publicName();
+        Certificate first = issued();
+        store(first);
+        cluster.changeLeader();
+
+        assertThat(store(first)).as("by a former leader").isInstanceOf(Answer.OutOfSequence.class);
+        assertThat(orders().https().certificates())
+                .containsExactly(new NetworkOrders.Served("shop.example.com", "pem"));
+        assertThat(plan(Duration.ofHours(5)).inquire()).isEmpty();
+        assertThat(plan(Duration.ofDays(3)).inquire()).hasSize(1);
+        assertThat(plan(Duration.ofDays(3)).obtain()).isEmpty();
+        assertThat(plan(Duration.ofDays(4)).obtain()).hasSize(1);
+    }
+
+    @Test
+    void withoutItsRouteACertificateLeavesTheNodesAndStaysInTheLogUntilItsEnd() {
+        Id<Service> shop = publicName();
+        store(issued());
+
+        cluster.ask(new Command.RemoveService(shop));
+
+        assertThat(orders().https().certificates()).isEmpty();
+        assertThat(plan(Duration.ofDays(5)).forget()).isEmpty();
+        assertThat(plan(Duration.ofDays(6)).forget()).hasSize(1);
+    }
+
+    @ParameterizedTest(name = "refused by the authority: {0}")
+    @CsvSource({"false, 5 10 20 40 80 160 320 640 900 900", "true, 120 240 480 960 1920 3840 7680 15360 21600 21600"})
+    void eachFailureDoublesTheWait(boolean isCounted, String seconds) {
+        publicName();
+        Instant now = cluster.now;
+        List<String> waits = new ArrayList<>();
+        while (waits.size() < 10) {
+            store(CertificatePlan.of(cluster.view, now)
+                    .obtain()
+                    .getFirst()
+                    .failed("no", isCounted, now, Optional.empty()));
+            Instant next = CertificatePlan.of(cluster.view, now).askAgain().orElseThrow();
+            waits.add(Long.toString(Duration.between(now, next).toSeconds()));
+            now = next;
+        }
+        assertThat(String.join(" ", waits)).isEqualTo(seconds);
+    }
+}
