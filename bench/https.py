@@ -75,12 +75,15 @@ def counted(load):
 
 
 def usage(node, pattern):
-    """Processor seconds and resident megabytes of the newest process that matches."""
-    stat = machine("ssh", node, f"cat /proc/$(pgrep -n -f '{pattern}')/stat").rsplit(")", 1)[1].split()
-    return (int(stat[11]) + int(stat[12])) / os.sysconf("SC_CLK_TCK"), int(stat[21]) * os.sysconf("SC_PAGESIZE") / 2**20
+    """Processor seconds and resident megabytes of the processes that match."""
+    lines = machine("ssh", node, f"for process in $(pgrep -f '{pattern}'); do cat /proc/$process/stat; done").splitlines()
+    stats = [line.rsplit(")", 1)[1].split() for line in lines]
+    return (sum(int(stat[11]) + int(stat[12]) for stat in stats) / os.sysconf("SC_CLK_TCK"),
+            sum(int(stat[21]) for stat in stats) * os.sysconf("SC_PAGESIZE") / 2**20)
 
 
-PROXIES = {"Panal": (443, "[-]db -f /run/panal/https")}
+# cat writes the access log.
+PROXIES = {"Panal": (443, "[-]db -f /run/panal/https|^cat$")}
 
 
 def speed():
@@ -106,7 +109,7 @@ def speed():
 
 def events():
     with open(f"{work}/post.lua", "w") as script:
-        script.write('wrk.method = "POST"\nwrk.body = "order"\nfunction delay() return 4 end\n')
+        script.write('wrk.method = "POST"\nwrk.body = "order"\nfunction delay() return 2 end\n')
     loads = [wrk(node, 443, "-c3", "-d1h", "-s", script.name) for node in NODES]
     state = lambda: docker("service inspect -f {{.UpdateStatus.State}} web") if "UpdateStatus" in docker("service inspect web") else ""
     running = lambda: [line.split("=")[0] for line in docker("service ps --format {{.Node}}={{.CurrentState}} web").splitlines() if "=Running" in line]

@@ -40,7 +40,7 @@ export function Routes({ cluster }) {
         { label: say('routes.service'), value: (route) => route.service, cell: (route) => serviceLinks(cluster, [route.service]) },
         { label: say('routes.ready'), isMinor: true, isNumber: true, value: (route) => route.ready, cell: (route) => route.ready },
         { label: say('routes.issuer'), isMinor: true, value: (route) => route.issuer, cell: (route) => (route.issuer === 'this swarm' ? say('routes.local') : route.issuer || '–') },
-        { label: say('routes.end'), isMinor: true, value: (route) => route.end, cell: (route) => route.end.slice(0, 10) || '–' },
+        { label: say('routes.end'), isMinor: true, value: (route) => route.end, cell: (route) => route.end.slice(0, 10).replaceAll('-', '\u2011') || '–' },
         { label: say('picture.state'), value: (route) => route.trouble, cell: stateOf },
     ];
     const table = (/** @type {Route[]} */ routes) =>

@@ -168,9 +168,9 @@ record Changes(
         return names;
     }
 
-    /// Adds the ids of secrets and configs, and the names of repositories.
+    /// Adds the ids of secrets and configs, and the names of secrets in labels.
     private static void addReferences(JsonObject spec, Set<String> ids) {
-        ids.addAll(Repositories.names(spec));
+        ids.addAll(LabelledSecrets.names(spec));
         for (ObjectKind kind : ObjectKind.FILES) {
             for (JsonObject reference : spec.trees("TaskTemplate.ContainerSpec." + kind.references())) {
                 ids.add(reference.text(kind.idMember()));

@@ -42,7 +42,7 @@ record StackChanges(
     private static void settle(JsonObject spec, CurrentStack present, FileVersions holders) {
         JsonObject there = present.services().getOrDefault(spec.text("Name"), JsonObject.empty());
         spec.make("TaskTemplate").put("ForceUpdate", there.number("Spec.TaskTemplate.ForceUpdate"));
-        Repositories.settle(spec, holders.of(ObjectKind.SECRET));
+        LabelledSecrets.settle(spec, holders.of(ObjectKind.SECRET));
         for (ObjectKind kind : ObjectKind.FILES) {
             Map<String, JsonObject> outside = present.outside(kind);
             for (JsonObject reference : spec.trees("TaskTemplate.ContainerSpec." + kind.references())) {

@@ -196,10 +196,12 @@ public final class DoctorCommand implements Subcommand.Action {
                 problem -> findings.add(new Finding(problem, "remove that cause; the node tries again by itself")));
         for (JsonObject route : routes) {
             String name = route.text("Name").isEmpty() ? "no route" : route.text("Name");
-            SwarmRoutes.trouble(route, now)
-                    .ifPresent(why -> findings.add(new Finding(
-                            "%s (service %s): %s".formatted(name, route.text("Service"), why),
-                            "remove that cause; `panal route ls` shows the result")));
+            SwarmRoutes.certificateTrouble(route, now)
+                    .ifPresent(
+                            why -> findings.add(
+                                    new Finding(
+                                            "%s (service %s): %s".formatted(name, route.text("Service"), why),
+                                            "docs/https.md has a cure for each reason; afterwards `panal route renew HOST` skips the wait")));
         }
         return findings;
     }

@@ -54,7 +54,10 @@ public final class RouteCommands {
         return new Subcommand.Leaf(usage, (arguments, session) -> {
             session.engine()
                     .post(
-                            RequestPath.of("/panal/routes/", arguments.operand(0), "/renew")
+                            RequestPath.of(
+                                            "/panal/routes/",
+                                            arguments.operand(0).replaceFirst("/.*", ""),
+                                            "/renew")
                                     .toString(),
                             null);
             session.out().println("Asked for a new certificate. `panal route ls` shows the result.");

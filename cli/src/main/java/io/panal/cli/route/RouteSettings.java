@@ -13,6 +13,7 @@ import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Map;
+import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
@@ -24,12 +25,12 @@ final class RouteSettings implements Subcommand.Action {
             "[OPTIONS]",
             "Show or change where certificates come from",
             """
-            --accept-terms   Accept the authority's terms, for Let's Encrypt those at letsencrypt.org/repository (true|false)
-            --check-names   Try a name from the leader before ordering its certificate (true|false)
+            --accept-terms   Accept the authority's terms, for Let's Encrypt those at letsencrypt.org/repository
+            --check-names   Try a name from the leader before ordering its certificate; --check-names=false skips that
             --directory string   Address of another ACME directory; "" for Let's Encrypt
             --directory-ca string   PEM file with the root of that directory's own certificate; "" for none
             --email string   Contact for a new account at the authority
-            --traefik-labels   Make routes of Traefik's common labels too (true|false)
+            --traefik-labels   Make routes of Traefik's common labels too; --traefik-labels=false ends that
             """,
             CommandUsage.Arity.NONE);
 
@@ -58,7 +59,7 @@ final class RouteSettings implements Subcommand.Action {
         var settings = new HttpsSettings(labels);
         session.out().print("""
                 Directory:         %s
-                Its own root:      %s
+                With its own CA:   %s
                 Terms accepted:    %s
                 Email:             %s
                 Check names:       %s
@@ -79,6 +80,10 @@ final class RouteSettings implements Subcommand.Action {
                 (label, value) -> labels.compute(label, (_, _) -> value.isEmpty() ? null : value);
         if (arguments.has("directory")) {
             set.accept(HttpsSettings.DIRECTORY, arguments.text("directory"));
+            // The former directory's root must not vouch for this one.
+            if (!Objects.equals(labels.get(HttpsSettings.DIRECTORY), present.get(HttpsSettings.DIRECTORY))) {
+                labels.remove(HttpsSettings.DIRECTORY_CA);
+            }
         }
         if (arguments.has("directory-ca")) {
             set.accept(HttpsSettings.DIRECTORY_CA, certificates(arguments.text("directory-ca")));

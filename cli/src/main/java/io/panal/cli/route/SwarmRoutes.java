@@ -45,7 +45,7 @@ public final class SwarmRoutes {
     }
 
     /// What needs a person's attention; a certificate that is on its way does not.
-    public static Optional<String> trouble(JsonObject route, Instant now) {
+    static Optional<String> trouble(JsonObject route, Instant now) {
         return certificateTrouble(route, now)
                 .or(() -> Optional.of("no task is ready").filter(_ -> route.number("Ready") == 0));
     }

@@ -120,7 +120,7 @@ final class PlannedServices {
                 new TreeMap<>(project.labelled(part.part("deploy").pairs("labels")));
         labels.put(StackPlan.IMAGE_LABEL, image(name, part));
         labels.putAll(extensions.labels());
-        StackRoutes.plan(part, labels);
+        StackRoutes.plan(part, project, labels);
         return labels;
     }
 

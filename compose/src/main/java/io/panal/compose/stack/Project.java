@@ -54,4 +54,19 @@ record Project(
     Map<String, String> labelled(Map<String, String> given) {
         return networks.labelled(given);
     }
+
+    /// Makes the secret that a label names a part of the stack. Managers try the stack's prefix themselves, so the
+    /// label stays as the stock client sends it, unless the secret has another name.
+    ///
+    /// @return the label's value for the swarm
+    String secretOfLabel(String secret, ProjectPart labels, String label) {
+        if (!root().named("secrets").containsKey(secret)) {
+            secrets().expect(secret, labels.place(label));
+            return secret;
+        }
+        var _ = secrets().referred(secret, labels, label);
+        return secrets().fullName(secret).equals(fullName(secret))
+                ? secret
+                : secrets().fullName(secret);
+    }
 }

@@ -23,8 +23,19 @@ final class StackRoutes {
 
     private StackRoutes() {}
 
-    /// Adds the routes of `x-ports` to the label.
-    static void plan(ProjectPart service, Map<String, String> labels) {
+    /// Completes the labels of a service's routes.
+    static void plan(ProjectPart service, Project project, Map<String, String> labels) {
+        if (service.part("labels").has(Route.LABEL) && !labels.containsKey(Route.LABEL)) {
+            service.refuse("labels", Route.MISPLACED);
+        }
+        labels.computeIfPresent(
+                Route.CERTIFICATE,
+                (label, secret) ->
+                        project.secretOfLabel(secret, service.part("deploy").part("labels"), label));
+        addPorts(service, labels);
+    }
+
+    private static void addPorts(ProjectPart service, Map<String, String> labels) {
         // A key that begins with x- may be anybody's, such as an anchor for `ports`.
         if (!(service.mapping().at(KEY).orElse(null) instanceof Sequence entries)) {
             return;

@@ -18,7 +18,7 @@ final class VolumeLabels {
             String secret = VolumeSettings.of(labels).repository();
             if (!secret.isEmpty()) {
                 ProjectPart from = having(VolumeSettings.REPOSITORY, own, definition);
-                labels.put(VolumeSettings.REPOSITORY, repository(secret, from, project));
+                labels.put(VolumeSettings.REPOSITORY, project.secretOfLabel(secret, from, VolumeSettings.REPOSITORY));
             }
         } catch (VolumeSettings.Malformed wrong) {
             String why = String.valueOf(wrong.getMessage());
@@ -33,17 +33,5 @@ final class VolumeLabels {
                         part.part("labels").has(label) || !own.part("labels").has(label))
                 .orElse(own)
                 .part("labels");
-    }
-
-    /// Makes the secret a part of the stack. Managers try the stack's prefix themselves, so the label stays as the
-    /// stock client sends it, unless the secret has another name.
-    private static String repository(String secret, ProjectPart labels, Project project) {
-        ProjectObjects secrets = project.secrets();
-        if (!project.root().named("secrets").containsKey(secret)) {
-            secrets.expect(secret, labels.place(VolumeSettings.REPOSITORY));
-            return secret;
-        }
-        var _ = secrets.referred(secret, labels, VolumeSettings.REPOSITORY);
-        return secrets.fullName(secret).equals(project.fullName(secret)) ? secret : secrets.fullName(secret);
     }
 }

@@ -49,8 +49,8 @@ public record HttpsSettings(Map<String, String> labels) {
     /// Why the settings are invalid, for the user.
     public Optional<String> refusal() {
         if (!directory().matches("https://([A-Za-z0-9.-]+|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?(/[\\w./~=?&-]*)?")) {
-            return Optional.of(
-                    "%s is no ACME directory, such as %s".formatted(Route.quoted(directory()), LETS_ENCRYPT));
+            return Optional.of("%s is no address of an ACME directory by HTTPS, such as %s"
+                    .formatted(Route.quoted(directory()), LETS_ENCRYPT));
         }
         return email().matches("([\\w.+'-]+@[A-Za-z0-9.-]+)?")
                 ? Optional.empty()

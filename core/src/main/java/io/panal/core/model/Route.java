@@ -24,6 +24,10 @@ public record Route(String host, String path, int port) {
     /// The label of a service that names a secret with its own certificate and key.
     public static final String CERTIFICATE = LABEL + ".certificate";
 
+    /// For a [#LABEL] among the labels of containers.
+    public static final String MISPLACED =
+            LABEL + " must be a label of the service, under deploy.labels, not of its containers";
+
     private static final Pattern HOST_LABEL = Pattern.compile("[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?");
     private static final Pattern PATH = Pattern.compile("(/(?!\\.{1,2}(/|$))[A-Za-z0-9._~-]++)*+");
     private static final Pattern ENTRY = Pattern.compile("([^/:]*+)([^:]*+):([0-9]{1,5})");
@@ -51,7 +55,7 @@ public record Route(String host, String path, int port) {
                 || Character.isDigit(labels.getLast().charAt(0))
                 || (labels.size() == 1 && !host.equals("localhost"))) {
             throw new IllegalArgumentException(
-                    "%s is no host name such as shop.example.com: use letters, digits, hyphens and dots"
+                    "%s is no host name such as shop.example.com or shop.test: it needs a domain, and only letters, digits and hyphens between its dots"
                             .formatted(quoted(host)));
         }
     }

@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 final class TraefikLabels {
     static final String ENABLE = "traefik.enable";
 
-    /// These choose networks, instances and certificates, which Panal chooses itself.
-    private static final Pattern HARMLESS = Pattern.compile("traefik\\.(enable|constraint-label"
+    /// These choose networks and certificates, which Panal chooses itself.
+    private static final Pattern HARMLESS = Pattern.compile("traefik\\.(enable"
             + "|(docker|swarm)\\.(network|lbswarm)|http\\.routers\\.[^.]+\\.(tls|tls\\.certresolver))");
 
     private static final Pattern ROUTER =
@@ -27,6 +27,9 @@ final class TraefikLabels {
 
     /// An entry point with another name may be a port that only a private network reaches.
     private static final List<String> PUBLIC_ENTRIES = List.of("web", "websecure", "http", "https");
+
+    /// Another value may choose a Traefik for a private network. This one is that of dockerswarm.rocks.
+    private static final String PUBLIC_INSTANCE = "traefik.constraint-label=traefik-public";
 
     private static final String HOST = "Host\\(`[^`]++`(?: *+, *+`[^`]++`)*+\\)";
     private static final String HOSTS = HOST + "(?: *+\\|\\| *+" + HOST + ")*+";
@@ -51,10 +54,12 @@ final class TraefikLabels {
                 routers.computeIfAbsent(router.group(1), _ -> new TreeMap<>()).put(router.group(2), value.strip());
             } else if (port.matches() && value.matches("[0-9]{1,5}")) {
                 ports.put(port.group(1), Integer.valueOf(value));
-            } else if (name.startsWith("traefik.") && !HARMLESS.matcher(name).matches()) {
+            } else if (name.startsWith("traefik.")
+                    && !HARMLESS.matcher(name).matches()
+                    && !(name + "=" + value).equals(PUBLIC_INSTANCE)) {
                 throw new IllegalArgumentException(
-                        "Panal does not understand the label %s, and it may protect the service: remove it, or keep Traefik"
-                                .formatted(Route.quoted(written)));
+                        "Panal does not understand the label %s, and it may protect the service: keep Traefik, or, if everybody may reach the service, use the label %s"
+                                .formatted(Route.quoted(written + "=" + shown(name, value)), Route.LABEL));
             }
         });
         if (routers.isEmpty()) {
@@ -63,6 +68,11 @@ final class TraefikLabels {
         List<Route> routes = new ArrayList<>();
         routers.values().forEach(router -> routes.addAll(routes(router.getOrDefault("rule", ""), port(router, ports))));
         return Route.distinct(routes);
+    }
+
+    /// Other values may be the hashes of passwords.
+    private static String shown(String name, String value) {
+        return name.endsWith(".entrypoints") || name.endsWith(".constraint-label") ? value : "...";
     }
 
     private static boolean isPublic(String entries) {

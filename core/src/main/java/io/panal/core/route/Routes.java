@@ -6,6 +6,7 @@ import io.panal.core.model.RouteClaim;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.store.View;
+import io.panal.core.volume.VolumeSettings;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
@@ -28,7 +29,7 @@ public final class Routes {
         NavigableMap<String, CertificateSource> hosts = new TreeMap<>();
         HttpsSettings settings = view.httpsSettings();
         for (Service service : view.servicesClaimingRoutes()) {
-            Optional<String> secret = secretOf(service.spec());
+            Optional<String> secret = secretOf(service.spec(), view);
             for (String host : service.spec().routeClaim().under(settings).hosts()) {
                 if (secret.isPresent()) {
                     hosts.put(host, CertificateSource.ofSecret(secret.get(), view));
@@ -40,8 +41,12 @@ public final class Routes {
         return hosts;
     }
 
-    /// The name of the secret with the service's own certificate.
-    public static Optional<String> secretOf(ServiceSpec spec) {
-        return Optional.ofNullable(spec.labels().get(Route.CERTIFICATE));
+    /// The name of the secret with the service's own certificate: that of its stack, as in a compose file, or else
+    /// the name as it is written.
+    public static Optional<String> secretOf(ServiceSpec spec, View view) {
+        return Optional.ofNullable(spec.labels().get(Route.CERTIFICATE))
+                .map(name -> VolumeSettings.secret(name, spec.labels(), view)
+                        .map(secret -> secret.spec().name())
+                        .orElse(name));
     }
 }

@@ -32,7 +32,6 @@ import org.shredzone.acme4j.connector.Resource;
 import org.shredzone.acme4j.exception.AcmeException;
 import org.shredzone.acme4j.exception.AcmeLazyLoadingException;
 import org.shredzone.acme4j.exception.AcmeNetworkException;
-import org.shredzone.acme4j.exception.AcmeProtocolException;
 import org.shredzone.acme4j.exception.AcmeRateLimitedException;
 import org.shredzone.acme4j.exception.AcmeServerException;
 import org.shredzone.acme4j.provider.GenericAcmeProvider;
@@ -40,7 +39,10 @@ import org.shredzone.acme4j.provider.GenericAcmeProvider;
 /// The swarm's account at one ACME directory (RFC 8555), through acme4j. Only one thread may use it.
 final class AcmeClient implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final Duration STEP_PATIENCE = Duration.ofSeconds(90);
+    private static final Duration STEP_PATIENCE = Duration.ofSeconds(45);
+
+    /// For all requests of a call together, because acme4j does not limit the wait for an answer's body.
+    private static final Duration CALL_PATIENCE = Duration.ofSeconds(60);
 
     /// RFC 9773, 4.3.2: a client asks at most each minute and at least each day, and after 6 hours by default.
     private static final Duration USUAL_INQUIRY = Duration.ofHours(6);
@@ -54,6 +56,7 @@ final class AcmeClient implements AutoCloseable {
     private final HttpClient http;
     private final Session session;
     private Optional<Login> login = Optional.empty();
+    private volatile boolean isAborted;
 
     /// An attempt has failed at the authority.
     static final class RefusedException extends IOException {
@@ -94,19 +97,38 @@ final class AcmeClient implements AutoCloseable {
 
     /// @throws RefusedException if the authority says no; any other IOException if it is down or slow
     private <T> T call(Step<T> step) throws IOException, InterruptedException {
+        Thread watch = Thread.ofVirtual().name("acme-watch").start(this::abortLater);
         try {
             return step.run();
         } catch (AcmeException failed) {
             throw explained(failed);
         } catch (AcmeLazyLoadingException failed) {
             throw explained(Objects.requireNonNullElse(failed.getCause(), failed));
-        } catch (AcmeProtocolException | IllegalStateException | IllegalArgumentException failed) {
+        } catch (RuntimeException failed) {
+            // A stranger's answer can make the library fail in any way.
             throw explained(failed);
+        } finally {
+            watch.interrupt();
+        }
+    }
+
+    private void abortLater() {
+        try {
+            Thread.sleep(CALL_PATIENCE);
+            isAborted = true;
+            http.shutdownNow();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
         }
     }
 
     private IOException explained(Throwable failure) {
         String authority = URI.create(settings.directory()).getHost();
+        if (isAborted) {
+            return new IOException(
+                    "%s has not finished its answer within %d s".formatted(authority, CALL_PATIENCE.toSeconds()),
+                    failure);
+        }
         return switch (failure) {
             case AcmeRateLimitedException limit ->
                 new RefusedException(

@@ -5,12 +5,12 @@ import static java.lang.System.Logger.Level.WARNING;
 import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
 import io.panal.core.model.Certificate;
+import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Secret;
 import io.panal.core.route.CertificatePlan;
 import io.panal.core.route.CertificateSource;
 import io.panal.core.route.Routes;
 import io.panal.core.store.View;
-import io.panal.kernel.time.Deadline;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -32,9 +32,6 @@ public final class CertificateIssuer implements AutoCloseable {
 
     private static final Duration AFTER_FAILURE = Duration.ofSeconds(3);
 
-    /// acme4j limits the wait for an answer's head, but not for its body.
-    private static final Duration JOB_PATIENCE = Duration.ofMinutes(6);
-
     private static final int ORDERS_AT_ONCE = 8;
 
     /// So many of the largest certificates fit into an entry of the log.
@@ -42,8 +39,11 @@ public final class CertificateIssuer implements AutoCloseable {
 
     private final Log log;
     private final Semaphore changes = new Semaphore(0);
-    private final Map<String, Running> running = new ConcurrentHashMap<>();
+    private final Map<String, Thread> running = new ConcurrentHashMap<>();
     private final Thread thread = Thread.ofVirtual().name("certificates").unstarted(this::run);
+
+    /// Of the running jobs; used only on the thread.
+    private HttpsSettings settings = new HttpsSettings(Map.of());
 
     /// What the issuer needs of its manager.
     public interface Log {
@@ -54,8 +54,6 @@ public final class CertificateIssuer implements AutoCloseable {
         /// Returns when [#view] has the result.
         Answer submit(Command command) throws InterruptedException;
     }
-
-    private record Running(Thread thread, Deadline end) {}
 
     public CertificateIssuer(Log log) {
         this.log = log;
@@ -91,7 +89,7 @@ public final class CertificateIssuer implements AutoCloseable {
                 pause = round();
             }
         } catch (InterruptedException _) {
-            running.values().forEach(job -> job.thread().interrupt());
+            running.values().forEach(Thread::interrupt);
             Thread.currentThread().interrupt();
         }
     }
@@ -99,12 +97,15 @@ public final class CertificateIssuer implements AutoCloseable {
     /// @return the time until the next round, if nothing changes
     private Duration round() throws InterruptedException {
         boolean isLeading = log.isLeading();
-        running.values().stream()
-                .filter(job -> !isLeading || job.end().isOver())
-                .forEach(job -> job.thread().interrupt());
+
         // Before the view: a job that ends in between has stored what the view would lack.
         Set<String> busy = Set.copyOf(running.keySet());
         View view = log.view();
+        // A job would go on with the former directory, and keep its name from the new one.
+        if (!isLeading || !view.httpsSettings().equals(settings)) {
+            running.values().forEach(Thread::interrupt);
+            settings = view.httpsSettings();
+        }
         if (!isLeading || !isConcerned(view)) {
             return LONGEST_PAUSE;
         }
@@ -172,7 +173,7 @@ public final class CertificateIssuer implements AutoCloseable {
         String host = job.present().host();
         if (job.source() instanceof CertificateSource.Acme && !busy.contains(host) && running.size() < ORDERS_AT_ONCE) {
             Thread worker = Thread.ofVirtual().name("acme " + host).unstarted(() -> perform(host, work));
-            running.put(host, new Running(worker, Deadline.after(JOB_PATIENCE)));
+            running.put(host, worker);
             worker.start();
         }
     }
@@ -181,12 +182,11 @@ public final class CertificateIssuer implements AutoCloseable {
         try {
             try {
                 work.run();
-            } catch (IOException | RuntimeException failed) {
-                // A stranger's answer can make a library fail in any way, and the next round would repeat that at once.
+            } catch (IOException failed) {
                 LOG.log(
                         WARNING,
                         () -> "an order was interrupted, trying again host=%s reason=%s".formatted(host, failed));
-                Thread.sleep(failed instanceof IOException ? AFTER_FAILURE : LONGEST_PAUSE);
+                Thread.sleep(AFTER_FAILURE);
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

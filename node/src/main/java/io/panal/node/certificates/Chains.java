@@ -12,6 +12,8 @@ import java.security.KeyPair;
 import java.security.PrivateKey;
 import java.security.cert.CertificateParsingException;
 import java.security.cert.X509Certificate;
+import java.security.interfaces.ECKey;
+import java.security.interfaces.RSAKey;
 import java.security.spec.X509EncodedKeySpec;
 import java.time.Instant;
 import java.util.Collection;
@@ -27,6 +29,8 @@ import org.bouncycastle.asn1.x509.GeneralName;
 final class Chains {
     /// A command to HAProxy must fit into its buffer of 16 KB.
     private static final int PEM_CHARACTERS_MAX = 14_000;
+
+    private static final int RSA_BITS_MIN = 2048;
 
     private Chains() {}
 
@@ -52,16 +56,25 @@ final class Chains {
     static Certificate.Issued issued(String source, String host, List<X509Certificate> chain, PrivateKey key)
             throws IOException {
         if (chain.isEmpty()) {
-            throw new IOException("it has no certificate in PEM");
+            throw new IOException("it has no certificate in PEM; " + OwnCertificates.BOTH);
         }
         X509Certificate own = chain.getFirst();
+        if (!(key instanceof ECKey
+                || (key instanceof RSAKey rsa && rsa.getModulus().bitLength() >= RSA_BITS_MIN))) {
+            throw new IOException(
+                    "browsers need an ECDSA key, or an RSA key of %d bits or more".formatted(RSA_BITS_MIN));
+        }
         if (!new Credentials(key, chain, List.of()).keyFits()) {
             throw new IOException("the key does not belong to the first certificate");
         }
         List<String> names = names(own);
         if (!names.contains(host) && !names.contains(host.replaceFirst("^[^.]+", "*"))) {
             throw new IOException("the certificate is for %s, not for %s"
-                    .formatted(names.isEmpty() ? "no host name" : Printable.line(String.join(", ", names), 200), host));
+                    .formatted(
+                            names.isEmpty()
+                                    ? "no name in subjectAltName"
+                                    : Printable.line(String.join(", ", names), 200),
+                            host));
         }
         String pem = Pem.text(chain) + Pem.text(key);
         if (pem.length() > PEM_CHARACTERS_MAX) {

@@ -17,6 +17,9 @@ import java.util.Optional;
 
 /// Certificates that users bring in a secret: the chain and its key, in PEM.
 public final class OwnCertificates {
+    static final String BOTH =
+            "it needs the chain and the key: cat fullchain.pem key.pem | docker secret create NAME -";
+
     private OwnCertificates() {}
 
     /// Why a service may not have the certificate that its label names. Core cannot read certificates, so the manager
@@ -27,7 +30,8 @@ public final class OwnCertificates {
             case Command.UpdateService update when !update.rollback() -> Optional.of(update.spec());
             default -> Optional.empty();
         };
-        Optional<Secret> secret = spec.flatMap(Routes::secretOf).flatMap(view::secretNamed);
+        Optional<Secret> secret =
+                spec.flatMap(own -> Routes.secretOf(own, view)).flatMap(view::secretNamed);
         try {
             for (String host : secret.isEmpty()
                     ? List.<String>of()
@@ -43,12 +47,12 @@ public final class OwnCertificates {
     static Certificate.Issued read(Secret secret, String host) throws IOException {
         try {
             String text = new String(Base64.getDecoder().decode(secret.spec().data()), StandardCharsets.ISO_8859_1);
+            if (!text.contains("PRIVATE KEY")) {
+                throw new IOException("it has no key in PEM; " + BOTH);
+            }
             return Chains.issued(new CertificateSource.Own(secret).key(), host, Pem.certificates(text), Pem.key(text));
         } catch (IOException | IllegalArgumentException wrong) {
-            throw new IOException(
-                    "secret %s: %s. It needs the chain and the key: cat fullchain.pem key.pem | docker secret create NAME -"
-                            .formatted(secret.spec().name(), wrong.getMessage()),
-                    wrong);
+            throw new IOException("secret %s: %s".formatted(secret.spec().name(), wrong.getMessage()), wrong);
         }
     }
 }

@@ -12,6 +12,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.regex.Pattern;
 
 /// The file to which HAProxy appends a line for each request, also while no daemon runs.
 record AccessLog(Path file) {
@@ -19,6 +20,9 @@ record AccessLog(Path file) {
 
     /// A thousand usual lines.
     private static final int TAIL_BYTES = 256 << 10;
+
+    /// HAProxy writes its own notices there too.
+    private static final Pattern OF_REQUEST = Pattern.compile("^[0-9-]{10}T[0-9:]{8}Z ");
 
     Path create() throws IOException {
         Path directory = Files.createDirectories(Objects.requireNonNull(file.getParent()));
@@ -30,7 +34,7 @@ record AccessLog(Path file) {
         return file.resolveSibling(file.getFileName() + ".1");
     }
 
-    /// HAProxy keeps the file open, so it is copied and emptied. The lines of that moment are lost.
+    /// The writer keeps the file open, so it is copied and emptied. The lines of that moment are lost.
     void rotate() throws IOException {
         if (Files.exists(file) && Files.size(file) > BYTES_MAX) {
             try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
@@ -53,6 +57,7 @@ record AccessLog(Path file) {
                     new String(in.readNBytes(TAIL_BYTES), StandardCharsets.UTF_8)
                             .lines()
                             .skip(skipped > 0 ? 1 : 0)
+                            .filter(OF_REQUEST.asPredicate())
                             .forEach(lines::add);
                 }
             }

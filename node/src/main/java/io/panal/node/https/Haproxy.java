@@ -155,7 +155,7 @@ final class Haproxy {
             String host = certificate.getKey();
             String pem = certificate.getValue();
             Written known = written.get(host);
-            if (known == null || !known.pem().equals(pem)) {
+            if (known == null || !known.pem().equals(pem) || !Files.exists(files.certificate(host))) {
                 Route.requireHost(host);
                 if (!PEM.matcher(pem).matches()) {
                     throw new IllegalArgumentException("the certificate of %s is not PEM".formatted(host));
@@ -178,8 +178,11 @@ final class Haproxy {
         }
     }
 
-    /// Deletes the disabled servers whose connections have ended.
+    /// Notices a process that hangs, and deletes the disabled servers whose connections have ended.
     void tidy() throws IOException {
+        if (!process.check()) {
+            throw new IOException("HAProxy does not answer, and will be replaced");
+        }
         for (Layout.Server server : List.copyOf(retired)) {
             if (socket.delete(server)) {
                 retired.remove(server);

@@ -20,7 +20,7 @@ record HaproxyFiles(Path directory) {
     /// gRPC needs HTTP/2 to the task, and all else gets HTTP/1.1. So each target has two backends.
     static final List<Protocol> PROTOCOLS = List.of(new Protocol("b", ""), new Protocol("grpc_b", " proto h2"));
 
-    /// Servers that are added to a running HAProxy take nothing from `default-server`.
+    /// Without these, HAProxy 2.6 keeps no idle connection to a server that was added while it runs.
     private static final String SERVER_OPTIONS = " pool-max-conn -1 pool-purge-delay 5s";
 
     /// A busy connection has four buffers of 16 KB and the state of TLS, and may take a quarter of the host's memory.
@@ -85,7 +85,8 @@ record HaproxyFiles(Path directory) {
     void create() throws IOException {
         Files.createDirectories(directory);
         Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
-        Files.createDirectories(directory.resolve("empty"));
+        Files.setPosixFilePermissions(
+                Files.createDirectories(directory.resolve("empty")), PosixFilePermissions.fromString("rwxr-xr-x"));
     }
 
     /// @param template a digest of the configuration, which another release of Panal may write differently

@@ -33,6 +33,7 @@ final class HaproxyProcess {
     private final AccessLog log;
     private final HaproxyProgram program = new HaproxyProgram();
     private Optional<ProcessHandle> current = Optional.empty();
+    private boolean isSilent;
 
     /// HAProxy did not start because of one certificate.
     static final class CertificateRefusedException extends IOException {
@@ -58,7 +59,15 @@ final class HaproxyProcess {
     }
 
     boolean isRunning() {
-        return current.filter(this::isOurs).isPresent();
+        return !isSilent && current.filter(this::isOurs).isPresent();
+    }
+
+    /// A process that does not answer on its socket no longer counts as running.
+    ///
+    /// @return whether it has answered
+    boolean check() {
+        isSilent = new HaproxySocket(files).process().isEmpty();
+        return !isSilent;
     }
 
     /// A process that has ended has no command line, even before its parent has noticed.
@@ -86,19 +95,36 @@ final class HaproxyProcess {
                     "-sf",
                     Long.toString(former.get().pid())));
         } else {
-            // One that hangs has the ports, and cannot hand them over.
-            end(current.filter(this::isOurs).stream().toList());
+            // One that hangs has the ports, and cannot hand them over. An earlier daemon may have started it.
+            end(isListening() ? ours() : List.of());
             requirePorts();
         }
         var builder = new ProcessBuilder(command)
                 .directory(files.directory().toFile())
                 .redirectInput(Path.of("/dev/null").toFile())
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.create().toFile()))
                 .redirectError(files.messages().toFile());
         builder.environment().keySet().retainAll(List.of("PATH"));
-        Process started = builder.start();
+        // HAProxy takes the flag for appending off its log's descriptor, and would overwrite a file.
+        var appender = new ProcessBuilder("setsid", "cat")
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.create().toFile()))
+                .redirectError(ProcessBuilder.Redirect.DISCARD);
+        Process started =
+                ProcessBuilder.startPipeline(List.of(builder, appender)).getFirst();
         awaitAnswer(started);
         current = Optional.of(started.toHandle());
+        isSilent = false;
+    }
+
+    private List<ProcessHandle> ours() {
+        return ProcessHandle.allProcesses().filter(this::isOurs).toList();
+    }
+
+    private boolean isListening() {
+        return PortOwners.HERE
+                .find("tcp", PORTS.getLast())
+                .filter(owner -> owner instanceof PortOwners.Owner.Program(String _, long id)
+                        && ProcessHandle.of(id).filter(this::isOurs).isPresent())
+                .isPresent();
     }
 
     private static void requirePorts() throws IOException {
@@ -145,7 +171,7 @@ final class HaproxyProcess {
 
     /// Also ends former processes that still have connections.
     void stop() throws InterruptedException {
-        end(ProcessHandle.allProcesses().filter(this::isOurs).toList());
+        end(ours());
         current = Optional.empty();
     }
 

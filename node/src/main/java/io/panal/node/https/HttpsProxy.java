@@ -164,7 +164,8 @@ public final class HttpsProxy implements AutoCloseable {
                 } else {
                     haproxy.revive();
                 }
-                retry = Optional.empty();
+                // Without orders and without a known layout, nothing can start.
+                retry = Optional.of(Deadline.after(RETRY)).filter(_ -> isWanted() && !haproxy.isRunning());
                 report(
                         haproxy.refusedHosts().isEmpty()
                                 ? ""
@@ -209,12 +210,10 @@ public final class HttpsProxy implements AutoCloseable {
             if (isOpen && tidying.isOver()) {
                 tidying = Deadline.after(RETRY);
                 try {
-                    log.rotate();
                     haproxy.tidy();
+                    log.rotate();
                 } catch (IOException failed) {
-                    LOG.log(
-                            WARNING,
-                            () -> "could not tidy up after HAProxy, trying again reason=" + failed.getMessage());
+                    LOG.log(WARNING, () -> "could not look after HAProxy reason=" + failed.getMessage());
                 }
             }
         }

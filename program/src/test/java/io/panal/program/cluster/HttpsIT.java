@@ -141,7 +141,9 @@ class HttpsIT {
                                     "-H",
                                     "Forwarded: for=203.0.113.9",
                                     "-H",
-                                    "X-Real-IP: 203.0.113.9")
+                                    "X-Real-IP: 203.0.113.9",
+                                    "-H",
+                                    "X.Forwarded.For: 203.0.113.9")
                             .must())
                     .contains("\"x-forwarded-for\":\"%s\"".formatted(place.host()), "\"x-forwarded-proto\":\"https\"")
                     .doesNotContain("203.0.113.9")
@@ -327,6 +329,12 @@ class HttpsIT {
             awaitAnswer("two.test", "/", "no task");
             assertThat(processes.get()).as("none of this needs a reload").isEqualTo(first);
 
+            List<TlsClient> kept = List.of(
+                    new TlsClient(place.address("b"), "web.test", root),
+                    new TlsClient(place.address("c"), "web.test", root));
+            for (TlsClient client : kept) {
+                client.post("/slow=0");
+            }
             // These are more than the spare backends.
             create(
                             "many",
@@ -337,6 +345,21 @@ class HttpsIT {
                     .must();
             awaitAnswer("many.test", "/60", "no task");
             assertThat(processes.get()).isNotEqualTo(first);
+            docker("service update -d --no-resolve-image --label-add=io.panal.https=web.test/moved:80 one")
+                    .must();
+            awaitAnswer("web.test", "/moved", "no task");
+            for (TlsClient client : kept) {
+                try (client) {
+                    assertThat(client.send("GET", "/moved", ""))
+                            .as("on a connection to the former process")
+                            .startsWith("http/1.1 503");
+                }
+            }
+            assertThat(place.inside("b", "cat /var/lib/panal/https/access.log")
+                            .must()
+                            .lines())
+                    .as("two processes append")
+                    .allMatch(line -> line.matches("(20[0-9T:-]+Z [0-9.]+|Proxy) .*"));
             older.echo();
             newer.echo();
         } finally {
@@ -361,7 +384,9 @@ class HttpsIT {
 
     @Test
     void haproxyComesBackAndNamesWhoHasItsPort() {
-        place.inside("c", "kill -KILL $(%s)".formatted(HAPROXY)).must();
+        place.inside("c", "rm /run/panal/https/*.pem; kill -KILL $(%s)".formatted(HAPROXY))
+                .must();
+        place.inside("a", "kill -STOP $(%s)".formatted(HAPROXY)).must();
         awaitAnswer("web.test", "/", "web");
 
         place.inside("b", """
@@ -378,9 +403,10 @@ class HttpsIT {
         Path files = place.storage();
         Commands.run("sh", "-ec", """
                 cd "$0"; make() { openssl req -x509 -newkey $2 -nodes -subj /CN=$1 -addext subjectAltName=DNS:*.example.com -keyout $1.key -out $1.crt; }
-                make own rsa:2048; make weak rsa:1024
-                cat own.crt own.key >own; cat own.crt weak.key >unfit; cat weak.crt weak.key >weak""", files.toString()).must();
-        Stream.of("own", "unfit", "weak")
+                make own rsa:2048; make other rsa:2048; make weak rsa:1024
+                cat own.crt own.key >own; cat own.crt other.key >unfit; cat own.crt weak.crt own.key >weak
+                cat weak.crt weak.key >short""", files.toString()).must();
+        Stream.of("own", "unfit", "weak", "short")
                 .forEach(name -> docker("secret create %s %s".formatted(name, files.resolve(name)))
                         .must());
         String labels = "--replicas=0 --label=io.panal.https=%s:80 --label=io.panal.https.certificate=%s";
@@ -389,14 +415,22 @@ class HttpsIT {
                 .contains("the key does not belong");
         assertThat(create("other", labels.formatted("example.org", "own")).err())
                 .contains("is for *.example.com, not for example.org");
+        assertThat(create("short", labels.formatted("a.example.com", "short")).err())
+                .contains("2048 bits or more");
         create("weak", labels.formatted("weak.example.com", "weak")).must();
         awaitListed("HAProxy cannot load the certificate of weak.example.com");
-        create("own", labels.formatted("a.example.com", "own")).must();
+        Commands.run("sh", "-ec", """
+                cd "$0"; echo 'secrets: {tls: {file: own}}
+                services: {a: {image: web, x-ports: [a.example.com:80], deploy: {replicas: 0, labels: {io.panal.https.certificate: tls}}}}' >own.yaml
+                """, files.toString()).must();
+        assertThat(panal("stack deploy --resolve-image never -c %s own".formatted(files.resolve("own.yaml")))
+                        .must())
+                .contains("https://a.example.com leads to own_a");
 
         awaitAnswer(files.resolve("own.crt"), "https://a.example.com/", "no task");
         awaitAnswer("web.test", "/", "web");
-        assertThat(docker("secret rm own").err()).contains("in use by the following service: own");
-        docker("service rm own weak").must();
+        assertThat(docker("secret rm own_tls").err()).contains("in use by the following service: own_a");
+        docker("service rm own_a weak").must();
     }
 
     @Test
@@ -415,7 +449,7 @@ class HttpsIT {
         panal("route settings --traefik-labels").must();
 
         awaitAnswer("blog.test", "/", "\"name\":\"blog\"");
-        awaitListed("\\(no route\\) +admin .*does not understand the label \"traefik.http.routers.r.middlewares\"");
+        awaitListed("\\(no route\\) +admin .*does not understand the label \"traefik.http.routers.r.middlewares=");
         assertThat(curl("a", root, "http://admin.test/").must()).contains("No route");
         docker("service rm blog admin").must();
     }

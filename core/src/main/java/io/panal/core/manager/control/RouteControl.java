@@ -40,13 +40,13 @@ final class RouteControl {
     static Optional<String> refusal(ServiceSpec spec, Id<Service> self, View view) {
         List<Route> routes = Routes.of(spec, view);
         if (routes.isEmpty()) {
-            return Routes.secretOf(spec).isPresent() && spec.routeClaim().equals(RouteClaim.NONE)
+            return Routes.secretOf(spec, view).isPresent() && spec.routeClaim().equals(RouteClaim.NONE)
                     ? Optional.of("the label %s needs the label %s".formatted(Route.CERTIFICATE, Route.LABEL))
                     : portOfRoutes(spec, self, view);
         }
         return unreachable(spec, view)
                 .or(() -> portHolder(spec, self, view))
-                .or(() -> Routes.secretOf(spec)
+                .or(() -> Routes.secretOf(spec, view)
                         .filter(name -> view.secretNamed(name).isEmpty())
                         .map("secret not found: "::concat))
                 .or(() -> tooMany(routes.size(), self, view))
@@ -123,9 +123,9 @@ final class RouteControl {
         Set<String> hosts = new TreeSet<>(claim.hosts());
         for (ServiceSpec other :
                 neighbours.values().stream().flatMap(RouteControl::specs).toList()) {
-            boolean hasOtherSecret = Routes.secretOf(spec).isPresent()
-                    && Routes.secretOf(other).isPresent()
-                    && !Routes.secretOf(spec).equals(Routes.secretOf(other));
+            boolean hasOtherSecret = Routes.secretOf(spec, view).isPresent()
+                    && Routes.secretOf(other, view).isPresent()
+                    && !Routes.secretOf(spec, view).equals(Routes.secretOf(other, view));
             for (Route route : Routes.of(other, view)) {
                 if (names.contains(route.name())) {
                     return Optional.of(
@@ -142,6 +142,13 @@ final class RouteControl {
     }
 
     static List<String> warnings(ServiceSpec spec, View view) {
+        if (!spec.labels().containsKey(Route.LABEL)
+                && spec.taskTemplate()
+                        .containerSpec()
+                        .filter(own -> own.labels().containsKey(Route.LABEL))
+                        .isPresent()) {
+            return List.of("the service gets no route: " + Route.MISPLACED);
+        }
         String problem = spec.routeClaim().under(view.httpsSettings()).problem();
         return problem.isEmpty() ? List.of() : List.of("the service gets no route: " + problem);
     }
@@ -167,7 +174,7 @@ final class RouteControl {
     static Stream<Service> certifiedBy(Id<?> secret, View view) {
         return view.servicesClaimingRoutes().stream()
                 .filter(service -> specs(service)
-                        .flatMap(spec -> Routes.secretOf(spec).flatMap(view::secretNamed).stream())
+                        .flatMap(spec -> Routes.secretOf(spec, view).flatMap(view::secretNamed).stream())
                         .anyMatch(own -> own.id().equals(secret)));
     }
 
