@@ -45,7 +45,8 @@ class CrashTest {
                         CreateForKill.class.getName(),
                         storage.toString(),
                         "node1",
-                        "10.231.10.1/24")
+                        "10.231.10.1/24",
+                        step)
                 .redirectErrorStream(true)
                 .start();
         var said = new StringBuilder();

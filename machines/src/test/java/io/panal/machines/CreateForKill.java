@@ -7,8 +7,9 @@ import io.panal.machines.model.MachineSubnet;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
 
-/// Creates a machine in a separate process, which the test kills. The machine's daemon never answers.
+/// Creates a machine in a separate process, and stops at a step, where the test kills it.
 public final class CreateForKill {
     private CreateForKill() {}
 
@@ -17,6 +18,11 @@ public final class CreateForKill {
         Machines.at(site)
                 .create(
                         MachinePlan.plain(MachineName.of(arguments[1]), MachineSubnet.parse(arguments[2])),
-                        (_, step) -> System.out.println(step));
+                        (_, step) -> {
+                            System.out.println(step);
+                            while (step.startsWith(arguments[3])) {
+                                LockSupport.park();
+                            }
+                        });
     }
 }

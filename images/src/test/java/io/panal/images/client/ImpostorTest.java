@@ -7,7 +7,6 @@ import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.panal.images.reference.Reference;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.security.KeyStore;
@@ -23,7 +22,8 @@ class ImpostorTest {
 
     @Test
     void aRegistryWithAForgedCertificateGetsNoRequest(@TempDir Path folder) throws Exception {
-        HttpsServer impostor = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        // On all addresses: Java connects to 0.0.0.0 at the address of the host's name, which is 127.0.1.1 on Debian.
+        HttpsServer impostor = HttpsServer.create(new InetSocketAddress(0), 0);
         impostor.setHttpsConfigurator(new HttpsConfigurator(selfSigned(folder.resolve("key.p12"))));
         var requests = new AtomicInteger();
         impostor.createContext("/", exchange -> {
@@ -32,7 +32,7 @@ class ImpostorTest {
         });
         impostor.start();
         try {
-            // Linux leads this address to the host itself, and the client does not count it as private.
+            // Java leads this address to the host itself, and the client does not count it as private.
             assertThatIOException().isThrownBy(() -> ask("0.0.0.0", impostor)).withMessageContaining("certificate");
             assertThat(requests).hasValue(0);
 

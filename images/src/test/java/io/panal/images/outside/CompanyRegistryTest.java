@@ -41,7 +41,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// A registry with a private authority, client certificates, or a proxy before it.
 class CompanyRegistryTest {
     private static final InetAddress LOOPBACK = InetAddress.getLoopbackAddress();
-    private static final InetSocketAddress ANY_PORT = new InetSocketAddress(LOOPBACK, 0);
+
+    /// On all addresses: Java connects to 0.0.0.0 at the address of the host's name, which is 127.0.1.1 on Debian.
+    private static final InetSocketAddress ANY_PORT = new InetSocketAddress(0);
+
     private static final String ANN = "Basic YW5uOm1AcmtlciE=";
 
     @TempDir
@@ -90,7 +93,7 @@ class CompanyRegistryTest {
     @ParameterizedTest
     @ValueSource(strings = {"certs.d/%s/any.crt", "bundle.pem", "second/any"})
     void anAuthorityCountsWhileItsFileIsThere(String place) throws Exception {
-        // Linux leads this address to the host itself, and the client does not count it as private.
+        // Java leads this address to the host itself, and the client does not count it as private.
         String name = "0.0.0.0:" + registry(false, this::welcome);
         RegistryClient client = client(Map.of());
         assertThatIOException()
