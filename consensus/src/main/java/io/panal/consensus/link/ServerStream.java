@@ -188,6 +188,7 @@ final class ServerStream implements ByteStream, StreamObserver<byte[]> {
             end();
             peerEnded = true;
             complete();
+            changed.signalAll();
         } finally {
             lock.unlock();
         }

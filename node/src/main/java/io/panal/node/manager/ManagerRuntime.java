@@ -103,6 +103,7 @@ public final class ManagerRuntime implements AutoCloseable {
     private final Map<String, SessionOrders> sessions = new ConcurrentHashMap<>();
     private final Map<Id<Node>, Integer> openRequests = new ConcurrentHashMap<>();
     private final Map<NodeSession, Opened> opened = new ConcurrentHashMap<>();
+    private final Map<Id<Node>, NodeSession> newest = new ConcurrentHashMap<>();
     private final ExecutorService blockingWork = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("leader-", 0).factory());
     /// Fair, so that a sender of much cannot keep the others out.
@@ -384,6 +385,7 @@ public final class ManagerRuntime implements AutoCloseable {
         String session = Ids.fresh();
         sessions.put(session, new SessionOrders(from, new LastOrders(!hello.keepsOverlays())));
         opened.put(from, new Opened(node, session));
+        newest.put(node, from);
         // This manager led when the session was accepted, and lost the lead before the node's hello: the session
         // was not closed with the others.
         if (!isLeading()) {
@@ -465,17 +467,15 @@ public final class ManagerRuntime implements AutoCloseable {
         Opened session = opened.remove(from);
         if (session != null) {
             sessions.remove(session.session());
+            newest.remove(session.node(), from);
             loop.tell(new ManagerEvent.SessionClosed(session.node(), session.session()));
             sharing.sessionClosed(session.node(), session.session());
         }
     }
 
-    /// A node's open session with this manager, if there is one.
+    /// A node's newest session with this manager; an older one may be on a connection that has broken.
     Optional<NodeSession> sessionOf(Id<Node> node) {
-        return opened.entrySet().stream()
-                .filter(entry -> entry.getValue().node().equals(node))
-                .map(Map.Entry::getKey)
-                .findFirst();
+        return Optional.ofNullable(newest.get(node));
     }
 
     Histogram transactions() {
