@@ -83,8 +83,11 @@ if [ ! -e "$place/made" ]; then
         cp -a "$jdk" "$root/usr/lib/jvm/jdk-25"
         cp -L --remove-destination "$jdk/lib/security/cacerts" "$root/usr/lib/jvm/jdk-25/lib/security/cacerts"
     fi
-    # The authorities that this host's administrator has added, such as a proxy's, for the JDK that it installs.
-    [ ! -d /usr/local/share/ca-certificates ] || [ -n "$lend$boot" ] || cp -RL /usr/local/share/ca-certificates "$root/usr/local/share/"
+    # The authorities that this host's administrator has added, such as a proxy's, for npm and for the JDK that it installs.
+    if [ -d /usr/local/share/ca-certificates ] && [ -z "$boot" ]; then
+        cp -RL /usr/local/share/ca-certificates "$root/usr/local/share/"
+        [ ! -x "$root/usr/sbin/update-ca-certificates" ] || chroot "$root" /usr/sbin/update-ca-certificates --hooksdir /none >/dev/null
+    fi
     # This host's own settings may say where Maven's packages are.
     [ ! -e "$HOME/.m2/settings.xml" ] || { mkdir -p "$root/root/.m2"; cp "$HOME/.m2/settings.xml" "$root/root/.m2/"; }
     git clone -q --no-hardlinks "$tree" "$root/root/panal"

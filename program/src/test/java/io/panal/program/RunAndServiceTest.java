@@ -1,6 +1,7 @@
 package io.panal.program;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -190,6 +191,10 @@ class RunAndServiceTest {
     @MethodSource("options")
     void anOptionHasTheSameEffect(List<String> row) throws InterruptedException {
         String image = " " + row.get(2);
+        assumeTrue(
+                !row.get(0).contains("--oom-score-adj")
+                        || run("docker service create --help").contains("--oom-score-adj"),
+                "this docker client has no --oom-score-adj for services, as Debian's 26.1");
 
         String byRun = life("by-run", "docker run --detach --name @ " + row.get(0) + image, "docker rm -f -v @");
         String byService = life("by-service", asService(row) + image, "docker service rm @");
