@@ -38,7 +38,7 @@ const framed = require('http2').createServer((request, answer) => {
     request.pipe(answer);
 });
 
-require('net')
+const server = require('net')
     .createServer((socket) =>
         socket.on('error', () => {}).once('readable', () => {
             const first = socket.read();
@@ -46,5 +46,6 @@ require('net')
             socket.unshift(first);
             (first.toString('latin1', 0, 3) === 'PRI' ? framed : plain).emit('connection', socket);
         }),
-    )
-    .listen(8080);
+    );
+// START is the time that it needs before it listens, in milliseconds.
+setTimeout(() => server.listen(8080), Number(process.env.START ?? 0));

@@ -116,6 +116,7 @@ public record NetworkOrders(
     /// @param backends addresses of the tasks that accept new connections
     /// @param ports published on every node; only in the ingress network
     /// @param routes only in the ingress network
+    /// @param awaitsTask whether it has routes and wants tasks, but none is ready
     public record Balanced(
             Id<Service> id,
             String name,
@@ -123,7 +124,8 @@ public record NetworkOrders(
             String vip,
             List<Backend> backends,
             List<PortConfig> ports,
-            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Route> routes) {
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Route> routes,
+            @JsonInclude(JsonInclude.Include.NON_DEFAULT) boolean awaitsTask) {
         public Balanced {
             aliases = List.copyOf(aliases);
             backends = List.copyOf(backends);
@@ -139,7 +141,7 @@ public record NetworkOrders(
                 String vip,
                 List<Backend> backends,
                 List<PortConfig> ports) {
-            this(id, name, aliases, vip, backends, ports, List.of());
+            this(id, name, aliases, vip, backends, ports, List.of(), false);
         }
     }
 

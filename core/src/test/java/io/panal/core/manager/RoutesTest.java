@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -100,6 +101,22 @@ class RoutesTest {
 
         assertThat(served()).containsExactly("a.test/api 2");
         assertThat(cluster.tryCreate(routed("other", "a.test:81"))).isInstanceOf(Answer.Done.class);
+    }
+
+    @Test
+    void nodesLearnWhetherARouteWithoutTasksWillGetOne() {
+        Supplier<List<String>> awaiting = () -> orders().overlays().stream()
+                .flatMap(overlay -> overlay.services().stream())
+                .filter(NetworkOrders.Balanced::awaitsTask)
+                .map(NetworkOrders.Balanced::name)
+                .toList();
+        cluster.create(routed("web", "a.test:80"));
+        cluster.create(FakeCluster.replicated("off", 0, "web:1", ", \"Labels\": {\"io.panal.https\": \"b.test:80\"}"));
+        assertThat(awaiting.get()).isEmpty();
+
+        cluster.view.nodes().all().forEach(node -> cluster.updateNode(node.id(), Node.Availability.DRAIN));
+
+        assertThat(awaiting.get()).containsExactly("web");
     }
 
     @Test

@@ -8,6 +8,7 @@ import io.panal.core.model.Route;
 import io.panal.kernel.system.FileTrees;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -56,6 +57,10 @@ final class Haproxy {
         return process.isRunning();
     }
 
+    Layout layout() {
+        return layout.orElse(Layout.NONE);
+    }
+
     List<String> refusedHosts() {
         return List.copyOf(refused.keySet());
     }
@@ -97,7 +102,7 @@ final class Haproxy {
 
     private Set<Layout.Server> matchAll(Sites wanted) throws IOException, InterruptedException {
         Optional<Layout> former = layout.filter(_ -> process.isRunning());
-        Layout next = former.orElse(Layout.NONE).next(wanted, writeCertificates(wanted.certificates()));
+        Layout next = former.orElse(Layout.NONE).next(wanted, writeCertificates(wanted.certificates()), Instant.now());
         if (former.equals(Optional.of(next))) {
             return Set.of();
         }

@@ -96,7 +96,7 @@ record HaproxyFiles(Path directory) {
     Optional<Layout> readLayout() {
         try {
             return Optional.of(Codec.BINARY.read(Files.readAllBytes(layout()), Stored.class))
-                    .filter(stored -> stored.template().equals(Hashes.hex(Template.TEXT)))
+                    .filter(stored -> stored.template().equals(Template.DIGEST))
                     .map(Stored::layout);
         } catch (IOException | Codec.Malformed _) {
             return Optional.empty();
@@ -104,7 +104,7 @@ record HaproxyFiles(Path directory) {
     }
 
     void writeLayout(Layout applied) throws IOException {
-        Files.write(layout(), Codec.BINARY.write(new Stored(Hashes.hex(Template.TEXT), applied)));
+        Files.write(layout(), Codec.BINARY.write(new Stored(Template.DIGEST, applied)));
     }
 
     void forgetLayout() throws IOException {
@@ -127,6 +127,7 @@ record HaproxyFiles(Path directory) {
                                 Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors())))
                 .replace("@CONNECTIONS@", Long.toString(connections))
                 .replace("@CONNECTIONS_OF_ONE@", Long.toString(connections / 2))
+                .replace("@WAITING@", Long.toString(connections / 4))
                 .replace("@IPV6@", hasIpv6 ? "" : "#");
         var text = new StringBuilder(head);
         for (int number = 0; number < wanted.backends().size(); number++) {
@@ -138,6 +139,12 @@ record HaproxyFiles(Path directory) {
             }
         }
         Files.writeString(configuration(), text);
+        Files.writeString(directory.resolve(Template.SCRIPT_NAME), Template.SCRIPT);
+        Files.write(
+                directory.resolve("awaited.map"),
+                wanted.waits().entrySet().stream()
+                        .map(wait -> wait.getKey() + " " + wait.getValue())
+                        .toList());
         Files.write(
                 routes(),
                 wanted.routes().entrySet().stream()
@@ -155,10 +162,13 @@ record HaproxyFiles(Path directory) {
     }
 
     private static final class Template {
-        static final String TEXT = read();
+        static final String SCRIPT_NAME = "await-task.lua";
+        static final String TEXT = read("haproxy.cfg");
+        static final String SCRIPT = read(SCRIPT_NAME);
+        static final String DIGEST = Hashes.hex(TEXT + SCRIPT);
 
-        private static String read() {
-            try (InputStream text = Objects.requireNonNull(HaproxyFiles.class.getResourceAsStream("haproxy.cfg"))) {
+        private static String read(String name) {
+            try (InputStream text = Objects.requireNonNull(HaproxyFiles.class.getResourceAsStream(name))) {
                 return new String(text.readAllBytes(), StandardCharsets.UTF_8);
             } catch (IOException impossible) {
                 throw new IllegalStateException("the program lacks HAProxy's configuration", impossible);

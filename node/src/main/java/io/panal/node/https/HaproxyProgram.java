@@ -42,7 +42,7 @@ final class HaproxyProgram {
             }
             if (!nextInstall.isOver()) {
                 throw new IOException(
-                        "HAProxy is missing: install version 2.6 or later, on Debian with apt-get install haproxy"
+                        "HAProxy is missing: install version 2.6 or later with Lua, on Debian with apt-get install haproxy"
                                 + failure);
             }
             nextInstall = Deadline.after(INSTALL_AGAIN);

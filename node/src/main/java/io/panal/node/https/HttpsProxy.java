@@ -3,6 +3,8 @@ package io.panal.node.https;
 import static java.lang.System.Logger.Level.WARNING;
 
 import io.panal.core.agent.NetworkOrders;
+import io.panal.core.model.Id;
+import io.panal.core.model.Service;
 import io.panal.kernel.time.Deadline;
 import io.panal.network.dataplane.NodeListeners;
 import java.io.IOException;
@@ -10,6 +12,7 @@ import java.io.InterruptedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
@@ -42,6 +45,7 @@ public final class HttpsProxy implements AutoCloseable {
     private Optional<Thread> thread = Optional.empty();
     private boolean isClosed;
     private volatile String problem = "";
+    private volatile Layout applied = Layout.NONE;
 
     private record Order(Sites sites, Runnable done) {}
 
@@ -100,6 +104,11 @@ public final class HttpsProxy implements AutoCloseable {
     /// Why this node does not serve all routes, for an operator; empty if it does.
     public Optional<String> problem() {
         return Optional.of(problem).filter(text -> !text.isEmpty());
+    }
+
+    /// Whether requests wait for a task of a service, because its last one is being replaced.
+    public boolean awaits(Id<Service> service, int port) {
+        return applied.awaited(Instant.now()).contains(Sites.target(service, port));
     }
 
     /// The last lines of the access log, oldest first.
@@ -164,6 +173,7 @@ public final class HttpsProxy implements AutoCloseable {
                 } else {
                     haproxy.revive();
                 }
+                applied = haproxy.layout();
                 // Without orders and without a known layout, nothing can start.
                 retry = Optional.of(Deadline.after(RETRY)).filter(_ -> isWanted() && !haproxy.isRunning());
                 report(

@@ -1,5 +1,7 @@
 package io.panal.node.https;
 
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -10,6 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
 
 /// What one HAProxy process has.
 ///
@@ -18,12 +21,20 @@ import java.util.TreeMap;
 ///
 /// @param backends the position is the number in the backend's name
 /// @param routes the number of each route's backend
+/// @param waits by the name of a backend, until when requests wait for a task, in seconds since 1970
 /// @param certificates a digest for each host name
 record Layout(
-        List<Backend> backends, Map<String, Integer> routes, Map<String, String> certificates, String thumbprint) {
-    static final Layout NONE = new Layout(List.of(), Map.of(), Map.of(), "");
+        List<Backend> backends,
+        Map<String, Integer> routes,
+        Map<String, Long> waits,
+        Map<String, String> certificates,
+        String thumbprint) {
+    static final Layout NONE = new Layout(List.of(), Map.of(), Map.of(), Map.of(), "");
 
     private static final int SPARE_MIN = 16;
+
+    /// From the moment in which a backend loses its last task. Clients and proxies often give up after a minute.
+    private static final Duration WAIT_FOR_TASK = Duration.ofSeconds(30);
 
     /// @param target as in [Sites]; empty for a spare one
     record Backend(String target, List<String> servers) {
@@ -36,7 +47,7 @@ record Layout(
     /// The layout for other sites. It has more backends only if the spare ones do not suffice.
     ///
     /// @param digests of the certificates, by host name
-    Layout next(Sites wanted, Map<String, String> digests) {
+    Layout next(Sites wanted, Map<String, String> digests, Instant now) {
         List<Backend> next = new ArrayList<>();
         Map<String, Integer> numbers = new HashMap<>();
         // A backend that becomes spare in this step still has its former routes while the new ones are added.
@@ -64,7 +75,29 @@ record Layout(
                         next.set(numbers.computeIfAbsent(target, _ -> spare.remove()), new Backend(target, servers)));
         Map<String, Integer> numbered = new TreeMap<>();
         wanted.targets().forEach((name, target) -> numbered.put(name, Objects.requireNonNull(numbers.get(target))));
-        return new Layout(next, numbered, digests, wanted.thumbprint());
+        return new Layout(next, numbered, nextWaits(wanted, now), digests, wanted.thumbprint());
+    }
+
+    /// Nobody waits for a service that has had no ready task yet.
+    private Map<String, Long> nextWaits(Sites wanted, Instant now) {
+        Map<String, Long> next = new TreeMap<>();
+        for (int number = 0; number < backends.size(); number++) {
+            Backend backend = backends.get(number);
+            String name = "b" + number;
+            if (wanted.awaited().contains(backend.target())
+                    && (waits.containsKey(name) || !backend.servers().isEmpty())) {
+                next.put(name, waits.getOrDefault(name, now.plus(WAIT_FOR_TASK).getEpochSecond()));
+            }
+        }
+        return next;
+    }
+
+    /// The targets for whose tasks requests still wait.
+    List<String> awaited(Instant now) {
+        return IntStream.range(0, backends.size())
+                .filter(number -> waits.getOrDefault("b" + number, 0L) > now.getEpochSecond())
+                .mapToObj(number -> backends.get(number).target())
+                .toList();
     }
 
     Set<Server> servers() {

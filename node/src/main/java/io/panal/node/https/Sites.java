@@ -1,35 +1,44 @@
 package io.panal.node.https;
 
 import io.panal.core.agent.NetworkOrders;
+import io.panal.core.model.Id;
 import io.panal.core.model.Route;
+import io.panal.core.model.Service;
 import java.net.Inet4Address;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// What the orders want of the proxy.
 ///
 /// @param targets by the name of a route, a service and a port of its tasks
 /// @param servers by target, the address and port of each ready task
+/// @param awaited the targets that have no ready task, and should get one
 /// @param certificates PEM by host name
 record Sites(
         Map<String, String> targets,
         Map<String, List<String>> servers,
+        Set<String> awaited,
         Map<String, String> certificates,
         String thumbprint) {
-    static final Sites NONE = new Sites(Map.of(), Map.of(), Map.of(), "");
+    static final Sites NONE = new Sites(Map.of(), Map.of(), Set.of(), Map.of(), "");
 
     /// @throws IllegalArgumentException if a leader has sent what it should have refused
     static Sites of(NetworkOrders orders) {
         Map<String, String> targets = new TreeMap<>();
         Map<String, List<String>> servers = new TreeMap<>();
+        Set<String> awaited = new TreeSet<>();
         for (NetworkOrders.Overlay overlay : orders.overlays()) {
             for (NetworkOrders.Balanced service :
                     overlay.ingress() ? overlay.services() : List.<NetworkOrders.Balanced>of()) {
                 for (Route route : service.routes()) {
-                    String target = service.id() + ":" + route.port();
+                    String target = target(service.id(), route.port());
                     targets.put(route.name(), target);
+                    if (service.awaitsTask()) {
+                        awaited.add(target);
+                    }
                     servers.computeIfAbsent(
                             target,
                             _ -> service.backends().stream()
@@ -47,12 +56,16 @@ record Sites(
         if (!orders.https().thumbprint().matches("[\\w-]*")) {
             throw new IllegalArgumentException("the thumbprint is not base64url");
         }
-        return new Sites(targets, servers, certificates, orders.https().thumbprint());
+        return new Sites(targets, servers, awaited, certificates, orders.https().thumbprint());
+    }
+
+    static String target(Id<Service> service, int port) {
+        return service + ":" + port;
     }
 
     Sites withoutCertificates(Set<String> hosts) {
         Map<String, String> rest = new TreeMap<>(certificates);
         rest.keySet().removeAll(hosts);
-        return new Sites(targets, servers, rest, thumbprint);
+        return new Sites(targets, servers, awaited, rest, thumbprint);
     }
 }

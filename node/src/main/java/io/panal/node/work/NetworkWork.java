@@ -110,7 +110,8 @@ final class NetworkWork implements AutoCloseable {
                 .filter(port -> port <= 65_535)
                 .collect(Collectors.toSet());
         NetworkNamespace namespace = new NetworkNamespace(dataplane.namespace(task.value()));
-        TaskReadiness readiness = TaskReadiness.of(task, service.get(), namespace, last, exposed);
+        TaskReadiness readiness = TaskReadiness.of(
+                task, service.get(), namespace, last, exposed, port -> proxy.awaits(service.get(), port));
         return readiness.isAwaited() ? Optional.of(readiness) : Optional.empty();
     }
 

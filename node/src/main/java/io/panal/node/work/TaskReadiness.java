@@ -6,6 +6,7 @@ import io.panal.core.agent.NetworkOrders.Balanced;
 import io.panal.core.agent.NetworkOrders.Overlay;
 import io.panal.core.model.Id;
 import io.panal.core.model.PortConfig;
+import io.panal.core.model.Route;
 import io.panal.core.model.Service;
 import io.panal.core.model.Task;
 import io.panal.kernel.netlink.TcpSockets;
@@ -22,12 +23,15 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntPredicate;
+import java.util.stream.Collectors;
 
 /// Decides when a task without a health check is ready for clients: when it listens on the ports on which other tasks
 /// of its service accept connections.
 ///
 /// A program may need seconds before it listens. Clients sent to it earlier would be refused, although other tasks
-/// could serve them. If no other task accepts connections, the task counts as running at once.
+/// could serve them. If no other task accepts connections, the task counts as running at once,
+/// unless the proxy holds requests for it.
 final class TaskReadiness {
     /// A program that does not listen by then may never do so; it counts as running, as in Docker.
     private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -48,10 +52,21 @@ final class TaskReadiness {
     ///
     /// @param namespace the task's own network namespace
     /// @param exposed TCP ports that the image exposes, for a service that publishes none
+    /// @param isAwaited whether the proxy holds requests for a port
     static TaskReadiness of(
-            Id<Task> task, Id<Service> service, NetworkNamespace namespace, NetworkOrders orders, Set<Integer> exposed)
+            Id<Task> task,
+            Id<Service> service,
+            NetworkNamespace namespace,
+            NetworkOrders orders,
+            Set<Integer> exposed,
+            IntPredicate isAwaited)
             throws IOException {
-        Set<Integer> taken = new HashSet<>();
+        Set<Integer> taken = orders.overlays().stream()
+                .flatMap(overlay -> overlay.services().stream())
+                .filter(each -> each.id().equals(service))
+                .flatMap(each -> each.routes().stream().map(Route::port))
+                .filter(isAwaited::test)
+                .collect(Collectors.toCollection(HashSet::new));
         for (InetSocketAddress other : others(task, service, orders, exposed)) {
             if (takesConnections(namespace, other)) {
                 taken.add(other.getPort());

@@ -77,7 +77,8 @@ class TaskReadinessTest {
         try (ServerSocketChannel other = ServerSocketChannel.open().bind(new InetSocketAddress("127.0.0.2", 0))) {
             int port = ((InetSocketAddress) other.getLocalAddress()).getPort();
             NetworkOrders orders = orders(overlay("inside", false, List.of(), "127.0.0.2"));
-            TaskReadiness readiness = TaskReadiness.of(SELF, SERVICE, NetworkNamespace.own(), orders, Set.of(port));
+            TaskReadiness readiness =
+                    TaskReadiness.of(SELF, SERVICE, NetworkNamespace.own(), orders, Set.of(port), _ -> false);
             // A port on the loopback device alone is not reachable for others.
             assertThat(readiness.isAwaited()).isTrue();
 
@@ -98,7 +99,8 @@ class TaskReadinessTest {
         try (ServerSocketChannel other = ServerSocketChannel.open().bind(new InetSocketAddress("127.0.0.2", 0))) {
             int port = ((InetSocketAddress) other.getLocalAddress()).getPort();
             NetworkOrders orders = orders(overlay("inside", false, List.of(), "127.0.0.2"));
-            TaskReadiness readiness = TaskReadiness.of(SELF, SERVICE, NetworkNamespace.own(), orders, Set.of(port));
+            TaskReadiness readiness =
+                    TaskReadiness.of(SELF, SERVICE, NetworkNamespace.own(), orders, Set.of(port), _ -> false);
             Thread waiting = Thread.ofPlatform().start(() -> await(readiness));
             waiting.interrupt();
             assertThat(waiting.join(Duration.ofSeconds(20))).isTrue();
@@ -112,7 +114,7 @@ class TaskReadinessTest {
             free = ((InetSocketAddress) passing.getLocalAddress()).getPort();
         }
         NetworkOrders orders = orders(overlay("inside", false, List.of(), "127.0.0.2"));
-        assertThat(TaskReadiness.of(SELF, SERVICE, NetworkNamespace.own(), orders, Set.of(free))
+        assertThat(TaskReadiness.of(SELF, SERVICE, NetworkNamespace.own(), orders, Set.of(free), _ -> false)
                         .isAwaited())
                 .isFalse();
     }

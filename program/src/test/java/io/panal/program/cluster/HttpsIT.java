@@ -21,6 +21,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /// Routes on three managers, with real HAProxy, Pebble, curl and Chromium. Machine `c` has HAProxy 3.0, and the others
 /// this host's.
@@ -278,10 +280,20 @@ class HttpsIT {
                         .strip());
     }
 
-    @Test
-    void noRequestFailsWhileTasksAreReplaced() {
+    /// With one replica, the requests must wait for the next task.
+    @ParameterizedTest(name = "replicas: {0}")
+    @ValueSource(ints = {1, 2})
+    void noRequestFailsWhileTasksAreReplaced(int replicas) {
+        docker("service scale -d web=" + replicas).must();
+        Eventually.is(
+                "the tasks",
+                replicas + "/" + replicas,
+                () -> docker("service ls -f name=web --format {{.Replicas}}").must());
         try (var _ = new Load()) {
-            docker("service update -d --no-resolve-image --env-add=NEW=1 --update-monitor=1s --rollback-monitor=1s web")
+            // The only task starts more slowly than HAProxy repeats a refused connection.
+            docker(
+                            "service update -d --no-resolve-image --env-add=START=%d --update-monitor=1s --rollback-monitor=1s web"
+                                    .formatted(replicas == 1 ? 4000 : 1))
                     .must();
             awaitUpdate("completed");
             docker("service rollback -d web").must();
@@ -294,13 +306,13 @@ class HttpsIT {
                     .orElseThrow();
             docker("node update --availability drain " + node).must();
             Eventually.holds(
-                    "two tasks elsewhere",
+                    "all tasks elsewhere",
                     () -> docker(tasks).out(),
                     now -> !now.contains(node + "=Running")
                             && now.lines()
                                             .filter(line -> line.contains("=Running"))
                                             .count()
-                                    == 2);
+                                    == replicas);
             docker("node update --availability active " + node).must();
         }
     }

@@ -16,6 +16,7 @@ import io.panal.core.model.Node;
 import io.panal.core.model.PortConfig;
 import io.panal.core.model.Route;
 import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
 import io.panal.core.model.TaskStatus;
@@ -279,7 +280,13 @@ final class Mesh {
                         .toList()
                 : List.of();
         List<String> aliases = Attachments.aliases(service.spec(), network);
-        return new Balanced(service.id(), service.spec().name(), aliases, vip, ready, ports, routes);
+        boolean wantsTasks = switch (service.spec().mode()) {
+            case ServiceSpec.Mode.Replicated replicated -> replicated.count() > 0;
+            case ServiceSpec.Mode.Global _ -> true;
+            case ServiceSpec.Mode.ReplicatedJob _, ServiceSpec.Mode.GlobalJob _ -> false;
+        };
+        boolean awaitsTask = wantsTasks && ready.isEmpty() && !routes.isEmpty();
+        return new Balanced(service.id(), service.spec().name(), aliases, vip, ready, ports, routes, awaitsTask);
     }
 
     /// Returns `web.1.ID`, or `web.NODE.ID` for a global service.
