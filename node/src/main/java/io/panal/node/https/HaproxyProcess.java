@@ -104,8 +104,10 @@ final class HaproxyProcess {
                 .redirectInput(Path.of("/dev/null").toFile())
                 .redirectError(files.messages().toFile());
         builder.environment().keySet().retainAll(List.of("PATH"));
-        // HAProxy takes the flag for appending off its log's descriptor, and would overwrite a file.
-        var appender = new ProcessBuilder("setsid", "cat")
+        // HAProxy takes the flag for appending off its log's descriptor, and would overwrite a file. As a batch
+        // process,
+        // cat does not interrupt HAProxy for each line.
+        var appender = new ProcessBuilder("setsid", "chrt", "--batch", "0", "cat")
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.create().toFile()))
                 .redirectError(ProcessBuilder.Redirect.DISCARD);
         Process started =
