@@ -5,6 +5,7 @@ import { Logs } from '../logs/Logs.js';
 import { html } from '../parts/html.js';
 import { ofService } from '../picture/actions.js';
 import { reasonOf } from '../picture/reasons.js';
+import { useRoutesOf } from '../routes/Routes.js';
 import { Usage } from '../usage/Usage.js';
 import { say } from '../words.js';
 import { useAnswer } from './answers.js';
@@ -26,6 +27,7 @@ function Summary({ cluster, service }) {
     const all = useAnswer(`${scope}/services/${service.id}/tasks`, [drawn.map((task) => task.id + hasEnded(task)).join()]);
     /** @param {string} section @param {string[]} names @param {boolean} hasPage */
     const several = (section, names, hasPage) => names.length > 0 && html`<span class="several">${names.map((name) => (hasPage ? html`<a href=${link(section, name)}>${name}</a>` : html`<span>${name}</span>`))}</span>`;
+    const routes = useRoutesOf(cluster, service.name);
     const isJob = service.mode.endsWith('job');
     /** @type {[string, unknown][]} */
     const facts = [
@@ -35,6 +37,7 @@ function Summary({ cluster, service }) {
         [say('dashboard.changed'), html`<${Ago} at=${service.updatedAt} />`],
         [say('picture.update'), service.update && say('picture.update.' + service.update)],
         [say('picture.ports'), portsOf(service)],
+        [say('dashboard.section.routes'), routes],
         [say('picture.networks'), service.networks.map((id) => picture.networks.get(id)?.name ?? id).join(', ')],
         [say('dashboard.section.volumes'), several('volumes', service.volumes, true)],
         [say('dashboard.section.secrets'), several('secrets', service.secrets, rights.change)],

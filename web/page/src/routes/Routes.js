@@ -3,24 +3,39 @@ import './words.js';
 import { useAnswer } from '../dashboard/answers.js';
 import { Answered, Missing, Page } from '../dashboard/Page.js';
 import { Table } from '../dashboard/Table.js';
+import { TroubleCard } from '../dashboard/Trouble.js';
 import { html } from '../parts/html.js';
 import { reasonOf } from '../picture/reasons.js';
 import { serviceLinks } from '../volumes/Volumes.js';
 import { say } from '../words.js';
 
 /** @typedef {import('../dashboard/Dashboard.js').Cluster} Cluster */
-/** @typedef {{ name: string, service: string, ready: number, issuer: string, end: string, trouble: string }} Route */
+/** @typedef {{ name: string, service: string, port: number, ready: number, issuer: string, end: string, trouble: string }} Route */
+/** @typedef {{ routes: Route[], nodes: { name: string, trouble: string }[] }} All */
 
-/** No event reports a certificate. @param {Cluster} cluster @param {number} everyMs @returns {import('../dashboard/answers.js').Answer<Route[]>} */
+/** No event reports a certificate. @param {Cluster} cluster @param {number} everyMs @returns {import('../dashboard/answers.js').Answer<All>} */
 const useRoutes = ({ scope, picture }, everyMs) => useAnswer(picture.nodes.size ? scope + '/routes' : null, [picture.services.size], everyMs);
 
 /** @param {Route} route */
 const nameOf = (route) => (route.name ? 'https://' + route.name : say('routes.refused'));
 
+/** @param {Cluster} cluster @param {All['nodes']} nodes */
+const nodeTroubles = (cluster, nodes) => nodes.map((node) => ({ key: `proxy/${node.name}`, kind: 'bad', name: node.name, link: cluster.link('routes'), text: reasonOf(node.trouble) }));
+
 /** A service without tasks has its own card. @param {Cluster} cluster */
 export function useRouteTroubles(cluster) {
-    const troubled = useRoutes(cluster, 15_000).value?.filter((route) => route.trouble) ?? [];
-    return troubled.map((route) => ({ key: `route/${route.name}/${route.service}`, kind: 'bad', name: route.name || route.service, link: cluster.link('routes'), text: reasonOf(route.trouble) }));
+    const { routes = [], nodes = [] } = useRoutes(cluster, 15_000).value ?? {};
+    const troubled = routes.filter((route) => route.trouble);
+    return [
+        ...nodeTroubles(cluster, nodes),
+        ...troubled.map((route) => ({ key: `route/${route.name}/${route.service}`, kind: 'bad', name: route.name || route.service, link: cluster.link('routes'), text: reasonOf(route.trouble) })),
+    ];
+}
+
+/** A service's routes with their states; false if it has none. @param {Cluster} cluster @param {string} service its name */
+export function useRoutesOf(cluster, service) {
+    const own = useRoutes(cluster, 15_000).value?.routes.filter((route) => route.service === service) ?? [];
+    return own.length > 0 && own.map((route) => html`<div key=${route.name}><a href=${cluster.link('routes')}>${nameOf(route)}</a> ${stateOf(route)}</div>`);
 }
 
 /** @param {Route} route */
@@ -38,13 +53,15 @@ export function Routes({ cluster }) {
     const columns = [
         { label: say('picture.name'), value: nameOf, cell: nameOf },
         { label: say('routes.service'), value: (route) => route.service, cell: (route) => serviceLinks(cluster, [route.service]) },
+        { label: say('routes.port'), isMinor: true, isNumber: true, value: (route) => route.port, cell: (route) => route.port || '–' },
         { label: say('routes.ready'), isMinor: true, isNumber: true, value: (route) => route.ready, cell: (route) => route.ready },
         { label: say('routes.issuer'), isMinor: true, value: (route) => route.issuer, cell: (route) => (route.issuer === 'this swarm' ? say('routes.local') : route.issuer || '–') },
         { label: say('routes.end'), isMinor: true, value: (route) => route.end, cell: (route) => route.end.slice(0, 10).replaceAll('-', '\u2011') || '–' },
         { label: say('picture.state'), value: (route) => route.trouble, cell: stateOf },
     ];
-    const table = (/** @type {Route[]} */ routes) =>
-        html`<${Table} label=${title} rows=${routes} columns=${columns} keyOf=${(/** @type {Route} */ route) => route.name + ' ' + route.service} empty=${say('routes.none')} searchable />`;
+    const table = (/** @type {All} */ { routes, nodes }) =>
+        html`${nodes.length > 0 && html`<div class="troubles">${nodeTroubles(cluster, nodes).map(({ text, ...card }) => html`<${TroubleCard} ...${card}><p>${text}</p><//>`)}</div>`}
+            <${Table} label=${title} rows=${routes} columns=${columns} keyOf=${(/** @type {Route} */ route) => route.name + ' ' + route.service} empty=${say('routes.none')} searchable />`;
     return html`<${Page} title=${title}>
         ${cluster.picture.nodes.size ? html`<${Answered} answer=${answer}>${table}<//>` : html`<${Missing} text=${say('picture.none')} />`}
     <//>`;

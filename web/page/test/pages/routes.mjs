@@ -11,5 +11,7 @@ describe('routes', () => {
         await follow('shop.example.com');
         await page.locator('tr', { hasText: 'https://shop.example.com' }).getByText("accept the authority's terms").waitFor();
         await page.locator('tr', { hasText: 'https://shop.test' }).getByText('this swarm').waitFor();
+        await follow('routes-shop');
+        await page.locator('dd', { hasText: 'https://shop.example.com' }).getByText("accept the authority's terms").waitFor();
     });
 });

@@ -197,11 +197,12 @@ public final class DoctorCommand implements Subcommand.Action {
         for (JsonObject route : routes) {
             String name = route.text("Name").isEmpty() ? "no route" : route.text("Name");
             SwarmRoutes.certificateTrouble(route, now)
-                    .ifPresent(
-                            why -> findings.add(
-                                    new Finding(
-                                            "%s (service %s): %s".formatted(name, route.text("Service"), why),
-                                            "docs/https.md has a cure for each reason; afterwards `panal route renew HOST` skips the wait")));
+                    .ifPresent(why -> findings.add(new Finding(
+                            "%s (service %s): %s".formatted(name, route.text("Service"), why),
+                            "docs/https.md has a cure for each reason"
+                                    + (route.text("Name").isEmpty() || route.isTrue("Own")
+                                            ? ""
+                                            : "; afterwards `panal route renew HOST` skips the wait"))));
         }
         return findings;
     }

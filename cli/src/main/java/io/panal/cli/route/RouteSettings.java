@@ -71,6 +71,9 @@ final class RouteSettings implements Subcommand.Action {
                         settings.email().isEmpty() ? "none" : settings.email(),
                         word(settings.checksNames()),
                         word(settings.readsTraefikLabels())));
+        if (arguments.isOn("traefik-labels")) {
+            SwarmRoutes.printAddresses(session, _ -> true);
+        }
         return 0;
     }
 

@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.function.Predicate;
 
 /// The swarm's routes, as commands and the dashboard see them.
 public final class SwarmRoutes {
@@ -69,11 +69,11 @@ public final class SwarmRoutes {
     }
 
     /// Prints the addresses of some services, each with the reason if it has no certificate.
-    public static void printAddresses(Session session, Set<String> services) throws CommandFailure, IOException {
+    public static void printAddresses(Session session, Predicate<String> isWanted) throws CommandFailure, IOException {
         for (JsonObject route : list(session.engine())) {
             String service = route.text("Service");
             String problem = route.text("Problem");
-            if (!services.contains(service)) {
+            if (!isWanted.test(service)) {
                 continue;
             }
             if (route.text("Name").isEmpty()) {

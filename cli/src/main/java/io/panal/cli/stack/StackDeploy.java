@@ -71,7 +71,7 @@ final class StackDeploy implements Subcommand.Action {
                 .map(ServiceSpec::name)
                 .collect(Collectors.toSet());
         if (!routed.isEmpty()) {
-            SwarmRoutes.printAddresses(session, routed);
+            SwarmRoutes.printAddresses(session, routed::contains);
         }
         return 0;
     }

@@ -51,11 +51,13 @@ public record NetworkOrders(
     ///
     /// @param thumbprint see [io.panal.core.model.Issuer]; empty if there is none yet
     /// @param certificates in the order of their hosts
-    public record Https(String thumbprint, List<Served> certificates) {
-        public static final Https NONE = new Https("", List.of());
+    /// @param closed see [io.panal.core.route.Routes#closed]
+    public record Https(String thumbprint, List<Served> certificates, List<Route> closed) {
+        public static final Https NONE = new Https("", List.of(), List.of());
 
         public Https {
             certificates = List.copyOf(certificates);
+            closed = List.copyOf(closed);
         }
     }
 

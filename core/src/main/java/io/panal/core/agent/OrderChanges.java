@@ -170,7 +170,10 @@ public record OrderChanges(
                         network.guests(),
                         lists.known(),
                         lists.nodes(),
-                        new NetworkOrders.Https(network.https().thumbprint(), lists.certificates())),
+                        new NetworkOrders.Https(
+                                network.https().thumbprint(),
+                                lists.certificates(),
+                                network.https().closed())),
                 orders.managers(),
                 orders.heartbeat(),
                 orders.role(),

@@ -11,13 +11,13 @@ import io.panal.core.model.Issuer;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
 import io.panal.core.model.Revision;
+import io.panal.core.model.RouteClaim;
 import io.panal.core.model.Secret;
 import io.panal.core.model.Service;
 import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
 import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeUse;
-import io.panal.core.route.Routes;
 import io.panal.core.store.Batch;
 import io.panal.core.store.Change;
 import io.panal.core.store.Kind;
@@ -110,7 +110,7 @@ final class Changed {
                     service.endpoint()
                             .virtualIps()
                             .forEach(vip -> in(vip.networkId()).services().add(service.id()));
-                    if (!Routes.of(service.spec(), view).isEmpty()) {
+                    if (!service.spec().routeClaim().under(view.httpsSettings()).equals(RouteClaim.NONE)) {
                         routesOf(service, view);
                     }
                     for (Task task : view.tasksOf(service.id())) {

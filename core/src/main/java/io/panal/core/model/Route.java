@@ -55,7 +55,7 @@ public record Route(String host, String path, int port) {
                 || Character.isDigit(labels.getLast().charAt(0))
                 || (labels.size() == 1 && !host.equals("localhost"))) {
             throw new IllegalArgumentException(
-                    "%s is no host name such as shop.example.com or shop.test: it needs a domain, and only letters, digits and hyphens between its dots"
+                    "%s is no host name such as shop.example.com or shop.test: it needs a domain, and only a to z, digits and hyphens between its dots"
                             .formatted(quoted(host)));
         }
     }

@@ -7,11 +7,13 @@ import java.util.Map;
 ///
 /// @param isOfTraefik whether they come from Traefik's labels, which count only if [HttpsSettings] says so
 /// @param problem why the labels give no routes; empty if they are understood
-public record RouteClaim(List<Route> routes, boolean isOfTraefik, String problem) {
-    public static final RouteClaim NONE = new RouteClaim(List.of(), false, "");
+/// @param refused with a problem, the names in those of Traefik's rules that can be read; their ports mean nothing
+public record RouteClaim(List<Route> routes, boolean isOfTraefik, String problem, List<Route> refused) {
+    public static final RouteClaim NONE = new RouteClaim(List.of(), false, "", List.of());
 
     public RouteClaim {
         routes = List.copyOf(routes);
+        refused = List.copyOf(refused);
     }
 
     /// Panal's own label replaces all of Traefik's.
@@ -21,9 +23,14 @@ public record RouteClaim(List<Route> routes, boolean isOfTraefik, String problem
             return NONE;
         }
         try {
-            return new RouteClaim(own == null ? TraefikLabels.routes(labels) : Route.parse(own), own == null, "");
+            return new RouteClaim(
+                    own == null ? TraefikLabels.routes(labels) : Route.parse(own), own == null, "", List.of());
         } catch (IllegalArgumentException wrong) {
-            return new RouteClaim(List.of(), own == null, String.valueOf(wrong.getMessage()));
+            return new RouteClaim(
+                    List.of(),
+                    own == null,
+                    String.valueOf(wrong.getMessage()),
+                    own == null ? TraefikLabels.named(labels) : List.of());
         }
     }
 

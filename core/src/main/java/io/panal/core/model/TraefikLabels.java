@@ -70,6 +70,21 @@ final class TraefikLabels {
         return Route.distinct(routes);
     }
 
+    /// The names in the rules that Panal understands, whatever the other labels say.
+    static List<Route> named(Map<String, String> labels) {
+        return new TreeMap<>(labels)
+                .entrySet().stream()
+                        .filter(label -> label.getKey().matches("(?i)traefik\\.http\\.routers\\.[^.]+\\.rule"))
+                        .flatMap(label -> {
+                            try {
+                                return routes(label.getValue().strip(), 1).stream();
+                            } catch (IllegalArgumentException _) {
+                                return Stream.empty();
+                            }
+                        })
+                        .toList();
+    }
+
     /// Other values may be the hashes of passwords.
     private static String shown(String name, String value) {
         return name.endsWith(".entrypoints") || name.endsWith(".constraint-label") ? value : "...";

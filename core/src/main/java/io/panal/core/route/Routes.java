@@ -10,7 +10,10 @@ import io.panal.core.volume.VolumeSettings;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /// The routes of services.
 public final class Routes {
@@ -39,6 +42,28 @@ public final class Routes {
             }
         }
         return hosts;
+    }
+
+    /// The names that Traefik's labels protect in a way that Panal does not understand, and whose requests would
+    /// otherwise reach another service: that may be the same application without the password.
+    ///
+    /// @return their ports mean nothing
+    public static List<Route> closed(View view) {
+        HttpsSettings settings = view.httpsSettings();
+        List<RouteClaim> claims = view.servicesClaimingRoutes().stream()
+                .map(service -> service.spec().routeClaim().under(settings))
+                .toList();
+        List<Route> open =
+                claims.stream().flatMap(claim -> claim.routes().stream()).toList();
+        Set<String> names = open.stream().map(Route::name).collect(Collectors.toCollection(TreeSet::new));
+        Set<String> hosts = open.stream().map(Route::host).collect(Collectors.toCollection(TreeSet::new));
+        return claims.stream()
+                .flatMap(claim -> claim.refused().stream())
+                .filter(route -> !names.contains(route.name()))
+                .filter(route -> hosts.contains(route.host())
+                        || hosts.contains(route.host().replaceFirst("^[^.]+", "*")))
+                .distinct()
+                .toList();
     }
 
     /// The name of the secret with the service's own certificate: that of its stack, as in a compose file, or else

@@ -10,6 +10,7 @@ import io.panal.core.model.Cluster;
 import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import io.panal.core.model.Route;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.route.CertificatePlan;
@@ -157,6 +158,26 @@ class RoutesTest {
 
         set(Map.of());
         assertThat(served()).isEmpty();
+    }
+
+    @Test
+    void whatAMiddlewareProtectsDoesNotFallToAnotherService() {
+        set(Map.of(HttpsSettings.TRAEFIK_LABELS, "true"));
+        String guarded = TRAEFIK.replace(
+                "`)\",", "`) && PathPrefix(`/admin`)\", \"traefik.http.routers.r.middlewares\": \"auth\",");
+        Supplier<List<String>> closed =
+                () -> orders().https().closed().stream().map(Route::name).toList();
+        Id<Service> blog = cluster.create(FakeCluster.replicated("blog", 1, "blog", TRAEFIK));
+        assertThat(closed.get()).isEmpty();
+
+        Id<Service> admin = cluster.create(FakeCluster.replicated("admin", 1, "blog", guarded));
+        assertThat(closed.get()).containsExactly("a.test/admin");
+
+        cluster.ask(new Command.RemoveService(admin));
+        assertThat(closed.get()).isEmpty();
+        cluster.create(FakeCluster.replicated("admin", 1, "blog", guarded));
+        cluster.ask(new Command.RemoveService(blog));
+        assertThat(closed.get()).as("without another service").isEmpty();
     }
 
     @Test

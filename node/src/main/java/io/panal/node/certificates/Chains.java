@@ -68,13 +68,12 @@ final class Chains {
             throw new IOException("the key does not belong to the first certificate");
         }
         List<String> names = names(own);
+        if (names.isEmpty()) {
+            throw new IOException("the certificate has no subjectAltName, which clients require: it needs DNS:" + host);
+        }
         if (!names.contains(host) && !names.contains(host.replaceFirst("^[^.]+", "*"))) {
             throw new IOException("the certificate is for %s, not for %s"
-                    .formatted(
-                            names.isEmpty()
-                                    ? "no name in subjectAltName"
-                                    : Printable.line(String.join(", ", names), 200),
-                            host));
+                    .formatted(Printable.line(String.join(", ", names), 200), host));
         }
         String pem = Pem.text(chain) + Pem.text(key);
         if (pem.length() > PEM_CHARACTERS_MAX) {

@@ -25,6 +25,9 @@ record Sites(
         String thumbprint) {
     static final Sites NONE = new Sites(Map.of(), Map.of(), Set.of(), Map.of(), "");
 
+    /// A target that never has a task.
+    private static final String CLOSED = "closed";
+
     /// @throws IllegalArgumentException if a leader has sent what it should have refused
     static Sites of(NetworkOrders orders) {
         Map<String, String> targets = new TreeMap<>();
@@ -50,6 +53,10 @@ record Sites(
         }
         if (targets.isEmpty()) {
             return NONE;
+        }
+        for (Route route : orders.https().closed()) {
+            targets.putIfAbsent(route.name(), CLOSED);
+            servers.put(CLOSED, List.of());
         }
         Map<String, String> certificates = new TreeMap<>();
         orders.https().certificates().forEach(own -> certificates.put(own.host(), own.pem()));

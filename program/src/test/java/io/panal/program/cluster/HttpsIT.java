@@ -450,7 +450,10 @@ class HttpsIT {
         String labels =
                 "-l traefik.enable=true -l traefik.http.routers.r.rule=Host(`%s`) -l traefik.http.services.s.loadbalancer.server.port=8080";
         create("blog", labels.formatted("blog.test")).must();
-        create("admin", labels.formatted("admin.test") + " --replicas=0 -l traefik.http.routers.r.middlewares=password")
+        create(
+                        "admin",
+                        labels.formatted("admin.test")
+                                + " --replicas=0 -l traefik.http.routers.r.middlewares=password -l traefik.http.routers.p.rule=Host(`blog.test`)&&PathPrefix(`/admin`)")
                 .must();
         Eventually.is(
                 "blog",
@@ -463,6 +466,7 @@ class HttpsIT {
         awaitAnswer("blog.test", "/", "\"name\":\"blog\"");
         awaitListed("\\(no route\\) +admin .*does not understand the label \"traefik.http.routers.r.middlewares=");
         assertThat(curl("a", root, "http://admin.test/").must()).contains("No route");
+        awaitAnswer("blog.test", "/admin", "no task");
         docker("service rm blog admin").must();
     }
 

@@ -6,7 +6,7 @@ import io.panal.http.Router;
 import io.panal.web.cluster.EngineProxy;
 import io.panal.web.cluster.PinnedVolumes;
 import io.panal.web.cluster.ServiceDetails;
-import io.panal.web.cluster.ShownRoute;
+import io.panal.web.cluster.ShownRoutes;
 import io.panal.web.http.JsonRecords;
 import io.panal.web.logs.MergedLogs;
 import java.io.IOException;
@@ -37,7 +37,7 @@ record DashboardRoutes(ClusterAccess access) implements RouteGroup {
     }
 
     private void routes(Call call) throws IOException {
-        JsonRecords.respond(call.exchange(), 200, ShownRoute.read(access.manager(call), Instant.now()));
+        JsonRecords.respond(call.exchange(), 200, ShownRoutes.read(access.manager(call), Instant.now()));
     }
 
     private void why(Call call) throws IOException {

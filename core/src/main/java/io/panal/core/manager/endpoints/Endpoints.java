@@ -81,7 +81,7 @@ public final class Endpoints {
                             .stream())
                     .toList();
             https = Optional.of(new NetworkOrders.Https(
-                    view.issuer().map(Issuer::thumbprint).orElse(""), served));
+                    view.issuer().map(Issuer::thumbprint).orElse(""), served, Routes.closed(view)));
         }
         return https.get();
     }

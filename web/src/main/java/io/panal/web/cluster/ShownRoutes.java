@@ -1,0 +1,44 @@
+package io.panal.web.cluster;
+
+import io.panal.cli.client.DaemonAddress;
+import io.panal.cli.client.EngineClient;
+import io.panal.cli.client.HttpConnection;
+import io.panal.cli.route.SwarmRoutes;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+
+/// The routes as the page shows them. Readers may see all of it: certificates are public.
+///
+/// @param nodes those that do not serve the routes
+public record ShownRoutes(List<ShownRoute> routes, List<FailingNode> nodes) {
+    /// @param name empty for a service whose labels are not understood
+    /// @param end of the certificate, RFC 3339; empty if there is none
+    /// @param trouble what is wrong with the route or its certificate; empty if nothing is
+    public record ShownRoute(
+            String name, String service, long port, long ready, String issuer, String end, String trouble) {}
+
+    public record FailingNode(String name, String trouble) {}
+
+    public static ShownRoutes read(DaemonAddress manager, Instant now) throws IOException {
+        try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
+            List<ShownRoute> routes = SwarmRoutes.list(engine).stream()
+                    .map(route -> new ShownRoute(
+                            route.text("Name"),
+                            route.text("Service"),
+                            route.number("Port"),
+                            route.number("Ready"),
+                            route.text("Issuer"),
+                            route.text("End"),
+                            SwarmRoutes.certificateTrouble(route, now).orElse("")))
+                    .toList();
+            List<FailingNode> nodes = routes.isEmpty()
+                    ? List.of()
+                    : engine.list("/panal/proxies").stream()
+                            .map(node -> new FailingNode(node.text("Hostname"), node.text("Problem")))
+                            .filter(node -> !node.trouble().isEmpty())
+                            .toList();
+            return new ShownRoutes(routes, nodes);
+        }
+    }
+}
