@@ -83,7 +83,7 @@ def usage(node, pattern):
 
 
 # cat writes the access log.
-PROXIES = {"Panal": (443, "[-]db -f /run/panal/https|^cat$")}
+PROXIES = {"Panal": (443, "[-]db -f /run/panal/https|^cat /proc/")}
 
 
 def speed():

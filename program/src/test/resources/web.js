@@ -13,6 +13,7 @@ socket.onmessage = ({ data }) => {
 </script><img src="/until-done">`;
 
 let waiting;
+let drops = 0;
 const plain = require('http').createServer((request, answer) => {
     const count = Number(request.url.split('=')[1]);
     if (request.url === '/page') return answer.writeHead(200, { 'content-type': 'text/html' }).end(PAGE);
@@ -20,6 +21,8 @@ const plain = require('http').createServer((request, answer) => {
     if (request.url === '/done') waiting?.end();
     if (request.url.startsWith('/slow=')) return setTimeout(() => answer.end('slow'), count);
     if (request.url === '/echo') return request.pipe(answer);
+    if (request.url === '/drop') return request.resume().on('end', () => request.socket.destroy(void drops++));
+    if (request.url === '/drops') return answer.end(String(drops));
     if (request.url === '/endless') return answer.write('first line\n');
     request.resume().on('end', () => answer.end(JSON.stringify({ name: process.env.NAME, url: request.url, headers: request.headers })));
 });
@@ -48,4 +51,4 @@ const server = require('net')
         }),
     );
 // START is the time that it needs before it listens, in milliseconds.
-setTimeout(() => server.listen(8080), Number(process.env.START ?? 0));
+setTimeout(() => server.listen(process.env.PORT ?? 8080), Number(process.env.START ?? 0));

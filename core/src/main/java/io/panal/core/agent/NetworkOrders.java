@@ -118,7 +118,7 @@ public record NetworkOrders(
     /// @param backends addresses of the tasks that accept new connections
     /// @param ports published on every node; only in the ingress network
     /// @param routes only in the ingress network
-    /// @param awaitsTask whether it has routes and wants tasks, but none is ready
+    /// @param awaitsTask whether it has routes and no ready task, and requests should wait for the next one
     public record Balanced(
             Id<Service> id,
             String name,
@@ -149,9 +149,28 @@ public record NetworkOrders(
 
     /// @param name the task's name: web.1.ID
     /// @param others its other names: the container's short id, and its host name
-    public record Backend(String name, String ip, List<String> others) {
+    /// @param former the routes whose port an update changes, as they were; only for a task that it will replace
+    public record Backend(
+            String name,
+            String ip,
+            List<String> others,
+            @JsonInclude(JsonInclude.Include.NON_EMPTY) List<Route> former) {
         public Backend {
             others = others == null ? List.of() : List.copyOf(others);
+            former = List.copyOf(former);
+        }
+
+        public Backend(String name, String ip, List<String> others) {
+            this(name, ip, others, List.of());
+        }
+
+        /// Where this task listens for a route of its service.
+        public int port(Route route) {
+            return former.stream()
+                    .filter(own -> own.name().equals(route.name()))
+                    .findFirst()
+                    .orElse(route)
+                    .port();
         }
     }
 }

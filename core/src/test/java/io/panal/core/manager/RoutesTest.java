@@ -121,6 +121,16 @@ class RoutesTest {
     }
 
     @Test
+    void aChangeOfThePortAloneCountsForTheTasksThatRun() {
+        Id<Service> web = cluster.create(routed("web", "a.test:80"));
+        cluster.settle().update(web, routed("web", "a.test:81"));
+
+        assertThat(orders().overlays().getFirst().services().getFirst().backends())
+                .map(task -> task.port(new Route("a.test", "", 81)))
+                .containsExactly(81, 81);
+    }
+
+    @Test
     void aRouteStaysTakenWhileARollbackMayBringItBack() {
         String rollsBack = ", \"UpdateConfig\": {\"FailureAction\": \"rollback\", \"Monitor\": 60000000000}";
         Id<Service> web = cluster.create(routed("web", "a.test:80", "web:1", rollsBack));

@@ -88,6 +88,7 @@ final class Haproxy {
             } catch (HaproxyProcess.CertificateRefusedException failed) {
                 var certificate = wanted.certificates().entrySet().stream()
                         .filter(own -> files.certificate(own.getKey()).endsWith(failed.file)
+                                && Files.exists(files.certificate(own.getKey()))
                                 && !refused.containsKey(own.getKey()))
                         .findFirst()
                         .orElseThrow(() -> failed);
@@ -102,7 +103,7 @@ final class Haproxy {
 
     private Set<Layout.Server> matchAll(Sites wanted) throws IOException, InterruptedException {
         Optional<Layout> former = layout.filter(_ -> process.isRunning());
-        Layout next = former.orElse(Layout.NONE).next(wanted, writeCertificates(wanted.certificates()), Instant.now());
+        Layout next = layout().next(wanted, writeCertificates(wanted.certificates()), Instant.now());
         if (former.equals(Optional.of(next))) {
             return Set.of();
         }
@@ -188,6 +189,7 @@ final class Haproxy {
         if (!process.check()) {
             throw new IOException("HAProxy does not answer, and will be replaced");
         }
+        process.keepAppender();
         for (Layout.Server server : List.copyOf(retired)) {
             if (socket.delete(server)) {
                 retired.remove(server);

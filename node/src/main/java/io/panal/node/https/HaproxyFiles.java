@@ -26,6 +26,9 @@ record HaproxyFiles(Path directory) {
     /// A busy connection has four buffers of 16 KB and the state of TLS, and may take a quarter of the host's memory.
     private static final long MEMORY_BYTES_FOR_A_CONNECTION = 4 * 100_000;
 
+    /// They all connect to one new task at the same moment.
+    private static final int WAITING_MAX = 4000;
+
     private static final int THREADS_MAX = 8;
     private static final int NOBODY = 65_534;
 
@@ -127,7 +130,7 @@ record HaproxyFiles(Path directory) {
                                 Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors())))
                 .replace("@CONNECTIONS@", Long.toString(connections))
                 .replace("@CONNECTIONS_OF_ONE@", Long.toString(connections / 2))
-                .replace("@WAITING@", Long.toString(connections / 4))
+                .replace("@WAITING@", Long.toString(Math.min(WAITING_MAX, connections / 4)))
                 .replace("@IPV6@", hasIpv6 ? "" : "#");
         var text = new StringBuilder(head);
         for (int number = 0; number < wanted.backends().size(); number++) {

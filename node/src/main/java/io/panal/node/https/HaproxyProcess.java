@@ -33,6 +33,7 @@ final class HaproxyProcess {
     private final AccessLog log;
     private final HaproxyProgram program = new HaproxyProgram();
     private Optional<ProcessHandle> current = Optional.empty();
+    private Optional<ProcessHandle> appender = Optional.empty();
     private boolean isSilent;
 
     /// HAProxy did not start because of one certificate.
@@ -56,6 +57,9 @@ final class HaproxyProcess {
     /// Finds the process that an earlier daemon has started.
     void adopt() {
         current = new HaproxySocket(files).process();
+        appender = current.flatMap(haproxy -> ProcessHandle.allProcesses()
+                .filter(other -> CommandLines.of(other).equals("cat\0" + output(haproxy) + "\0"))
+                .findFirst());
     }
 
     boolean isRunning() {
@@ -104,17 +108,34 @@ final class HaproxyProcess {
                 .redirectInput(Path.of("/dev/null").toFile())
                 .redirectError(files.messages().toFile());
         builder.environment().keySet().retainAll(List.of("PATH"));
-        // HAProxy takes the flag for appending off its log's descriptor, and would overwrite a file. As a batch
-        // process,
-        // cat does not interrupt HAProxy for each line.
-        var appender = new ProcessBuilder("setsid", "chrt", "--batch", "0", "cat")
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.create().toFile()))
-                .redirectError(ProcessBuilder.Redirect.DISCARD);
-        Process started =
-                ProcessBuilder.startPipeline(List.of(builder, appender)).getFirst();
+        Process started = builder.start();
+        startAppender(started.toHandle());
+        started.getInputStream().close();
         awaitAnswer(started);
         current = Optional.of(started.toHandle());
         isSilent = false;
+    }
+
+    private static String output(ProcessHandle haproxy) {
+        return "/proc/%d/fd/1".formatted(haproxy.pid());
+    }
+
+    /// HAProxy takes the flag for appending off its log's descriptor, and would overwrite a file; so it writes into a
+    /// pipe. As a batch process, cat does not interrupt HAProxy for each line.
+    private void startAppender(ProcessHandle haproxy) throws IOException {
+        appender = Optional.of(new ProcessBuilder("setsid", "chrt", "--batch", "0", "cat", output(haproxy))
+                .redirectInput(Path.of("/dev/null").toFile())
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.create().toFile()))
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start()
+                .toHandle());
+    }
+
+    /// The log's writer ends when the disk is full.
+    void keepAppender() throws IOException {
+        if (current.isPresent() && appender.map(CommandLines::of).orElse("").isEmpty()) {
+            startAppender(current.get());
+        }
     }
 
     private List<ProcessHandle> ours() {

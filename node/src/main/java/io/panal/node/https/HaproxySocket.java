@@ -99,8 +99,17 @@ record HaproxySocket(HaproxyFiles files) {
                 add(server);
             }
         }
+        for (var wait : next.waits().entrySet()) {
+            if (!former.waits().containsKey(wait.getKey())) {
+                run("add map awaited.map %s %d".formatted(wait.getKey(), wait.getValue()));
+            }
+        }
         changeRoutes(former.routes(), next.routes());
-        changeWaits(former.waits(), next.waits());
+        for (String backend : former.waits().keySet()) {
+            if (!next.waits().containsKey(backend)) {
+                run("del map awaited.map " + backend);
+            }
+        }
         for (Layout.Server server : had) {
             for (var protocol : HaproxyFiles.PROTOCOLS) {
                 run("disable server " + name(protocol, server));
@@ -131,19 +140,6 @@ record HaproxySocket(HaproxyFiles files) {
         for (String name : former.keySet()) {
             if (!next.containsKey(name)) {
                 run("del map routes.map " + HaproxyFiles.routeKey(name));
-            }
-        }
-    }
-
-    private void changeWaits(Map<String, Long> former, Map<String, Long> next) throws IOException {
-        for (var wait : next.entrySet()) {
-            if (!former.containsKey(wait.getKey())) {
-                run("add map awaited.map %s %d".formatted(wait.getKey(), wait.getValue()));
-            }
-        }
-        for (String backend : former.keySet()) {
-            if (!next.containsKey(backend)) {
-                run("del map awaited.map " + backend);
             }
         }
     }

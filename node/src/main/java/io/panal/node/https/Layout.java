@@ -10,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.IntStream;
@@ -33,8 +34,9 @@ record Layout(
 
     private static final int SPARE_MIN = 16;
 
-    /// From the moment in which a backend loses its last task. Clients and proxies often give up after a minute.
-    private static final Duration WAIT_FOR_TASK = Duration.ofSeconds(30);
+    /// From the moment in which a service loses its last task. By default a task has 10 s to stop, and the next one's
+    /// health is checked after 30 s. Clients and proxies often give up after a minute.
+    private static final Duration WAIT_FOR_TASK = Duration.ofSeconds(50);
 
     /// @param target as in [Sites]; empty for a spare one
     record Backend(String target, List<String> servers) {
@@ -75,19 +77,25 @@ record Layout(
                         next.set(numbers.computeIfAbsent(target, _ -> spare.remove()), new Backend(target, servers)));
         Map<String, Integer> numbered = new TreeMap<>();
         wanted.targets().forEach((name, target) -> numbered.put(name, Objects.requireNonNull(numbers.get(target))));
-        return new Layout(next, numbered, nextWaits(wanted, now), digests, wanted.thumbprint());
+        return new Layout(next, numbered, nextWaits(wanted, numbers, now), digests, wanted.thumbprint());
     }
 
-    /// Nobody waits for a service that has had no ready task yet.
-    private Map<String, Long> nextWaits(Sites wanted, Instant now) {
-        Map<String, Long> next = new TreeMap<>();
+    /// Nobody waits for a service that has had no ready task yet. Its port may have changed.
+    private Map<String, Long> nextWaits(Sites wanted, Map<String, Integer> numbers, Instant now) {
+        Map<String, Long> byService = new HashMap<>();
         for (int number = 0; number < backends.size(); number++) {
             Backend backend = backends.get(number);
-            String name = "b" + number;
-            if (wanted.awaited().contains(backend.target())
-                    && (waits.containsKey(name) || !backend.servers().isEmpty())) {
-                next.put(name, waits.getOrDefault(name, now.plus(WAIT_FOR_TASK).getEpochSecond()));
+            Long until = waits.get("b" + number);
+            if (until != null || !backend.servers().isEmpty()) {
+                byService.put(
+                        Sites.service(backend.target()),
+                        until != null ? until : now.plus(WAIT_FOR_TASK).getEpochSecond());
             }
+        }
+        Map<String, Long> next = new TreeMap<>();
+        for (String target : wanted.awaited()) {
+            Optional.ofNullable(byService.get(Sites.service(target)))
+                    .ifPresent(until -> next.put("b" + numbers.get(target), until));
         }
         return next;
     }

@@ -46,7 +46,7 @@ record Sites(
                             target,
                             _ -> service.backends().stream()
                                     .map(task ->
-                                            Inet4Address.ofLiteral(task.ip()).getHostAddress() + ":" + route.port())
+                                            Inet4Address.ofLiteral(task.ip()).getHostAddress() + ":" + task.port(route))
                                     .toList());
                 }
             }
@@ -68,6 +68,10 @@ record Sites(
 
     static String target(Id<Service> service, int port) {
         return service + ":" + port;
+    }
+
+    static String service(String target) {
+        return target.split(":", -1)[0];
     }
 
     Sites withoutCertificates(Set<String> hosts) {

@@ -31,7 +31,7 @@ import java.util.stream.Collectors;
 ///
 /// A program may need seconds before it listens. Clients sent to it earlier would be refused, although other tasks
 /// could serve them. If no other task accepts connections, the task counts as running at once,
-/// unless the proxy holds requests for it.
+/// unless the proxy holds requests for it, or its route's port changes.
 final class TaskReadiness {
     /// A program that does not listen by then may never do so; it counts as running, as in Docker.
     private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -64,8 +64,10 @@ final class TaskReadiness {
         Set<Integer> taken = orders.overlays().stream()
                 .flatMap(overlay -> overlay.services().stream())
                 .filter(each -> each.id().equals(service))
-                .flatMap(each -> each.routes().stream().map(Route::port))
-                .filter(isAwaited::test)
+                .flatMap(each -> each.routes().stream()
+                        .filter(route -> isAwaited.test(route.port())
+                                || each.backends().stream().anyMatch(other -> other.port(route) != route.port())))
+                .map(Route::port)
                 .collect(Collectors.toCollection(HashSet::new));
         for (InetSocketAddress other : others(task, service, orders, exposed)) {
             if (takesConnections(namespace, other)) {

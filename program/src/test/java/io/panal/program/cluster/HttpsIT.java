@@ -197,6 +197,34 @@ class HttpsIT {
     }
 
     @Test
+    void aPostWithoutAnAnswerIsNotSentAgainAndACrashGives503() {
+        create("pay", "--restart-delay=1h --label=io.panal.https=pay.test:8080").must();
+        awaitAnswer("pay.test", "/", "pay");
+        for (String machine : MACHINES) {
+            assertThat(curl(
+                                    machine,
+                                    root,
+                                    "https://pay.test/drop",
+                                    "-d",
+                                    "x",
+                                    "-w",
+                                    "%{http_code} HTTP/%{http_version}")
+                            .must())
+                    .endsWith("502 HTTP/2");
+        }
+        assertThat(curl("a", root, "https://pay.test/drops").must()).isEqualTo("3");
+
+        MACHINES.forEach(machine -> place.docker(machine, "ps", "-q", "-f", "name=pay")
+                .must()
+                .lines()
+                .forEach(id -> place.docker(machine, "kill", id).must()));
+        for (String machine : MACHINES) {
+            assertThat(curl(machine, root, "https://pay.test/").must()).contains("no task");
+        }
+        docker("service rm pay").must();
+    }
+
+    @Test
     void chromiumTrustsTheSwarmsRoot() {
         create("page", "--label=io.panal.https=page.internal:8080").must();
         awaitAnswer("page.internal", "/", "page");
@@ -290,10 +318,11 @@ class HttpsIT {
                 replicas + "/" + replicas,
                 () -> docker("service ls -f name=web --format {{.Replicas}}").must());
         try (var _ = new Load()) {
-            // The only task starts more slowly than HAProxy repeats a refused connection.
+            // The new tasks have another port, and the only one starts more slowly than HAProxy repeats a refused
+            // connection.
             docker(
-                            "service update -d --no-resolve-image --env-add=START=%d --update-monitor=1s --rollback-monitor=1s web"
-                                    .formatted(replicas == 1 ? 4000 : 1))
+                            "service update -d --no-resolve-image --env-add=START=%d --env-add=PORT=9090 --label-add=io.panal.https=web.test:9090 --update-monitor=1s --rollback-monitor=1s web"
+                                    .formatted(replicas == 1 ? 4000 : 500))
                     .must();
             awaitUpdate("completed");
             docker("service rollback -d web").must();
@@ -408,6 +437,12 @@ class HttpsIT {
         assertThat(panal("doctor").out()).contains("WRONG  routes: node b");
         place.inside("b", "pkill -x busybox").must();
         awaitAnswer("web.test", "/", "web");
+
+        place.inside("b", "pkill -f '^cat /proc/'").must();
+        Eventually.asserted(() -> {
+            curl("b", root, "https://web.test/logged-again").must();
+            assertThat(panal("route logs").must()).contains("/logged-again");
+        });
     }
 
     @Test

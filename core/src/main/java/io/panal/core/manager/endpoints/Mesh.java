@@ -16,11 +16,11 @@ import io.panal.core.model.Node;
 import io.panal.core.model.PortConfig;
 import io.panal.core.model.Route;
 import io.panal.core.model.Service;
-import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
 import io.panal.core.model.TaskStatus;
 import io.panal.core.model.TaskTemplate;
+import io.panal.core.route.RoutedTasks;
 import io.panal.core.route.Routes;
 import io.panal.core.store.View;
 import java.util.ArrayList;
@@ -241,7 +241,14 @@ final class Mesh {
             view.services()
                     .find(task.serviceId())
                     .ifPresent(service -> known.ready.put(
-                            id, new Backend(name(service, task), address.get(), others(service, task, view))));
+                            id,
+                            new Backend(
+                                    name(service, task),
+                                    address.get(),
+                                    others(service, task, view),
+                                    network.spec().ingress()
+                                            ? RoutedTasks.formerRoutes(service, task, view)
+                                            : List.of())));
         }
         return Optional.of(new Member(
                 node.get().id(), isGivenUp(task, node.get()) ? List.of() : List.of(place(node.get(), address.get()))));
@@ -259,13 +266,13 @@ final class Mesh {
         return view.services()
                 .find(id)
                 .map(service ->
-                        balanced(service, network.spec().ingress() ? Routes.of(service.spec(), view) : List.of()))
+                        balanced(service, network.spec().ingress() ? Routes.of(service.spec(), view) : List.of(), view))
                 .filter(own -> backends.containsKey(id)
                         || !own.vip().isEmpty()
                         || !own.routes().isEmpty());
     }
 
-    private Balanced balanced(Service service, List<Route> routes) {
+    private Balanced balanced(Service service, List<Route> routes, View view) {
         String vip = service.endpoint().virtualIps().stream()
                 .filter(own -> own.networkId().equals(network.id()))
                 .map(own -> bare(own.addr()))
@@ -280,12 +287,7 @@ final class Mesh {
                         .toList()
                 : List.of();
         List<String> aliases = Attachments.aliases(service.spec(), network);
-        boolean wantsTasks = switch (service.spec().mode()) {
-            case ServiceSpec.Mode.Replicated replicated -> replicated.count() > 0;
-            case ServiceSpec.Mode.Global _ -> true;
-            case ServiceSpec.Mode.ReplicatedJob _, ServiceSpec.Mode.GlobalJob _ -> false;
-        };
-        boolean awaitsTask = wantsTasks && ready.isEmpty() && !routes.isEmpty();
+        boolean awaitsTask = !routes.isEmpty() && ready.isEmpty() && RoutedTasks.isReplacing(service, view);
         return new Balanced(service.id(), service.spec().name(), aliases, vip, ready, ports, routes, awaitsTask);
     }
 

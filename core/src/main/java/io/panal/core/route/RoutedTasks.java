@@ -1,0 +1,66 @@
+package io.panal.core.route;
+
+import io.panal.core.model.ContainerSpec;
+import io.panal.core.model.Id;
+import io.panal.core.model.Revision;
+import io.panal.core.model.Route;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskState;
+import io.panal.core.store.View;
+import java.util.Comparator;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// What proxies must know while the tasks behind a route are replaced.
+public final class RoutedTasks {
+    private static final Set<TaskState> OWN_ENDS = EnumSet.of(TaskState.COMPLETE, TaskState.FAILED, TaskState.REJECTED);
+
+    private RoutedTasks() {}
+
+    /// Whether a service without a ready task should get one soon: an update, a rollback or a drain has stopped the
+    /// last one. After a crash nobody knows.
+    public static boolean isReplacing(Service service, View view) {
+        boolean wantsTasks = switch (service.spec().mode()) {
+            case ServiceSpec.Mode.Replicated replicated -> replicated.count() > 0;
+            case ServiceSpec.Mode.Global _ -> true;
+            case ServiceSpec.Mode.ReplicatedJob _, ServiceSpec.Mode.GlobalJob _ -> false;
+        };
+        boolean isUpdating = service.updateStatus()
+                .map(Service.UpdateStatus::state)
+                .filter(state -> state == Service.UpdateState.UPDATING || state == Service.UpdateState.ROLLBACK_STARTED)
+                .isPresent();
+        return wantsTasks
+                && (isUpdating
+                        || view.tasksOf(service.id()).stream()
+                                .filter(task -> !task.isWanted()
+                                        || OWN_ENDS.contains(task.status().state()))
+                                .max(Comparator.comparing(task -> task.meta().createdAt()))
+                                .filter(task -> !OWN_ENDS.contains(task.status().state()))
+                                .isPresent());
+    }
+
+    /// If an update changes a route's port together with the container, the tasks from before it still listen on the
+    /// former port.
+    ///
+    /// @return those routes as they were; empty for any other task
+    public static List<Route> formerRoutes(Service service, Task task, View view) {
+        if (task.origin().revision().equals(service.revision())
+                || container(task.origin().revision(), view).equals(container(service.revision(), view))) {
+            return List.of();
+        }
+        List<Route> routes = Routes.of(service.spec(), view);
+        return service.previousSpec().stream()
+                .flatMap(spec -> Routes.of(spec, view).stream())
+                .filter(former ->
+                        routes.stream().anyMatch(own -> own.name().equals(former.name()) && !own.equals(former)))
+                .toList();
+    }
+
+    private static Optional<ContainerSpec> container(Id<Revision> revision, View view) {
+        return view.revisions().find(revision).flatMap(own -> own.spec().containerSpec());
+    }
+}
