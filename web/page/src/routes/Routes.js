@@ -35,7 +35,7 @@ export function useRouteTroubles(cluster) {
 /** A service's routes with their states; false if it has none. @param {Cluster} cluster @param {string} service its name */
 export function useRoutesOf(cluster, service) {
     const own = useRoutes(cluster, 15_000).value?.routes.filter((route) => route.service === service) ?? [];
-    return own.length > 0 && own.map((route) => html`<div key=${route.name}><a href=${cluster.link('routes')}>${nameOf(route)}</a> ${stateOf(route)}</div>`);
+    return own.length > 0 && own.map((route) => html`<div key=${route.name}>${nameOf(route)} ${stateOf(route)}</div>`);
 }
 
 /** @param {Route} route */

@@ -14,7 +14,7 @@ final class PlayCommand implements Subcommand.Action {
             --cpus string        Cores that all machines of a session may use together (default all)
             --directory string   Directory of the sessions (default "/var/lib/panal-play")
             --disk-size string   Disk of each machine in MB, or with a unit (default "8g")
-            --duration duration  Time until a session ends, such as 90m (default "4h")
+            --duration duration   Time until a session ends, such as 90m (default "4h")
             --forwarded          Browsers come through a port that is forwarded from their own 127.0.0.1: use no TLS
             --lessons string     Directory with your own courses in Killercoda's format
             --listen string      Address of the server; with TLS if other hosts can reach it (default "127.0.0.1:8880")

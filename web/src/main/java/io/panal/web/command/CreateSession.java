@@ -18,7 +18,7 @@ record CreateSession(Playground playground) implements Subcommand.Action {
     private static final String OPTIONS = """
             --name string          Name of the session (default "session N")
             -q, --quiet            Print only the session's number
-            -t, --template string  Name of a template, or a YAML file (default "3-managers-2-workers")
+            -t, --template string   Name of a template, or a YAML file (default "3-managers-2-workers")
             """;
 
     static Subcommand command(Playground playground) {
