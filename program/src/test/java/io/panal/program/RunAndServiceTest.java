@@ -1,7 +1,6 @@
 package io.panal.program;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -92,6 +91,11 @@ class RunAndServiceTest {
 
     private static final String SERVICE =
             "docker service create --detach --no-resolve-image --restart-condition none --name @ ";
+
+    private static final String OWN_CLIENT = "%s/bin/java -cp '%s' io.panal.program.Main"
+            .formatted(
+                    System.getProperty("java.home"),
+                    System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")));
 
     @TempDir
     private static Path place;
@@ -191,13 +195,14 @@ class RunAndServiceTest {
     @MethodSource("options")
     void anOptionHasTheSameEffect(List<String> row) throws InterruptedException {
         String image = " " + row.get(2);
-        assumeTrue(
-                !row.get(0).contains("--oom-score-adj")
-                        || run("docker service create --help").contains("--oom-score-adj"),
-                "this docker client has no --oom-score-adj for services, as Debian's 26.1");
+        // Debian's client 26.1 lacks this option for services; Panal's own command stands in there.
+        String create = row.get(0).contains("--oom-score-adj")
+                        && !run("docker service create --help").contains("--oom-score-adj")
+                ? OWN_CLIENT + asService(row).substring("docker".length())
+                : asService(row);
 
         String byRun = life("by-run", "docker run --detach --name @ " + row.get(0) + image, "docker rm -f -v @");
-        String byService = life("by-service", asService(row) + image, "docker service rm @");
+        String byService = life("by-service", create + image, "docker service rm @");
 
         assertThat(byRun).contains(row.get(3), "container create", "container destroy");
         assertThat(byService.lines()).containsExactlyElementsOf(byRun.lines().toList());

@@ -189,6 +189,18 @@ class HttpsIT {
                 assertThat(Files.mismatch(sent, received)).isEqualTo(-1);
                 assertThat(head.contains("grpc-status: 0")).isEqualTo(type.endsWith("grpc"));
             }
+            // A distant client begins its body some time after the 100 Continue.
+            String heads = Commands.run(
+                            "sh",
+                            "-c",
+                            "{ sleep 0.2; cat \"$0\"; } | curl -sS --http1.1 -T- -D- -o \"$1\" --cacert \"$2\" --connect-to ::$3: https://web.test/echo",
+                            sent.toString(),
+                            received.toString(),
+                            root.toString(),
+                            place.address(machine))
+                    .must();
+            assertThat(heads).startsWith("HTTP/1.1 100").contains("HTTP/1.1 200");
+            assertThat(Files.mismatch(sent, received)).isEqualTo(-1);
             try (var client = new TlsClient(place.address(machine), "web.test", root)) {
                 client.send("GET", "/endless", "");
                 assertThat(client.read(13)).endsWith("first line");
