@@ -229,9 +229,7 @@ public final class Daemon {
             var keeping = new VolumeKeeper.Parts(volumes, containers, shared, images::ensure, backups);
             var usage = new UsageRecorder(opened.containers());
             var proxy = new HttpsProxy(
-                    options.directories().run(),
-                    options.directories().data(),
-                    opened.dataplane().listeners());
+                    options.directories().run(), options.directories().data(), opened.dataplane());
             SwarmNode node = new SwarmNode(new SwarmNode.Host(
                     options.directories().data(),
                     options.directories().run(),

@@ -177,9 +177,9 @@ public final class DoctorCommand implements Subcommand.Action {
                 "certificates",
                 SwarmChecks.certificates(
                         engine.get("/swarm"), measure(engine, "panal_node_certificate_end_seconds"), session.now()));
-        List<JsonObject> routes = SwarmRoutes.list(engine);
-        if (!routes.isEmpty()) {
-            checks.put("routes", routes(routes, SwarmRoutes.nodeProblems(engine), session.now()));
+        SwarmRoutes.Survey survey = SwarmRoutes.survey(engine);
+        if (!survey.routes().isEmpty()) {
+            checks.put("routes", routes(survey, session.now()));
         }
         Map<String, String> labels = engine.get("/swarm").strings("Spec.Labels");
         if (labels.containsKey("io.panal.backup.schedule")) {
@@ -190,11 +190,12 @@ public final class DoctorCommand implements Subcommand.Action {
         }
     }
 
-    private static List<Finding> routes(List<JsonObject> routes, List<String> ofNodes, Instant now) {
+    private static List<Finding> routes(SwarmRoutes.Survey survey, Instant now) {
         List<Finding> findings = new ArrayList<>();
-        ofNodes.forEach(
-                problem -> findings.add(new Finding(problem, "remove that cause; the node tries again by itself")));
-        for (JsonObject route : routes) {
+        survey.nodeProblems()
+                .forEach(problem ->
+                        findings.add(new Finding(problem, "remove that cause; the node tries again by itself")));
+        for (JsonObject route : survey.routes()) {
             String name = route.text("Name").isEmpty() ? "no route" : route.text("Name");
             SwarmRoutes.certificateTrouble(route, now)
                     .ifPresent(why -> findings.add(new Finding(
@@ -203,6 +204,10 @@ public final class DoctorCommand implements Subcommand.Action {
                                     + (route.text("Name").isEmpty() || route.isTrue("Own")
                                             ? ""
                                             : "; afterwards `panal route renew HOST` skips the wait"))));
+            SwarmRoutes.closedPort(route)
+                    .ifPresent(why -> findings.add(new Finding(
+                            "%s: %s".formatted(name, why),
+                            "write the container's own port into the label, and let the program listen on 0.0.0.0")));
         }
         return findings;
     }

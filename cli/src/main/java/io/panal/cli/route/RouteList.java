@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /// `route ls`.
@@ -39,8 +40,10 @@ final class RouteList implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
+        SwarmRoutes.Survey survey =
+                SwarmRoutes.survey(session.engine(), session.engine().list("/panal/routes"));
         List<Map<String, @Nullable Object>> rows = new ArrayList<>();
-        for (JsonObject route : session.engine().list("/panal/routes")) {
+        for (JsonObject route : survey.routes()) {
             boolean isRoute = !route.text("Name").isEmpty();
             Map<String, @Nullable Object> row = new HashMap<>();
             row.put("Name", isRoute ? route.text("Name") : "(no route)");
@@ -52,6 +55,7 @@ final class RouteList implements Subcommand.Action {
             row.put(
                     "Status",
                     SwarmRoutes.trouble(route, session.now())
+                            .or(() -> Optional.of("no task is ready").filter(_ -> route.number("Ready") == 0))
                             .orElse(route.has("End") ? "ok" : "getting a certificate"));
             if (isRoute || !arguments.isOn("quiet")) {
                 rows.add(row);
@@ -60,10 +64,9 @@ final class RouteList implements Subcommand.Action {
         String format = arguments.text("format");
         boolean isTable = format.isEmpty() || format.equals("table");
         session.out().print(LISTING.render(arguments.isOn("quiet") && isTable ? "{{.Name}}" : format, rows));
-        if (!rows.isEmpty() && isTable && !arguments.isOn("quiet")) {
+        if (isTable && !arguments.isOn("quiet")) {
             session.out().flush();
-            SwarmRoutes.nodeProblems(session.engine())
-                    .forEach(problem -> session.err().println("Warning: " + problem));
+            survey.nodeProblems().forEach(problem -> session.err().println("Warning: " + problem));
         }
         return 0;
     }

@@ -8,7 +8,9 @@ import io.panal.cli.json.JsonObject;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -19,8 +21,34 @@ public final class SwarmRoutes {
 
     private SwarmRoutes() {}
 
-    /// @return objects of [io.panal.core.route.RouteStatus]; none if the daemon has no routes, as Docker's
-    public static List<JsonObject> list(EngineClient engine) throws IOException {
+    /// What the leader and the nodes know.
+    ///
+    /// @param routes objects of [io.panal.core.route.RouteStatus], with `ClosedPort` if a task does not listen
+    /// @param nodes those that do not serve the routes, with `Hostname` and `Problem`
+    public record Survey(List<JsonObject> routes, List<JsonObject> nodes) {
+        /// A sentence for each of the nodes.
+        public List<String> nodeProblems() {
+            return nodes.stream().flatMap(node -> problem(node).stream()).toList();
+        }
+    }
+
+    /// Asks every node if there are routes; a silent one takes 5 s. Docker's daemon has none.
+    public static Survey survey(EngineClient engine) throws IOException {
+        return survey(engine, list(engine));
+    }
+
+    static Survey survey(EngineClient engine, List<JsonObject> routes) throws IOException {
+        List<JsonObject> nodes = routes.isEmpty() ? List.of() : engine.list("/panal/proxies");
+        Map<String, String> closed = new HashMap<>();
+        for (JsonObject node : nodes) {
+            node.trees("ClosedPorts").forEach(port -> closed.putIfAbsent(port.text("Route"), port.text("Problem")));
+        }
+        routes.forEach(route -> route.put("ClosedPort", closed.get(route.text("Name"))));
+        return new Survey(
+                routes, nodes.stream().filter(node -> problem(node).isPresent()).toList());
+    }
+
+    private static List<JsonObject> list(EngineClient engine) throws IOException {
         try {
             return engine.list("/panal/routes");
         } catch (RefusedException refused) {
@@ -31,26 +59,23 @@ public final class SwarmRoutes {
         }
     }
 
-    /// A sentence for each node that does not serve the routes.
-    public static List<String> nodeProblems(EngineClient engine) throws IOException {
-        return engine.list("/panal/proxies").stream()
-                .flatMap(node -> problem(node).stream())
-                .toList();
-    }
-
     static Optional<String> problem(JsonObject node) {
         return Optional.of(node.text("Problem"))
                 .filter(text -> !text.isEmpty())
                 .map(text -> "node %s: %s".formatted(node.text("Hostname"), text));
     }
 
-    /// What needs a person's attention; a certificate that is on its way does not.
-    static Optional<String> trouble(JsonObject route, Instant now) {
-        return certificateTrouble(route, now)
-                .or(() -> Optional.of("no task is ready").filter(_ -> route.number("Ready") == 0));
+    /// What needs a person's attention; a certificate that is on its way does not, nor a service without tasks.
+    public static Optional<String> trouble(JsonObject route, Instant now) {
+        return certificateTrouble(route, now).or(() -> closedPort(route));
     }
 
-    /// The same without the tasks.
+    /// Which task does not listen on the route's port.
+    public static Optional<String> closedPort(JsonObject route) {
+        return Optional.of(route.text("ClosedPort")).filter(text -> !text.isEmpty());
+    }
+
+    /// Why the route has no certificate, or needs another one.
     public static Optional<String> certificateTrouble(JsonObject route, Instant now) {
         if (!route.text("Problem").isEmpty()) {
             return Optional.of(route.text("Problem"));

@@ -27,6 +27,7 @@ import org.shredzone.acme4j.RenewalInfo;
 import org.shredzone.acme4j.Session;
 import org.shredzone.acme4j.Status;
 import org.shredzone.acme4j.challenge.Http01Challenge;
+import org.shredzone.acme4j.connector.Connection;
 import org.shredzone.acme4j.connector.NetworkSettings;
 import org.shredzone.acme4j.connector.Resource;
 import org.shredzone.acme4j.exception.AcmeException;
@@ -86,6 +87,11 @@ final class AcmeClient implements AutoCloseable {
             @Override
             public HttpClient createHttpClient(NetworkSettings network) {
                 return client;
+            }
+
+            @Override
+            public Connection connect(URI server, NetworkSettings network, HttpClient own) {
+                return new LimitedConnection(createHttpConnector(network, own));
             }
         });
         session.networkSettings().setTimeout(PATIENCE);

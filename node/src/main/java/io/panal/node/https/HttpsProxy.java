@@ -6,6 +6,7 @@ import io.panal.core.agent.NetworkOrders;
 import io.panal.core.model.Id;
 import io.panal.core.model.Service;
 import io.panal.kernel.time.Deadline;
+import io.panal.network.dataplane.Dataplane;
 import io.panal.network.dataplane.NodeListeners;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -17,6 +18,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
@@ -39,12 +41,14 @@ public final class HttpsProxy implements AutoCloseable {
     private final HaproxyFiles files;
     private final AccessLog log;
     private final NodeListeners listeners;
+    private final TaskPorts ports;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private Optional<Order> pending = Optional.empty();
     private Optional<Thread> thread = Optional.empty();
     private boolean isClosed;
     private volatile String problem = "";
+    private volatile NetworkOrders ordered = NetworkOrders.NONE;
     private volatile Layout applied = Layout.NONE;
 
     private record Order(Sites sites, Runnable done) {}
@@ -56,10 +60,11 @@ public final class HttpsProxy implements AutoCloseable {
     ///
     /// @param run the daemon's exec-root
     /// @param data its data root, for the access log
-    public HttpsProxy(Path run, Path data, NodeListeners listeners) {
+    public HttpsProxy(Path run, Path data, Dataplane dataplane) {
         this.files = new HaproxyFiles(run.resolve("https").toAbsolutePath());
         this.log = new AccessLog(data.resolve("https").resolve("access.log").toAbsolutePath());
-        this.listeners = listeners;
+        this.listeners = dataplane.listeners();
+        this.ports = new TaskPorts(dataplane);
         if (Files.exists(files.directory())) {
             thread = Optional.of(start());
         }
@@ -75,6 +80,7 @@ public final class HttpsProxy implements AutoCloseable {
     ///     also if HAProxy cannot run, because it sends no requests then
     public void order(NetworkOrders orders, Runnable done) {
         Sites sites = Sites.of(orders);
+        ordered = orders;
         lock.lock();
         try {
             if (thread.isEmpty() && sites.targets().isEmpty()) {
@@ -104,6 +110,11 @@ public final class HttpsProxy implements AutoCloseable {
     /// Why this node does not serve all routes, for an operator; empty if it does.
     public Optional<String> problem() {
         return Optional.of(problem).filter(text -> !text.isEmpty());
+    }
+
+    /// By the name of a route, a sentence about a ready task of this node that does not listen on the route's port.
+    public Map<String, String> closedPorts() {
+        return ports.closed(ordered);
     }
 
     /// Whether requests wait for a task of a service, because its last one is being replaced.

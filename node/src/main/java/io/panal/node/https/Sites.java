@@ -33,22 +33,19 @@ record Sites(
         Map<String, String> targets = new TreeMap<>();
         Map<String, List<String>> servers = new TreeMap<>();
         Set<String> awaited = new TreeSet<>();
-        for (NetworkOrders.Overlay overlay : orders.overlays()) {
-            for (NetworkOrders.Balanced service :
-                    overlay.ingress() ? overlay.services() : List.<NetworkOrders.Balanced>of()) {
-                for (Route route : service.routes()) {
-                    String target = target(service.id(), route.port());
-                    targets.put(route.name(), target);
-                    if (service.awaitsTask()) {
-                        awaited.add(target);
-                    }
-                    servers.computeIfAbsent(
-                            target,
-                            _ -> service.backends().stream()
-                                    .map(task ->
-                                            Inet4Address.ofLiteral(task.ip()).getHostAddress() + ":" + task.port(route))
-                                    .toList());
+        for (NetworkOrders.Balanced service : routed(orders)) {
+            for (Route route : service.routes()) {
+                String target = target(service.id(), route.port());
+                targets.put(route.name(), target);
+                if (service.awaitsTask()) {
+                    awaited.add(target);
                 }
+                servers.computeIfAbsent(
+                        target,
+                        _ -> service.backends().stream()
+                                .map(task ->
+                                        Inet4Address.ofLiteral(task.ip()).getHostAddress() + ":" + task.port(route))
+                                .toList());
             }
         }
         if (targets.isEmpty()) {
@@ -64,6 +61,15 @@ record Sites(
             throw new IllegalArgumentException("the thumbprint is not base64url");
         }
         return new Sites(targets, servers, awaited, certificates, orders.https().thumbprint());
+    }
+
+    /// The services that have routes.
+    static List<NetworkOrders.Balanced> routed(NetworkOrders orders) {
+        return orders.overlays().stream()
+                .filter(NetworkOrders.Overlay::ingress)
+                .flatMap(overlay -> overlay.services().stream())
+                .filter(service -> !service.routes().isEmpty())
+                .toList();
     }
 
     static String target(Id<Service> service, int port) {

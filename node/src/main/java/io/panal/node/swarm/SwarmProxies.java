@@ -40,6 +40,11 @@ public record SwarmProxies(SwarmNode swarm, HttpsProxy own) implements NodeProxi
     }
 
     private static Report report(HttpsProxy proxy, int requests) throws IOException {
-        return new Report(proxy.problem().orElse(""), proxy.requests(requests));
+        return new Report(
+                proxy.problem().orElse(""),
+                proxy.closedPorts().entrySet().stream()
+                        .map(route -> new ClosedPort(route.getKey(), route.getValue()))
+                        .toList(),
+                proxy.requests(requests));
     }
 }

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
 import io.panal.core.model.Certificate;
@@ -119,6 +120,33 @@ class AcmeClientTest {
         }
     }
 
+    private HttpsServer authority(HttpHandler answer) throws IOException {
+        HttpsServer server = HttpsServer.create(new InetSocketAddress("localhost", 0), 0);
+        server.setHttpsConfigurator(new HttpsConfigurator(TlsContexts.of(
+                Optional.of(TlsContexts.keys(Pem.certificates(pem), Pem.key(pem))), TlsContexts.trustingAnyone())));
+        server.createContext("/", answer);
+        server.start();
+        return server;
+    }
+
+    @ParameterizedTest(name = "{1}")
+    @CsvSource({"identity, exceeds capacity", "gzip, is compressed"})
+    void aLargeAnswerIsNotRead(String encoding, String words) throws Exception {
+        HttpsServer server = authority(exchange -> {
+            exchange.getResponseHeaders().add("Content-Type", "application/json");
+            exchange.getResponseHeaders().add("Content-Encoding", encoding);
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody()
+                    .write("{%s}".formatted(" ".repeat(1 << 20)).getBytes(UTF_8));
+            exchange.close();
+        });
+        try (AcmeClient client = client(server.getAddress().getPort())) {
+            assertThatThrownBy(() -> client.order(HOST, Optional.empty())).hasStackTraceContaining(words);
+        } finally {
+            server.stop(0);
+        }
+    }
+
     @ParameterizedTest(name = "{1}")
     @CsvSource({
         "429, rateLimited, true, limits the rate",
@@ -126,10 +154,7 @@ class AcmeClientTest {
         "500, serverInternal, false, has failed"
     })
     void onlyARefusalCountsAgainstTheLimits(int status, String type, boolean isCounted, String words) throws Exception {
-        HttpsServer server = HttpsServer.create(new InetSocketAddress("localhost", 0), 0);
-        server.setHttpsConfigurator(new HttpsConfigurator(TlsContexts.of(
-                Optional.of(TlsContexts.keys(Pem.certificates(pem), Pem.key(pem))), TlsContexts.trustingAnyone())));
-        server.createContext("/", exchange -> {
+        HttpsServer server = authority(exchange -> {
             byte[] body = "{\"type\": \"urn:ietf:params:acme:error:%s\", \"detail\": \"not now\"}"
                     .formatted(type)
                     .getBytes(UTF_8);
@@ -139,7 +164,6 @@ class AcmeClientTest {
             exchange.getResponseBody().write(body);
             exchange.close();
         });
-        server.start();
         try (AcmeClient client = client(server.getAddress().getPort())) {
             assertThatThrownBy(() -> client.order(HOST, Optional.empty()))
                     .hasMessageContainingAll(words, "not now")

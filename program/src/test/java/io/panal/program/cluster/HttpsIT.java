@@ -274,6 +274,19 @@ class HttpsIT {
         awaitAnswer("web.test", "/api", "\"name\":\"web\"");
     }
 
+    @Test
+    void aWrongPortInTheLabelIsNamed() {
+        create("typo", "--constraint=node.hostname==b --label=io.panal.https=typo.test:80")
+                .must();
+        awaitListed("typo.test +typo +80 +1 .* task typo.1 listens on 8080, not on port 80\n");
+        assertThat(panal("doctor").out()).contains("WRONG  routes: typo.test: task typo.1 listens on 8080");
+
+        docker("service update -d --no-resolve-image --label-add=io.panal.https=typo.test:8080 typo")
+                .must();
+        awaitListed("typo.test +typo +8080 +1 .* ok\n");
+        docker("service rm typo").must();
+    }
+
     /// Posts to all nodes without a pause, on kept connections and on new ones; some requests take a second.
     private final class Load implements AutoCloseable {
         private final List<Thread> threads = new ArrayList<>();

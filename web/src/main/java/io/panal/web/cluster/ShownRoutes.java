@@ -22,7 +22,8 @@ public record ShownRoutes(List<ShownRoute> routes, List<FailingNode> nodes) {
 
     public static ShownRoutes read(DaemonAddress manager, Instant now) throws IOException {
         try (var engine = new EngineClient(() -> new HttpConnection(manager), "")) {
-            List<ShownRoute> routes = SwarmRoutes.list(engine).stream()
+            SwarmRoutes.Survey survey = SwarmRoutes.survey(engine);
+            List<ShownRoute> routes = survey.routes().stream()
                     .map(route -> new ShownRoute(
                             route.text("Name"),
                             route.text("Service"),
@@ -30,14 +31,11 @@ public record ShownRoutes(List<ShownRoute> routes, List<FailingNode> nodes) {
                             route.number("Ready"),
                             route.text("Issuer"),
                             route.text("End"),
-                            SwarmRoutes.certificateTrouble(route, now).orElse("")))
+                            SwarmRoutes.trouble(route, now).orElse("")))
                     .toList();
-            List<FailingNode> nodes = routes.isEmpty()
-                    ? List.of()
-                    : engine.list("/panal/proxies").stream()
-                            .map(node -> new FailingNode(node.text("Hostname"), node.text("Problem")))
-                            .filter(node -> !node.trouble().isEmpty())
-                            .toList();
+            List<FailingNode> nodes = survey.nodes().stream()
+                    .map(node -> new FailingNode(node.text("Hostname"), node.text("Problem")))
+                    .toList();
             return new ShownRoutes(routes, nodes);
         }
     }

@@ -18,8 +18,8 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
-/// `GET /panal/proxies?requests=N`: asks each node that is up whether it serves the routes, and for the last N lines of
-/// its access log. Docker has no such request.
+/// `GET /panal/proxies?requests=N`: asks each node that is up whether it serves the routes, whether its tasks
+/// listen on their ports, and for the last N lines of its access log. Docker has no such request.
 public record ProxyCalls(Swarm swarm, NodeProxies proxies) {
     /// For all nodes together.
     private static final Duration PATIENCE = Duration.ofSeconds(5);
@@ -27,7 +27,8 @@ public record ProxyCalls(Swarm swarm, NodeProxies proxies) {
     /// Of all nodes together, so that a large swarm's answer fits into a manager's memory.
     private static final int REQUESTS_MAX = 10_000;
 
-    private record Shown(String hostname, String problem, List<String> requests) {}
+    private record Shown(
+            String hostname, String problem, List<NodeProxies.ClosedPort> closedPorts, List<String> requests) {}
 
     public void routes(Router router) {
         router.on("GET", "/panal/proxies", this::list);
@@ -54,8 +55,9 @@ public record ProxyCalls(Swarm swarm, NodeProxies proxies) {
             for (int at = 0; at < nodes.size(); at++) {
                 NodeProxies.Report report = reports.get(at).state() == Future.State.SUCCESS
                         ? reports.get(at).resultNow()
-                        : new NodeProxies.Report("its daemon does not answer", List.of());
-                shown.add(new Shown(nodes.get(at).hostname(), report.problem(), report.requests()));
+                        : new NodeProxies.Report("its daemon does not answer", List.of(), List.of());
+                shown.add(
+                        new Shown(nodes.get(at).hostname(), report.problem(), report.closedPorts(), report.requests()));
             }
             JsonBodies.json(call, 200, shown);
         } catch (InterruptedException _) {
