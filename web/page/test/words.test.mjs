@@ -18,7 +18,7 @@ test("a reason is in the reader's language, or else a quotation", () => {
         ],
         ['no suitable node (the moon is full)', 'no suitable node (“the moon is full”)', 'ningún nodo es adecuado («the moon is full»)'],
         ['No such image: x:1 (costs $1)', 'there is no image x:1: “costs $1”', 'no existe la imagen x:1: «costs $1»'],
-        ['task web.1 listens on 80,443, not on port 8080', 'task web.1 listens on 80,443, not on port 8080', 'la tarea web.1 escucha en el puerto 80,443, no en el 8080'],
+        ["task web.1 listens on 80, not on the label's port 81", "task web.1 listens on 80, not on the label's port 81", 'la tarea web.1 escucha en el puerto 80, no en el 81 de la etiqueta'],
         ['disk on fire', '“disk on fire”', '«disk on fire»'],
     ]) {
         language.value = 'en';

@@ -60,12 +60,13 @@ const REASONS = [
 
     ["no manager of this session's swarm answers", 'no hay respuesta del swarm de esta sesión'],
 
-    ['task {} listens on {}, not on port {}', 'la tarea $1 escucha en el puerto $2, no en el $3'],
+    ["task {} listens on {}, not on the label's port {}", 'la tarea $1 escucha en el puerto $2, no en el $3 de la etiqueta'],
     ['task {} does not listen on port {} yet, or only on {}', 'la tarea $1 aún no escucha en el puerto $2, o solo en $3'],
     ["accept the authority's terms first: panal route settings --accept-terms", 'acepta antes las condiciones de la autoridad: panal route settings --accept-terms'],
     ['a wildcard needs your own certificate: name its secret in the label {}', 'un comodín necesita tu propio certificado: nombra su secreto en la etiqueta $1'],
     ['{} does not resolve: give it a DNS record with the address of a node (next attempt at {})', '$1 no se resuelve: crea un registro DNS con la dirección de un nodo (próximo intento: $2)'],
     ['{} points to {}, which is no node (next attempt at {})', '$1 apunta a $2, que no es un nodo (próximo intento: $3)'],
+    ["Let's Encrypt certifies only public names: use one below .internal or .test", "Let's Encrypt solo certifica nombres públicos: usa uno bajo .internal o .test"],
     ['the certificate has expired', 'el certificado ha caducado'],
     ["your certificate expires soon: create a new secret, and name it in the service's label", 'tu certificado caduca pronto: crea otro secreto y nómbralo en la etiqueta del servicio'],
     ['this node does not serve its routes: port {} is in use by {"}; the routes open as soon as it is free', 'este nodo no sirve sus rutas: el puerto $1 está ocupado por $2; se abren en cuanto quede libre'],

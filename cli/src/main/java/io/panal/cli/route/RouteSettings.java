@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /// `route settings`: changes the [HttpsSettings], and shows them.
@@ -43,7 +44,8 @@ final class RouteSettings implements Subcommand.Action {
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         // Docker, and a manager of Panal 0.1.0, would store the labels and do nothing.
-        var _ = session.engine().list("/panal/routes");
+        boolean isWaiting = session.engine().list("/panal/routes").stream()
+                .anyMatch(route -> !route.text("Problem").isEmpty());
         JsonObject swarm = session.engine().get("/swarm");
         Map<String, String> labels = changed(swarm.strings("Spec.Labels"), arguments);
         if (!labels.equals(swarm.strings("Spec.Labels"))) {
@@ -73,6 +75,11 @@ final class RouteSettings implements Subcommand.Action {
                         word(settings.readsTraefikLabels())));
         if (arguments.isOn("traefik-labels")) {
             SwarmRoutes.printAddresses(session, _ -> true);
+        }
+        if (isWaiting && Stream.of("directory-ca", "check-names", "email").anyMatch(arguments::has)) {
+            session.out()
+                    .println(
+                            "After a failure a name waits for its next attempt. `panal route renew HOST` skips that wait.");
         }
         return 0;
     }

@@ -93,9 +93,9 @@ public final class SwarmRoutes {
         return Optional.empty();
     }
 
-    /// Prints the addresses of some services, each with the reason if it has no certificate.
+    /// Prints the addresses of some services, each with the reason if it does not answer.
     public static void printAddresses(Session session, Predicate<String> isWanted) throws CommandFailure, IOException {
-        for (JsonObject route : list(session.engine())) {
+        for (JsonObject route : survey(session.engine()).routes()) {
             String service = route.text("Service");
             String problem = route.text("Problem");
             if (!isWanted.test(service)) {
@@ -105,7 +105,7 @@ public final class SwarmRoutes {
                 session.err().println("Warning: service %s gets no route: %s".formatted(service, problem));
             } else {
                 String note = route.has("End")
-                        ? ""
+                        ? closedPort(route).map(" (but %s)"::formatted).orElse("")
                         : " (no certificate yet: %s)".formatted(problem.isEmpty() ? "see `panal route ls`" : problem);
                 session.out().println("https://%s leads to %s%s".formatted(route.text("Name"), service, note));
             }

@@ -24,6 +24,10 @@ public record HttpsSettings(Map<String, String> labels) {
         return labels.getOrDefault(DIRECTORY, LETS_ENCRYPT);
     }
 
+    public boolean usesLetsEncrypt() {
+        return directory().equals(LETS_ENCRYPT);
+    }
+
     public String directoryCa() {
         return labels.getOrDefault(DIRECTORY_CA, "");
     }

@@ -44,7 +44,19 @@ public record ServiceSpec(
     }
 
     public RouteClaim routeClaim() {
-        return RouteClaim.of(labels);
+        RouteClaim claim = RouteClaim.of(labels);
+        return claim.equals(RouteClaim.NONE) && hasMisplacedRoutes()
+                ? new RouteClaim(List.of(), false, Route.MISPLACED, List.of())
+                : claim;
+    }
+
+    /// Whether only its containers have the label of routes.
+    public boolean hasMisplacedRoutes() {
+        return !labels.containsKey(Route.LABEL)
+                && taskTemplate
+                        .containerSpec()
+                        .filter(own -> own.labels().containsKey(Route.LABEL))
+                        .isPresent();
     }
 
     public List<PortConfig> ports() {

@@ -35,6 +35,10 @@ public sealed interface CertificateSource {
         if (host.startsWith("*.")) {
             return new None("a wildcard needs your own certificate: name its secret in the label " + Route.CERTIFICATE);
         }
+        // Home networks and offices use these, which are not in the public DNS.
+        if (settings.usesLetsEncrypt() && host.matches(".*\\.(local|localdomain|lan|home|home\\.arpa|corp)")) {
+            return new None("Let's Encrypt certifies only public names: use one below .internal or .test");
+        }
         return settings.areTermsAccepted()
                 ? new Acme(settings.directory())
                 : new None("accept the authority's terms first: panal route settings --accept-terms");

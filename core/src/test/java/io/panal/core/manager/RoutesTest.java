@@ -142,6 +142,17 @@ class RoutesTest {
     }
 
     @Test
+    void letsEncryptIsNotAskedForANameOfAHomeNetwork() {
+        cluster.create(routed("web", "shop.local:80"));
+        set(Map.of(HttpsSettings.ACCEPTED, cluster.view.httpsSettings().directory()));
+        assertThat(plan(Duration.ZERO).obtain()).isEmpty();
+
+        set(Map.of(HttpsSettings.DIRECTORY, DIRECTORY, HttpsSettings.ACCEPTED, DIRECTORY));
+
+        assertThat(plan(Duration.ZERO).obtain()).hasSize(1);
+    }
+
+    @Test
     void routesAndTheirPortsExcludeEachOther() {
         Id<Service> proxy = cluster.create(FakeCluster.replicated("proxy", 1, "proxy", PORT));
         assertThat(cluster.tryCreate(routed("web", "a.test:80")).toString()).contains("service 'proxy' publishes 443");

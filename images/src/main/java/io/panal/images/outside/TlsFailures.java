@@ -71,7 +71,8 @@ public final class TlsFailures {
                 : Optional.empty();
     }
 
-    static boolean isUnknownAuthority(Throwable failure) {
+    /// Whether no trusted authority has signed the server's certificate.
+    public static boolean isUnknownAuthority(Throwable failure) {
         return causes(failure).stream().anyMatch(TlsFailures::meansUnknownAuthority);
     }
 

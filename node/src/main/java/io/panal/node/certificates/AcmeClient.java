@@ -5,6 +5,7 @@ import io.panal.core.model.Certificate;
 import io.panal.core.model.HttpsSettings;
 import io.panal.core.model.Issuer;
 import io.panal.images.outside.Outside;
+import io.panal.images.outside.TlsFailures;
 import io.panal.images.outside.WebClient;
 import io.panal.kernel.crypto.Pem;
 import java.io.IOException;
@@ -17,7 +18,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import javax.net.ssl.SSLException;
 import org.shredzone.acme4j.AccountBuilder;
 import org.shredzone.acme4j.Authorization;
 import org.shredzone.acme4j.Login;
@@ -145,17 +145,17 @@ final class AcmeClient implements AutoCloseable {
             when !isType(refusal, "serverInternal") && !isType(refusal, "badNonce") ->
                 new RefusedException(
                         "%s refuses: %s".formatted(authority, refusal.getMessage()), true, Optional.empty());
+            case AcmeNetworkException _
+            when TlsFailures.isUnknownAuthority(failure) ->
+                new IOException(
+                        "the certificate of %s has an unknown root: name it with panal route settings --directory-ca FILE"
+                                .formatted(authority),
+                        failure);
             case AcmeNetworkException _ -> {
                 Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
-                String advice = cause instanceof SSLException
-                        ? "; for a private authority see panal route settings --directory-ca"
-                        : "";
                 yield new IOException(
-                        "%s does not answer: %s%s"
-                                .formatted(
-                                        authority,
-                                        Objects.requireNonNullElse(cause.getMessage(), "no connection"),
-                                        advice),
+                        "%s does not answer: %s"
+                                .formatted(authority, Objects.requireNonNullElse(cause.getMessage(), "no connection")),
                         failure);
             }
             default -> new IOException("%s has failed: %s".formatted(authority, failure.getMessage()), failure);

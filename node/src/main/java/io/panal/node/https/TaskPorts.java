@@ -79,7 +79,7 @@ final class TaskPorts {
             return Optional.of(
                     shown.isEmpty()
                             ? "task %s does not listen on port %d yet, or only on 127.0.0.1".formatted(name, port)
-                            : "task %s listens on %s, not on port %d".formatted(name, shown, port));
+                            : "task %s listens on %s, not on the label's port %d".formatted(name, shown, port));
         } catch (IOException _) {
             // The task has just ended.
             return Optional.empty();

@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
@@ -127,6 +128,17 @@ class AcmeClientTest {
         server.createContext("/", answer);
         server.start();
         return server;
+    }
+
+    @Test
+    void anUnknownRootNamesItsOption() throws Exception {
+        HttpsServer server = authority(HttpExchange::close);
+        issuer = LocalAuthority.create(Instant.now());
+        try (AcmeClient client = client(server.getAddress().getPort())) {
+            assertThatThrownBy(() -> client.order(HOST, Optional.empty())).hasMessageEndingWith("--directory-ca FILE");
+        } finally {
+            server.stop(0);
+        }
     }
 
     @ParameterizedTest(name = "{1}")

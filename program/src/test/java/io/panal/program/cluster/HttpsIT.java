@@ -182,11 +182,14 @@ class HttpsIT {
                                 "Content-Type: " + type,
                                 "-H",
                                 "TE: trailers",
+                                "-H",
+                                "Expect: 100-continue",
                                 "-D-",
                                 "-o",
                                 received.toString())
                         .must();
                 assertThat(Files.mismatch(sent, received)).isEqualTo(-1);
+                assertThat(head).startsWith("HTTP/2 100");
                 assertThat(head.contains("grpc-status: 0")).isEqualTo(type.endsWith("grpc"));
             }
             // A distant client begins its body some time after the 100 Continue.
@@ -236,6 +239,30 @@ class HttpsIT {
         docker("service rm pay").must();
     }
 
+    /// HAProxy 2.6 does neither.
+    @Test
+    void theEndOfOneSideReachesTheOther() throws Exception {
+        create("poll", "--label=io.panal.https=poll.test:8080").must();
+        awaitAnswer("poll.test", "/held", "held 0");
+        assertThat(curl("c", root, "https://poll.test/cut").err()).contains("was not closed cleanly");
+
+        Process client = new ProcessBuilder(
+                        "curl",
+                        "-d",
+                        "x",
+                        "--cacert",
+                        root.toString(),
+                        "--connect-to",
+                        "::%s:".formatted(place.address("c")),
+                        "https://poll.test/hold")
+                .start();
+        awaitAnswer("poll.test", "/held", "held 1");
+        client.destroy();
+
+        awaitAnswer("poll.test", "/held", "held 0");
+        docker("service rm poll").must();
+    }
+
     @Test
     void chromiumTrustsTheSwarmsRoot() {
         create("page", "--label=io.panal.https=page.internal:8080").must();
@@ -275,16 +302,21 @@ class HttpsIT {
     }
 
     @Test
-    void aWrongPortInTheLabelIsNamed() {
+    void aMisplacedLabelAndAWrongPortAreNamed() {
+        create("astray", "--replicas=0 --container-label=io.panal.https=typo.test:80")
+                .must();
+        awaitListed("\\(no route\\) +astray .* under deploy.labels");
         create("typo", "--constraint=node.hostname==b --label=io.panal.https=typo.test:80")
                 .must();
-        awaitListed("typo.test +typo +80 +1 .* task typo.1 listens on 8080, not on port 80\n");
+        awaitListed("typo.test +typo +80 +1 .* task typo.1 listens on 8080, not on the label's port 80\n");
         assertThat(panal("doctor").out()).contains("WRONG  routes: typo.test: task typo.1 listens on 8080");
+        assertThat(panal("route settings --traefik-labels").must()).contains("leads to typo (but task typo.1 listens");
+        panal("route settings --traefik-labels=false").must();
 
         docker("service update -d --no-resolve-image --label-add=io.panal.https=typo.test:8080 typo")
                 .must();
         awaitListed("typo.test +typo +8080 +1 .* ok\n");
-        docker("service rm typo").must();
+        docker("service rm typo astray").must();
     }
 
     /// Posts to all nodes without a pause, on kept connections and on new ones; some requests take a second.

@@ -142,11 +142,7 @@ final class RouteControl {
     }
 
     static List<String> warnings(ServiceSpec spec, View view) {
-        if (!spec.labels().containsKey(Route.LABEL)
-                && spec.taskTemplate()
-                        .containerSpec()
-                        .filter(own -> own.labels().containsKey(Route.LABEL))
-                        .isPresent()) {
+        if (spec.hasMisplacedRoutes()) {
             return List.of("the service gets no route: " + Route.MISPLACED);
         }
         String problem = spec.routeClaim().under(view.httpsSettings()).problem();
