@@ -198,6 +198,20 @@ class ManagerTest {
         assertThat(cluster.effects).contains(new ManagerEffect.EndSession(WORKER, paused.session, "heartbeat failure"));
     }
 
+    @Test
+    void aNewLeaderWaitsTwiceAsLongForAManagerWhoseHostAnswers() {
+        FakeCluster cluster = FakeCluster.of(1);
+        cluster.nodes.values().forEach(node -> node.isUp = false);
+
+        cluster.changeLeader();
+        cluster.advance(Duration.ofSeconds(28));
+        assertThat(cluster.view.nodes().require(WORKER).isDown()).isTrue();
+        assertThat(cluster.view.nodes().require(FakeCluster.MANAGER).isDown()).isFalse();
+        cluster.advance(Duration.ofSeconds(4));
+
+        assertThat(cluster.view.nodes().require(FakeCluster.MANAGER).isDown()).isTrue();
+    }
+
     /// A session that was opened during a change of leader is unknown to the new leader. Its node would wait for
     /// orders forever.
     @Test

@@ -101,10 +101,12 @@ public final class Puller {
             return Optional.empty();
         }
         Optional<Digest> wanted = order.name.digest();
-        return substitutes
-                .find(order.name, step -> progress.accept(PullProgress.line("Making the image from packages: " + step)))
-                .filter(found ->
-                        wanted.isEmpty() || wanted.get().equals(found.manifest().digest()));
+        try (var making = new MakingProgress(order.name.selector(), progress)) {
+            return substitutes
+                    .find(order.name, making::step)
+                    .filter(found -> wanted.isEmpty()
+                            || wanted.get().equals(found.manifest().digest()));
+        }
     }
 
     private static Resolved resolve(Order order, Repository repository) throws IOException {

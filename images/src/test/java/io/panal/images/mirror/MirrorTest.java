@@ -17,6 +17,8 @@ import io.panal.images.registry.RegistryServer;
 import io.panal.images.registry.Upstream;
 import io.panal.images.transfer.Puller;
 import io.panal.images.transfer.Pusher;
+import io.panal.images.transfer.Substitutes;
+import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.URI;
@@ -27,6 +29,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
@@ -101,6 +104,26 @@ class MirrorTest {
             assertThat(lines.getFirst()).startsWith("Waiting for the mirror");
             assertThat(lines.getLast()).startsWith("Status: Downloaded newer image");
         }
+    }
+
+    @Test
+    void aLongStepOfMakingAnImageIsRepeated() {
+        Semaphore told = new Semaphore(0);
+        List<String> lines = new CopyOnWriteArrayList<>();
+        Substitutes slow = (_, progress) -> {
+            progress.accept("packing");
+            told.acquireUninterruptibly(2);
+            throw new IOException("disk full");
+        };
+        try (RegistryClient client = new RegistryClient("panal-test")) {
+            var order = new Puller.Order(name("127.0.0.1:1/slow"), RegistryCredentials.anonymous());
+            assertThatThrownBy(() -> new Puller(client, new MemoryContent(), slow).pull(order, line -> {
+                        lines.add(line.json());
+                        told.release();
+                    }))
+                    .hasMessage("disk full");
+        }
+        assertThat(lines).hasSizeGreaterThan(1).allMatch(line -> line.matches(".*packing .*progressDetail.*"));
     }
 
     /// A failed download is tried again, and the client gets an answer in the meantime.

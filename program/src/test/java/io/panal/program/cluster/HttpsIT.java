@@ -42,7 +42,10 @@ class HttpsIT {
         place.create(MACHINES.toArray(String[]::new));
         place.inside("c", "mkdir -p /usr/local/sbin && cp %s/haproxy /usr/local/sbin/".formatted(programs))
                 .must();
-        docker("swarm init --advertise-addr " + place.address("a")).must();
+        // Beside other tests a killed daemon is away for 20 s. A node that is down loses its tasks, and their
+        // WebSockets.
+        docker("swarm init --dispatcher-heartbeat 15s --advertise-addr " + place.address("a"))
+                .must();
         String token = docker("swarm join-token -q manager").must();
         Path archive = place.storage().resolve("web.tar");
         Commands.run("sh", "-ec", """

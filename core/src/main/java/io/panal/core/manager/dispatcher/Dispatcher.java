@@ -272,10 +272,12 @@ public final class Dispatcher {
         if (heard != null) {
             return later(heard, since).plus(grace);
         }
+        // A leader whose daemon restarts has told only itself (see #paused). A dead manager's kernel is silent sooner.
+        Duration first = node.isManager() ? grace.multipliedBy(2) : grace;
         Duration allowed = RECONNECTION.multipliedBy(view.nodes().size());
         Instant whileOthersArrive =
                 earlier(lastArrival.plus(grace), resumed.plus(allowed.multipliedBy(RECONNECTION_EXTENDED)));
-        return later(since.plus(grace), later(resumed.plus(allowed), whileOthersArrive));
+        return later(since.plus(first), later(resumed.plus(allowed), whileOthersArrive));
     }
 
     private static Instant earlier(Instant one, Instant other) {
