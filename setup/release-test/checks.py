@@ -124,6 +124,49 @@ def tasks_of(service, count):
     return eventually(running)
 
 
+def create_route():
+    if "shop_web" in THREE.docker("service ls"):
+        THREE.docker("service rm shop_web")
+    if "routed" not in THREE.docker("service ls"):
+        THREE.docker(f"service create -d --name routed --constraint node.hostname==server-3 -l io.panal.https=routed.test:80 {serving('routed')}")
+    (WORK / "root.pem").write_text(eventually(lambda: THREE.panal("route ca")))
+
+
+def ask_route(server):
+    """Follows the redirect, so both ports must be open."""
+    same(run("curl", "-sSL", "-m", "20", "--noproxy", "*", "--interface", STRANGER, "--cacert", WORK / "root.pem", "--connect-to", f"::{server.address}:",
+             "http://routed.test/"), "routed", f"the route on {server.name}")
+
+
+def remove_route(servers):
+    THREE.docker("service rm routed")
+    for server in servers:
+        eventually(lambda: server.sh("! pgrep -x haproxy"), 120)
+
+
+@check("swarm")
+def routes():
+    """A route installs HAProxy and answers a stranger through ufw, also while the daemon is stopped. Its ports close with it."""
+    create_route()
+    for server in SERVERS:
+        eventually(lambda: ask_route(server))
+        same(server.sh("systemctl show -P UnitFileState -P ActiveState haproxy").split(), ["inactive", "disabled"], "Debian's own service")
+    haproxy = ONE.sh("pgrep -x -u haproxy haproxy")
+    ONE.sh("ufw reload; systemctl stop panal")
+    try:
+        ask_route(ONE)
+    finally:
+        ONE.sh("systemctl start panal")
+    eventually(is_whole)
+    ask_route(ONE)
+    same(ONE.sh("pgrep -x -u haproxy haproxy"), haproxy, "HAProxy's process")
+    remove_route(SERVERS)
+    THREE.sh("systemd-run --unit other busybox httpd -f -p 443 -h /srv")
+    eventually(lambda: THREE.sh(": </dev/tcp/127.0.0.1/443"), 60)
+    eventually(lambda: expect(not is_open(THREE.address, 443), "port 443 is open without routes"), 60)
+    THREE.sh("systemctl stop other")
+
+
 def shop_answers(servers=SERVERS):
     """Each node passes requests to its tasks in turn, so twelve in a row reach all of them."""
     for server in servers:
@@ -526,11 +569,15 @@ def nftables():
     is_for_nodes(TWO, 7946)
 
 
+def start_firewalld():
+    TWO.needs_kernel()
+    TWO.sh("ufw disable; systemctl disable nftables; nft destroy table inet own; apt install -y firewalld; systemctl start firewalld")
+
+
 @check("stack")
 def firewalld():
     """Ports answer through a firewalld that is installed later, also after it reloads."""
-    TWO.needs_kernel()
-    TWO.sh("ufw disable; systemctl disable nftables; nft destroy table inet own; apt install -y firewalld; systemctl start firewalld")
+    start_firewalld()
     for _ in range(2):
         eventually(lambda: TWO.sh("nft list table inet firewalld | grep -c reject"), 180)
         shop_answers([TWO])
@@ -538,6 +585,33 @@ def firewalld():
         new_network_works(TWO)
         is_for_nodes(TWO, 7946)
         TWO.sh("firewall-cmd --reload")
+
+
+@check("routes")
+def firewalld_routes():
+    """A route answers through firewalld, also after it reloads and after a reboot."""
+    start_firewalld()
+    create_route()
+    for event in (lambda: None, lambda: TWO.sh("firewall-cmd --reload"), TWO.reboot):
+        event()
+        eventually(lambda: TWO.sh("nft list table inet firewalld | grep -c reject"), 180)
+        eventually(lambda: ask_route(TWO))
+
+
+def is_purged(server):
+    left = server.sh("{ ip -br link; nft list ruleset; cat /proc/mounts; ps -e -o args; ls -d /etc/* /run/* /var/lib/* /usr/lib/* /sys/fs/cgroup/*; } "
+                     "| grep -i '[p]anal' || :")
+    same(left, "", "what is left")
+
+
+@check("routes")
+def purge_routes():
+    """`apt purge` ends HAProxy on a node that has not left its swarm."""
+    create_route()
+    eventually(lambda: ask_route(TWO))
+    TWO.sh("apt purge -y panal")
+    eventually(lambda: is_purged(TWO), 60)
+    remove_route(SERVERS)
 
 
 @check("docker")
@@ -552,6 +626,4 @@ def purge():
     same(ONE.sh(bridges), dockers, "Docker's bridges")
     answers(ONE, 8081, "docker")
     expect(not is_open(ONE.address, 8080), "Panal's published port still answers")
-    left = ONE.sh("{ ip -br link; nft list ruleset; cat /proc/mounts; ps -e -o args; ls -d /etc/* /run/* /var/lib/* /usr/lib/* /sys/fs/cgroup/*; } "
-                  "| grep -i '[p]anal' || :")
-    same(left, "", "what is left")
+    is_purged(ONE)
