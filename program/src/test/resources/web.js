@@ -14,7 +14,7 @@ socket.onmessage = ({ data }) => {
 
 let waiting;
 let drops = 0;
-let held = 0;
+const held = new Set();
 const plain = require('http').createServer((request, answer) => {
     const count = Number(request.url.split('=')[1]);
     if (request.url === '/page') return answer.writeHead(200, { 'content-type': 'text/html' }).end(PAGE);
@@ -24,8 +24,9 @@ const plain = require('http').createServer((request, answer) => {
     if (request.url === '/echo') return request.pipe(answer);
     if (request.url === '/drop') return request.resume().on('end', () => request.socket.destroy(void drops++));
     if (request.url === '/drops') return answer.end(String(drops));
-    if (request.url === '/hold') return request.resume().on('end', () => answer.on('close', () => held--) && held++);
-    if (request.url === '/held') return answer.end(`held ${held}`);
+    if (request.url === '/hold') return request.resume().on('end', () => held.add(answer.on('close', () => held.delete(answer))));
+    if (request.url === '/held') return answer.end(`held ${held.size}`);
+    if (request.url.startsWith('/release=')) setTimeout(() => held.forEach((one) => one.end('released')), count);
     if (request.url === '/cut') return answer.write('part', () => request.socket.end());
     if (request.url === '/endless') return answer.write('first line\n');
     request.resume().on('end', () => answer.end(JSON.stringify({ name: process.env.NAME, url: request.url, headers: request.headers })));

@@ -56,7 +56,7 @@ public final class RouteCommands {
                     .post(
                             RequestPath.of(
                                             "/panal/routes/",
-                                            arguments.operand(0).replaceFirst("/.*", ""),
+                                            arguments.operand(0).replaceAll("^https?://|/.*", ""),
                                             "/renew")
                                     .toString(),
                             null);

@@ -72,7 +72,10 @@ final class YamlDocuments {
             Place place =
                     exception.getProblemMark().map(mark -> place(file, mark)).orElse(new Place(file, 1, 1));
             boolean isLimit = LIMIT.equals(exception.getContext());
-            findings.problem(place, Trail.of(), (isLimit ? "" : "is not YAML: ") + exception.getProblem());
+            String hint = "while scanning an alias".equals(exception.getContext())
+                    ? "; a value that begins with `*` needs quotes"
+                    : "";
+            findings.problem(place, Trail.of(), (isLimit ? "" : "is not YAML: ") + exception.getProblem() + hint);
         } catch (YamlEngineException exception) {
             findings.problem(new Place(file, 1, 1), Trail.of(), "is not YAML: " + exception.getMessage());
         }

@@ -113,6 +113,10 @@ final class ShortForms {
     private static Optional<Tree> pairs(Sequence sequence, Complaint complaint) {
         SequencedMap<String, Mapping.Entry> pairs = new LinkedHashMap<>();
         for (Tree item : sequence.items()) {
+            if (item instanceof Mapping) {
+                complaint.at(item.place(), "must be a text: write `- NAME=VALUE`, or `NAME: VALUE` without the hyphen");
+                return Optional.empty();
+            }
             Optional<String> text = text(item, complaint);
             if (text.isEmpty()) {
                 return Optional.empty();

@@ -18,6 +18,8 @@ class StackRoutesTest {
             x-ports: ['b.test:80/https']                                    | service a already has the route b.test
             labels: [io.panal.https=a.test:80]                              | under deploy.labels, not of its containers
             deploy: {labels: [io.panal.https=a.test]}                       | is no route
+            deploy: {labels: [io.panal.https: a.test:80]}                   | write `- NAME=VALUE`
+            deploy: {labels: {io.panal.https: *.a.test:80}}                 | begins with `*` needs quotes
             """)
     void routesBecomeTheLabelOrAnErrorWithItsLine(String keys, String part) {
         String yaml = "services: {a: {image: x, %s}, b: {image: x, x-ports: [b.test:80]}}".formatted(keys);

@@ -77,8 +77,10 @@ public record Route(String host, String path, int port) {
             Matcher parts = ENTRY.matcher(entry.strip());
             if (!parts.matches()) {
                 throw new IllegalArgumentException(
-                        "%s is no route: write the name%s and the container's port, such as shop.example.com:8080 or example.com/api:9000, with commas between routes"
-                                .formatted(quoted(entry.strip()), entry.contains("://") ? " without https://" : ""));
+                        "%s is no route: %swrite the name and the container's port, such as shop.example.com:8080 or example.com/api:9000, with commas between routes"
+                                .formatted(
+                                        quoted(entry.strip()),
+                                        entry.contains("://") ? "leave out https://, and " : ""));
             }
             routes.add(written(parts.group(1), parts.group(2), Integer.parseInt(parts.group(3))));
         }

@@ -19,7 +19,7 @@ public record RouteClaim(List<Route> routes, boolean isOfTraefik, String problem
     /// Panal's own label replaces all of Traefik's.
     public static RouteClaim of(Map<String, String> labels) {
         String own = labels.get(Route.LABEL);
-        if (own == null && !labels.getOrDefault(TraefikLabels.ENABLE, "").equalsIgnoreCase("true")) {
+        if (own == null && !TraefikLabels.isEnabled(labels)) {
             return NONE;
         }
         try {

@@ -45,8 +45,18 @@ public record ServiceSpec(
 
     public RouteClaim routeClaim() {
         RouteClaim claim = RouteClaim.of(labels);
-        return claim.equals(RouteClaim.NONE) && hasMisplacedRoutes()
-                ? new RouteClaim(List.of(), false, Route.MISPLACED, List.of())
+        if (!claim.equals(RouteClaim.NONE)) {
+            return claim;
+        }
+        if (hasMisplacedRoutes()) {
+            return new RouteClaim(List.of(), false, Route.MISPLACED, List.of());
+        }
+        return !labels.containsKey(TraefikLabels.ENABLE)
+                        && taskTemplate
+                                .containerSpec()
+                                .filter(own -> TraefikLabels.isEnabled(own.labels()))
+                                .isPresent()
+                ? new RouteClaim(List.of(), true, TraefikLabels.MISPLACED, List.of())
                 : claim;
     }
 

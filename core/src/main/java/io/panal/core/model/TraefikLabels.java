@@ -15,6 +15,8 @@ import java.util.stream.Stream;
 /// Any label that could restrict or change a request makes the whole reading fail: it may be the password.
 final class TraefikLabels {
     static final String ENABLE = "traefik.enable";
+    static final String MISPLACED =
+            "Traefik's labels must be labels of the service, under deploy.labels, not of its containers";
 
     /// These choose networks and certificates, which Panal chooses itself.
     private static final Pattern HARMLESS = Pattern.compile("traefik\\.(enable"
@@ -41,6 +43,10 @@ final class TraefikLabels {
     private static final Pattern QUOTED = Pattern.compile("`([^`]++)`");
 
     private TraefikLabels() {}
+
+    static boolean isEnabled(Map<String, String> labels) {
+        return labels.getOrDefault(ENABLE, "").equalsIgnoreCase("true");
+    }
 
     /// @throws IllegalArgumentException with a message for the user
     static List<Route> routes(Map<String, String> labels) {

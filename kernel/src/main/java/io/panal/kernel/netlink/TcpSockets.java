@@ -26,6 +26,7 @@ public final class TcpSockets implements Closeable {
     private static final int TCP = 6;
     private static final int ANY = -1;
     private static final int ESTABLISHED = 1;
+    private static final int CONNECTING = 2;
     private static final byte[] ANY_COOKIE = {ANY, ANY, ANY, ANY, ANY, ANY, ANY, ANY};
     private static final int LISTENING = 10;
     private static final int SOCKET_BYTES = 48;
@@ -94,6 +95,23 @@ public final class TcpSockets implements Closeable {
             }
         }
         return ports;
+    }
+
+    /// Whether a connection to an IPv4 address and port is established, or is being opened.
+    public boolean isConnectedTo(InetSocketAddress peer) throws IOException {
+        // The kernel selects by the port, but not by the address.
+        NetlinkMessage question = new NetlinkMessage("list TCP connections", FIND, 0)
+                .fixed8(AF_INET)
+                .fixed8(TCP)
+                .fixed16(0)
+                .fixed32(1 << ESTABLISHED | 1 << CONNECTING)
+                .fixed(ByteBuffer.allocate(SOCKET_BYTES)
+                        .putShort(2, (short) peer.getPort())
+                        .array());
+        var address = ByteBuffer.wrap(peer.getAddress().getAddress());
+        return netlink.dump(question).stream()
+                .anyMatch(reply ->
+                        reply.body().slice(ADDRESS_OFFSET + ADDRESS_BYTES, 4).equals(address));
     }
 
     /// The time since the peer's kernel last sent data or an acknowledgement.

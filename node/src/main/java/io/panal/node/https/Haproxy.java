@@ -5,7 +5,9 @@ import static java.lang.System.Logger.Level.WARNING;
 
 import io.panal.core.Hashes;
 import io.panal.core.model.Route;
+import io.panal.kernel.netlink.TcpSockets;
 import io.panal.kernel.system.FileTrees;
+import io.panal.kernel.system.NetworkNamespace;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.time.Instant;
@@ -109,13 +111,12 @@ final class Haproxy {
         }
         layout = Optional.empty();
         files.forgetLayout();
-        Set<Layout.Server> gone = new LinkedHashSet<>();
+        Set<Layout.Server> present = next.servers();
+        Set<Layout.Server> gone = former.orElse(Layout.NONE).servers();
+        gone.removeAll(present);
         if (former.isPresent()
                 && former.get().backends().size() == next.backends().size()
                 && isChanged(former.get(), next, wanted)) {
-            Set<Layout.Server> present = next.servers();
-            gone.addAll(former.get().servers());
-            gone.removeAll(present);
             retired.removeAll(present);
             retired.addAll(gone);
         } else {
@@ -178,9 +179,22 @@ final class Haproxy {
     /// Whether a server that gets no more requests is still answering one.
     boolean isBusy(Layout.Server server) {
         try {
-            return retired.contains(server) && socket.isBusy(server);
+            return (retired.contains(server) && socket.isBusy(server))
+                    || (process.hasPredecessors()
+                            && isConnected(server)
+                            && !layout().servers().contains(server));
         } catch (IOException _) {
             return false;
+        }
+    }
+
+    /// Only the kernel knows the requests of former processes, which keep no idle connections.
+    private static boolean isConnected(Layout.Server server) {
+        try (TcpSockets sockets = TcpSockets.open(NetworkNamespace.own())) {
+            return sockets.isConnectedTo(server.socketAddress());
+        } catch (IOException _) {
+            // The drain then takes its whole time.
+            return true;
         }
     }
 

@@ -36,6 +36,9 @@ final class HaproxyProcess {
     private Optional<ProcessHandle> appender = Optional.empty();
     private boolean isSilent;
 
+    /// Processes from before a reload. They serve their remaining connections, and have no socket for questions.
+    private final List<ProcessHandle> predecessors = new ArrayList<>();
+
     /// HAProxy did not start because of one certificate.
     static final class CertificateRefusedException extends IOException {
         private static final long serialVersionUID = 1;
@@ -60,6 +63,13 @@ final class HaproxyProcess {
         appender = current.flatMap(haproxy -> ProcessHandle.allProcesses()
                 .filter(other -> CommandLines.of(other).equals("cat\0" + output(haproxy) + "\0"))
                 .findFirst());
+        current.ifPresent(
+                newest -> ours().stream().filter(own -> !own.equals(newest)).forEach(predecessors::add));
+    }
+
+    boolean hasPredecessors() {
+        predecessors.removeIf(own -> !isOurs(own));
+        return !predecessors.isEmpty();
     }
 
     boolean isRunning() {
@@ -112,6 +122,7 @@ final class HaproxyProcess {
         startAppender(started.toHandle());
         started.getInputStream().close();
         awaitAnswer(started);
+        former.ifPresent(predecessors::add);
         current = Optional.of(started.toHandle());
         isSilent = false;
     }

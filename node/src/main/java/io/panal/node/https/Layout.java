@@ -1,5 +1,7 @@
 package io.panal.node.https;
 
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -44,7 +46,13 @@ record Layout(
     }
 
     /// A task's port in a backend.
-    record Server(int backend, String address) {}
+    record Server(int backend, String address) {
+        InetSocketAddress socketAddress() {
+            int colon = address.lastIndexOf(':');
+            return new InetSocketAddress(
+                    InetAddress.ofLiteral(address.substring(0, colon)), Integer.parseInt(address.substring(colon + 1)));
+        }
+    }
 
     /// The layout for other sites. It has more backends only if the spare ones do not suffice.
     ///

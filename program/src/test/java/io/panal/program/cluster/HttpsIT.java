@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -418,7 +419,7 @@ class HttpsIT {
             create("one", "--replicas=0 --label=io.panal.https=one.test:80").must();
             awaitAnswer("one.test", "/", "no task");
             X509Certificate former = TlsClient.certificate(place.address("a"), "web.test", root);
-            panal("route renew web.test").must();
+            panal("route renew https://web.test/").must();
             for (String machine : MACHINES) {
                 Eventually.asserted(() -> assertThat(TlsClient.certificate(place.address(machine), "web.test", root))
                         .isNotEqualTo(former));
@@ -436,6 +437,15 @@ class HttpsIT {
             for (TlsClient client : kept) {
                 client.post("/slow=0");
             }
+            create("long", "--label=io.panal.https=long.test:8080").must();
+            awaitAnswer("long.test", "/held", "held 0");
+            Map<String, CompletableFuture<Ran>> held = Stream.of("b", "c")
+                    .collect(Collectors.toMap(
+                            machine -> machine,
+                            machine -> CompletableFuture.supplyAsync(
+                                    () -> curl(machine, root, "https://long.test/hold", "-d", "x", "-m", "120"),
+                                    Thread::startVirtualThread)));
+            awaitAnswer("long.test", "/held", "held 2");
             // These are more than the spare backends.
             create(
                             "many",
@@ -456,6 +466,11 @@ class HttpsIT {
                             .startsWith("http/1.1 503");
                 }
             }
+            curl("a", root, "https://long.test/release=4000").must();
+            docker("service scale -d long=0").must();
+            held.forEach((machine, answer) -> assertThat(answer.join().said())
+                    .as("a request in the former process of %s, to a task that must stop", machine)
+                    .contains("released"));
             assertThat(place.inside("b", "cat /var/lib/panal/https/access.log")
                             .must()
                             .lines())
@@ -464,7 +479,7 @@ class HttpsIT {
             older.echo();
             newer.echo();
         } finally {
-            docker("service rm one many");
+            docker("service rm one many long");
         }
     }
 
@@ -550,19 +565,21 @@ class HttpsIT {
                         labels.formatted("admin.test")
                                 + " --replicas=0 -l traefik.http.routers.r.middlewares=password -l traefik.http.routers.p.rule=Host(`blog.test`)&&PathPrefix(`/admin`)")
                 .must();
+        create("inner", "--replicas=0 --container-label=traefik.enable=true").must();
         Eventually.is(
                 "blog",
                 "1/1",
                 () -> docker("service ls -f name=blog --format {{.Replicas}}").must());
-        assertThat(panal("route ls").must()).doesNotContain("blog", "admin");
+        assertThat(panal("route ls").must()).doesNotContain("blog", "admin", "inner");
 
         panal("route settings --traefik-labels").must();
 
         awaitAnswer("blog.test", "/", "\"name\":\"blog\"");
         awaitListed("\\(no route\\) +admin .*does not understand the label \"traefik.http.routers.r.middlewares=");
+        awaitListed("\\(no route\\) +inner .*under deploy.labels");
         assertThat(curl("a", root, "http://admin.test/").must()).contains("No route");
         awaitAnswer("blog.test", "/admin", "no task");
-        docker("service rm blog admin").must();
+        docker("service rm blog admin inner").must();
     }
 
     @Test

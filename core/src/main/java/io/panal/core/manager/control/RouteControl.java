@@ -48,7 +48,8 @@ final class RouteControl {
                 .or(() -> portHolder(spec, self, view))
                 .or(() -> Routes.secretOf(spec, view)
                         .filter(name -> view.secretNamed(name).isEmpty())
-                        .map("secret not found: "::concat))
+                        .map(name -> "secret not found: %s; the label %s takes the name of a secret, not of a file"
+                                .formatted(name, Route.CERTIFICATE)))
                 .or(() -> tooMany(routes.size(), self, view))
                 .or(() -> secondClaim(spec, self, view));
     }
