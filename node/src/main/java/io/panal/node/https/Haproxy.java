@@ -188,7 +188,7 @@ final class Haproxy {
         }
     }
 
-    /// Only the kernel knows the requests of former processes, which keep no idle connections.
+    /// Only the kernel knows the requests of former processes. An idle connection counts too, until it is closed.
     private static boolean isConnected(Layout.Server server) {
         try (TcpSockets sockets = TcpSockets.open(NetworkNamespace.own())) {
             return sockets.isConnectedTo(server.socketAddress());
