@@ -24,6 +24,9 @@
         <module>network</module>
         <module>containers</module>
         <module>consensus</module>
+        <module>volumes</module>
+        <module>proxy</module>
+        <module>builder</module>
         <module>node</module>
         <module>machines</module>
         <module>cli</module>

@@ -47,12 +47,18 @@
         </dependency>
         <dependency>
             <groupId>io.panal</groupId>
-            <artifactId>panal-buildkit</artifactId>
+            <artifactId>panal-volumes</artifactId>
             <version>${project.version}</version>
         </dependency>
         <dependency>
-            <groupId>org.shredzone.acme4j</groupId>
-            <artifactId>acme4j-client</artifactId>
+            <groupId>io.panal</groupId>
+            <artifactId>panal-proxy</artifactId>
+            <version>${project.version}</version>
+        </dependency>
+        <dependency>
+            <groupId>io.panal</groupId>
+            <artifactId>panal-builder</artifactId>
+            <version>${project.version}</version>
         </dependency>
         <dependency>
             <groupId>io.panal</groupId>

@@ -3,6 +3,7 @@ package io.panal.node;
 import static java.lang.System.Logger.Level.INFO;
 
 import io.panal.consensus.link.NettyMemory;
+import io.panal.containers.images.LocalImages;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.plan.ContainerDefaults;
 import io.panal.containers.plan.ContainersSettings;
@@ -29,9 +30,9 @@ import io.panal.network.dataplane.Dataplane;
 import io.panal.network.dataplane.NodeListeners;
 import io.panal.network.local.LocalNetworks;
 import io.panal.network.local.SwarmAttachments;
-import io.panal.node.backup.Restic;
-import io.panal.node.backup.VolumeBackups;
 import io.panal.node.configuration.Configuration;
+import io.panal.node.configuration.DaemonOptions;
+import io.panal.node.configuration.ReloadableSettings;
 import io.panal.node.engine.Engine;
 import io.panal.node.engine.system.BuildFacts;
 import io.panal.node.engine.system.EngineFacts;
@@ -40,8 +41,7 @@ import io.panal.node.host.ContainerServices;
 import io.panal.node.host.ContainerShutdown;
 import io.panal.node.host.ContainerWatch;
 import io.panal.node.host.EventFeed;
-import io.panal.node.https.HttpsProxy;
-import io.panal.node.images.LocalImages;
+import io.panal.node.images.TaskImages;
 import io.panal.node.registry.ImageCollector;
 import io.panal.node.registry.SwarmRegistry;
 import io.panal.node.sharing.SharedImages;
@@ -56,6 +56,9 @@ import io.panal.node.usage.UsageRecorder;
 import io.panal.node.volumes.VolumeCopies;
 import io.panal.node.volumes.VolumeKeeper;
 import io.panal.node.work.TaskWork;
+import io.panal.proxy.haproxy.HttpsProxy;
+import io.panal.volumes.backup.Restic;
+import io.panal.volumes.backup.VolumeBackups;
 import java.io.IOException;
 import java.net.ProxySelector;
 import java.nio.channels.FileChannel;
@@ -219,14 +222,14 @@ public final class Daemon {
             LocalImages images = new LocalImages(
                     opened.containers().images(),
                     registries,
-                    shared,
                     options.registries().makesImages()
                             ? new MadeImages(options.directories().data().resolve("made-images"))
                             : Substitutes.NONE);
+            var taskImages = new TaskImages(images, shared);
             Restic.Setup restic = Restic.Setup.standard(options.directories().run());
             var backups = new VolumeBackups(opened.containers(), volumes.root().resolve(".backups"), restic);
             backups.recover();
-            var keeping = new VolumeKeeper.Parts(volumes, containers, shared, images::ensure, backups);
+            var keeping = new VolumeKeeper.Parts(volumes, containers, shared, taskImages::ensure, backups);
             var usage = new UsageRecorder(opened.containers());
             var proxy = new HttpsProxy(
                     options.directories().run(), options.directories().data(), opened.dataplane());
@@ -239,7 +242,7 @@ public final class Daemon {
                             containers,
                             opened.dataplane(),
                             proxy,
-                            images,
+                            taskImages,
                             new VolumeKeeper(keeping, here.node()),
                             here,
                             agent),

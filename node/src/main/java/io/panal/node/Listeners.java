@@ -4,6 +4,7 @@ import io.panal.http.HttpServer;
 import io.panal.http.SocketGroup;
 import io.panal.http.Tls;
 import io.panal.kernel.system.SystemdSockets;
+import io.panal.node.configuration.DaemonOptions;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.net.InetSocketAddress;

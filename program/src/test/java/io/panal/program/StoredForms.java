@@ -42,7 +42,7 @@ final class StoredForms {
             network network.local.LocalNetwork
             attachment network.plan.TaskPlan
             arrival core.model.Node$Arrival
-            proxy node.https.HaproxyFiles$Stored
+            proxy proxy.haproxy.HaproxyFiles$Stored
             upward core.agent.Upward
             downward core.agent.Downward
             command core.manager.control.Command

@@ -30,7 +30,10 @@ class ArrowsTest {
             network    | core kernel
             containers | core images kernel containerd
             consensus  | core kernel
-            node       | core images kernel http network containers consensus buildkit
+            volumes    | core images kernel containers
+            proxy      | core images kernel network consensus
+            builder    | core images kernel http containers buildkit
+            node       | core images kernel http network containers consensus volumes proxy builder
             cli        | core compose kernel images machines
             simulator  | core cli
             web        | core compose images kernel http machines cli
@@ -97,7 +100,7 @@ class ArrowsTest {
     }
 
     @Test
-    void noPackageOfNodeExceeds5000Lines() {
+    void nodeHasAtMost32000LinesAndNoPackageOfItExceeds5000() {
         Map<Path, Integer> lines = Sources.ending(".java").stream()
                 .filter(source -> source.startsWith(Sources.ROOT.resolve("node/src/main")))
                 .collect(Collectors.toMap(
@@ -106,6 +109,9 @@ class ArrowsTest {
         assertThat(lines)
                 .isNotEmpty()
                 .allSatisfy((_, count) -> assertThat(count).isLessThanOrEqualTo(5000));
+        assertThat(lines.values().stream().mapToInt(Integer::intValue).sum())
+                .as("a subject that stands by itself gets a module")
+                .isLessThanOrEqualTo(32_000);
     }
 
     @Test
@@ -127,6 +133,9 @@ class ArrowsTest {
         "network",
         "containers",
         "consensus",
+        "volumes",
+        "proxy",
+        "builder",
         "node",
         "node.engine",
         "machines",

@@ -1,6 +1,6 @@
 package io.panal.node.host;
 
-import io.panal.containers.build.Build;
+import io.panal.builder.dockerfile.Build;
 import io.panal.core.Hashes;
 import io.panal.kernel.system.FileTrees;
 import java.io.IOException;

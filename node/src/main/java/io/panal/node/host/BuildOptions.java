@@ -1,6 +1,6 @@
 package io.panal.node.host;
 
-import io.panal.containers.build.Build;
+import io.panal.builder.dockerfile.Build;
 import io.panal.containers.plan.ContainersException;
 import io.panal.core.api.HostRequests;
 import io.panal.core.codec.Codec;

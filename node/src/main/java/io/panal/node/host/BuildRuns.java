@@ -1,7 +1,7 @@
 package io.panal.node.host;
 
-import io.panal.containers.build.Build;
-import io.panal.containers.build.BuildException;
+import io.panal.builder.dockerfile.Build;
+import io.panal.builder.dockerfile.BuildException;
 import io.panal.containers.lifecycle.Attachment;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.lifecycle.OutputReceiver;

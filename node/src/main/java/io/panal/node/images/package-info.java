@@ -1,6 +1,6 @@
-/// This host's images: copies them between registries, archives and containerd's store. Start at [LocalImages].
+/// The images of this node's tasks, and who uses an image. Start at [TaskImages].
 ///
-/// **Invariant:** an image gets its name only when it is complete and unpacked.
+/// **Invariant:** tasks that need one image at the same time cause one pull.
 @NullMarked
 package io.panal.node.images;
 

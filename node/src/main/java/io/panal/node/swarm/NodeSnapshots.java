@@ -6,10 +6,10 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Secret;
 import io.panal.core.text.Printable;
-import io.panal.node.backup.Backup;
-import io.panal.node.backup.Repository;
-import io.panal.node.backup.Restic;
-import io.panal.node.backup.VolumeBackups;
+import io.panal.volumes.backup.Backup;
+import io.panal.volumes.backup.Repository;
+import io.panal.volumes.backup.Restic;
+import io.panal.volumes.backup.VolumeBackups;
 import java.io.IOException;
 import java.util.List;
 

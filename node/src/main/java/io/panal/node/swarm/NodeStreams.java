@@ -3,9 +3,9 @@ package io.panal.node.swarm;
 import io.panal.consensus.link.ByteStream;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.network.dataplane.Dataplane;
-import io.panal.node.backup.Restic;
-import io.panal.node.https.HttpsProxy;
 import io.panal.node.usage.UsageRecorder;
+import io.panal.proxy.haproxy.HttpsProxy;
+import io.panal.volumes.backup.Restic;
 import java.io.IOException;
 import java.nio.file.Path;
 

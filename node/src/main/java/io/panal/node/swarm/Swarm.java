@@ -10,7 +10,7 @@ import io.panal.core.model.Node;
 import io.panal.core.model.Secret;
 import io.panal.core.store.View;
 import io.panal.kernel.time.Histogram;
-import io.panal.node.backup.Backup;
+import io.panal.volumes.backup.Backup;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;

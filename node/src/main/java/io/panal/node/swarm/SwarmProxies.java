@@ -5,7 +5,7 @@ import io.panal.core.agent.Report;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
-import io.panal.node.https.HttpsProxy;
+import io.panal.proxy.haproxy.HttpsProxy;
 import java.io.IOException;
 import java.util.Optional;
 

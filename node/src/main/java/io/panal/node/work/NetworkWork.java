@@ -16,7 +16,7 @@ import io.panal.network.dataplane.Dataplane;
 import io.panal.network.dataplane.Sandbox;
 import io.panal.network.local.LocalNetworks;
 import io.panal.network.plan.TaskNetwork;
-import io.panal.node.https.HttpsProxy;
+import io.panal.proxy.haproxy.HttpsProxy;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

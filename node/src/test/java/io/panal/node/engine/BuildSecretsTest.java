@@ -3,9 +3,9 @@ package io.panal.node.engine;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.containers.build.Build;
-import io.panal.containers.build.BuildHistory;
-import io.panal.containers.build.Builder;
+import io.panal.builder.dockerfile.Build;
+import io.panal.builder.dockerfile.BuildHistory;
+import io.panal.builder.dockerfile.Builder;
 import io.panal.containers.store.StoredImage;
 import io.panal.core.api.HostRequests;
 import io.panal.core.host.HostConfig;

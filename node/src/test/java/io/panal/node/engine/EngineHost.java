@@ -3,6 +3,7 @@ package io.panal.node.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.consensus.link.ByteStream;
+import io.panal.containers.images.LocalImages;
 import io.panal.containers.lifecycle.BusyboxImage;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.plan.ContainerDefaults;
@@ -18,8 +19,8 @@ import io.panal.core.model.Node;
 import io.panal.http.ClientLimits;
 import io.panal.http.HttpServer;
 import io.panal.images.client.RegistryClient;
+import io.panal.images.transfer.Substitutes;
 import io.panal.network.local.LocalNetworks;
-import io.panal.node.backup.Restic;
 import io.panal.node.engine.system.BuildFacts;
 import io.panal.node.engine.system.EngineFacts;
 import io.panal.node.host.ContainerNetworks;
@@ -27,13 +28,13 @@ import io.panal.node.host.ContainerServices;
 import io.panal.node.host.ContainerWatch;
 import io.panal.node.host.EventFeed;
 import io.panal.node.host.NetworkHealth;
-import io.panal.node.images.LocalImages;
 import io.panal.node.registry.SwarmRegistry;
 import io.panal.node.sharing.SharedImages;
 import io.panal.node.swarm.NodeEngines;
 import io.panal.node.swarm.NodeProxies;
 import io.panal.node.swarm.Swarm;
 import io.panal.node.swarm.TaskLogs;
+import io.panal.volumes.backup.Restic;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -115,7 +116,7 @@ final class EngineHost implements AutoCloseable {
                         registries),
                 new Engine.Host(
                         services,
-                        new LocalImages(containers.images(), registries),
+                        new LocalImages(containers.images(), registries, Substitutes.NONE),
                         volumes,
                         registry,
                         Restic.Setup.standard(directory.resolve("run"))));

@@ -161,7 +161,7 @@ class SharedImagesTest {
     private StoredImage push(SharingCluster.Member builder, String name) throws Exception {
         StoredImage image = builder.build(name);
         Descriptor pushed =
-                builder.images.push(Reference.parse(name + ":latest"), image, RegistryCredentials.anonymous(), _ -> {});
+                builder.local.push(Reference.parse(name + ":latest"), image, RegistryCredentials.anonymous(), _ -> {});
         return builder.store.describe(pushed.digest().toString());
     }
 

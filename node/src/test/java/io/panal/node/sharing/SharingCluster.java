@@ -7,6 +7,7 @@ import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.NodeName;
 import io.panal.consensus.identity.NodeRole;
 import io.panal.consensus.identity.SigningRequest;
+import io.panal.containers.images.LocalImages;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.plan.ContainersSettings;
 import io.panal.containers.store.Containerd;
@@ -41,7 +42,7 @@ import io.panal.images.archive.TarWriter;
 import io.panal.images.client.RegistryClient;
 import io.panal.images.transfer.Substitutes;
 import io.panal.kernel.crypto.Pem;
-import io.panal.node.images.LocalImages;
+import io.panal.node.images.TaskImages;
 import io.panal.node.registry.SwarmRegistry;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
@@ -193,7 +194,8 @@ final class SharingCluster implements AutoCloseable {
         final Path directory = Files.createTempDirectory(Path.of("/tmp"), "panal-sharing-");
         final ImageStore store;
         final SharedImages sharing;
-        final LocalImages images;
+        final LocalImages local;
+        final TaskImages images;
         final SwarmRegistry registry;
         final List<String> sought = new CopyOnWriteArrayList<>();
         /// The port for other nodes.
@@ -214,7 +216,8 @@ final class SharingCluster implements AutoCloseable {
                     (_, _) -> {});
             store = containers.images();
             sharing = new SharedImages(store, 0);
-            images = new LocalImages(store, registries, sharing, Substitutes.NONE);
+            local = new LocalImages(store, registries, Substitutes.NONE);
+            images = new TaskImages(local, sharing);
             registry = new SwarmRegistry(sharing, containers, directory.resolve("registry"), 0);
             registries.use(registry);
         }

@@ -60,7 +60,7 @@ class SwarmRegistryTest {
     }
 
     private static StoredImage push(SharingCluster.Member member, StoredImage image) throws Exception {
-        Descriptor pushed = member.images.push(
+        Descriptor pushed = member.local.push(
                 Reference.parse(name(member) + ":latest"), image, RegistryCredentials.anonymous(), _ -> {});
         return member.store.describe(pushed.digest().toString());
     }
@@ -221,7 +221,7 @@ class SwarmRegistryTest {
             String _ = worker.images.ensure(name(worker) + "@" + image.digest(), "");
         }
         worker.store.tag(name(worker) + "@" + digests.get(1), "docker.io/library/mine:latest");
-        var _ = worker.images.pull(
+        var _ = worker.local.pull(
                 Reference.parse(name(worker) + "@" + digests.get(2)), RegistryCredentials.anonymous(), _ -> {});
         town.deploy("app@" + digests.get(3), "app:1@" + digests.get(4));
         var events = new EventFeed();

@@ -1,6 +1,9 @@
 package io.panal.node.engine.build;
 
-import io.panal.containers.build.Build;
+import io.panal.builder.buildkit.Builds;
+import io.panal.builder.buildkit.StepCache;
+import io.panal.builder.dockerfile.Build;
+import io.panal.containers.images.LocalImages;
 import io.panal.containers.store.ImageStore;
 import io.panal.containers.store.StoredImage;
 import io.panal.core.api.Parameters;
@@ -9,8 +12,6 @@ import io.panal.core.host.BuildParameters;
 import io.panal.http.ApiVersion;
 import io.panal.images.reference.Reference;
 import io.panal.network.local.LocalNetwork;
-import io.panal.node.buildkit.Builds;
-import io.panal.node.buildkit.StepCache;
 import io.panal.node.engine.formats.UploadedArchives;
 import io.panal.node.engine.images.CommitCalls;
 import io.panal.node.host.BuildOptions;
@@ -18,7 +19,6 @@ import io.panal.node.host.BuildRuns;
 import io.panal.node.host.ContainerServices;
 import io.panal.node.host.EventFeed;
 import io.panal.node.host.ImageNames;
-import io.panal.node.images.LocalImages;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.panal.node.engine.build;
 
-import io.panal.containers.build.Build;
+import io.panal.builder.dockerfile.Build;
 import io.panal.containers.lifecycle.OutputReceiver;
 import io.panal.containers.logs.LogStream;
 import io.panal.containers.store.StoredImage;

@@ -1,7 +1,7 @@
 package io.panal.node.engine.formats;
 
+import io.panal.builder.buildkit.Builds;
 import io.panal.kernel.system.FileTrees;
-import io.panal.node.buildkit.Builds;
 import java.io.IOException;
 import java.nio.file.Path;
 

@@ -1,6 +1,6 @@
 package io.panal.node.engine.images;
 
-import io.panal.containers.build.BuildHistory;
+import io.panal.builder.dockerfile.BuildHistory;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.store.ImageStore;
 import io.panal.images.manifest.ConfigurationDocument;

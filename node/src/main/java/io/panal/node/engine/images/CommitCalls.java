@@ -1,8 +1,8 @@
 package io.panal.node.engine.images;
 
-import io.panal.containers.build.BuildException;
-import io.panal.containers.build.BuildPlatform;
-import io.panal.containers.build.Commit;
+import io.panal.builder.dockerfile.BuildException;
+import io.panal.builder.dockerfile.BuildPlatform;
+import io.panal.builder.dockerfile.Commit;
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerState;
 import io.panal.containers.store.ImageStore;

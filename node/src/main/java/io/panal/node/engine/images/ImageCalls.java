@@ -1,5 +1,6 @@
 package io.panal.node.engine.images;
 
+import io.panal.containers.images.LocalImages;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.plan.Container;
 import io.panal.containers.store.ImageStore;
@@ -25,7 +26,6 @@ import io.panal.node.engine.formats.PruneFilters;
 import io.panal.node.host.EventFeed;
 import io.panal.node.host.ImageNames;
 import io.panal.node.images.ImageUsers;
-import io.panal.node.images.LocalImages;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.panal.node.engine.images;
 
+import io.panal.containers.images.LocalImages;
 import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.store.ImageLayer;
@@ -10,7 +11,6 @@ import io.panal.images.manifest.Descriptor;
 import io.panal.images.manifest.Manifest;
 import io.panal.images.manifest.Platform;
 import io.panal.node.engine.formats.JsonBodies;
-import io.panal.node.images.LocalImages;
 import java.io.IOException;
 import java.util.List;
 import tools.jackson.databind.node.ArrayNode;

@@ -1,7 +1,7 @@
 package io.panal.node.engine.images;
 
-import io.panal.containers.build.BuildException;
-import io.panal.containers.build.BuildPlatform;
+import io.panal.builder.dockerfile.BuildException;
+import io.panal.builder.dockerfile.BuildPlatform;
 import io.panal.containers.store.StoredImage;
 import io.panal.core.text.Printable;
 import io.panal.http.Call;

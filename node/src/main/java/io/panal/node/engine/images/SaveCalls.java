@@ -1,5 +1,7 @@
 package io.panal.node.engine.images;
 
+import io.panal.containers.images.ArchiveLoad;
+import io.panal.containers.images.ArchiveSave;
 import io.panal.containers.lifecycle.PlainArchive;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.store.ImageStore;
@@ -19,8 +21,6 @@ import io.panal.node.engine.formats.UploadedArchive;
 import io.panal.node.engine.formats.UploadedArchives;
 import io.panal.node.host.EventFeed;
 import io.panal.node.host.ImageNames;
-import io.panal.node.images.ArchiveLoad;
-import io.panal.node.images.ArchiveSave;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.time.Instant;

@@ -1,12 +1,12 @@
 package io.panal.node.engine.images;
 
+import io.panal.containers.images.LocalImages;
 import io.panal.containers.store.ImageConfiguration;
 import io.panal.containers.store.StoredImage;
 import io.panal.core.sharing.NeededImages;
 import io.panal.images.manifest.Platform;
 import io.panal.images.reference.Reference;
 import io.panal.images.transfer.Puller;
-import io.panal.node.images.LocalImages;
 import io.panal.node.swarm.Swarm;
 import java.io.IOException;
 import java.util.List;

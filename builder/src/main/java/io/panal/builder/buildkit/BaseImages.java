@@ -1,0 +1,118 @@
+package io.panal.builder.buildkit;
+
+import io.panal.builder.dockerfile.Build;
+import io.panal.builder.dockerfile.BuildException;
+import io.panal.builder.dockerfile.BuildPlatform;
+import io.panal.containers.images.LocalImages;
+import io.panal.containers.store.ImageImport;
+import io.panal.containers.store.ImageStore;
+import io.panal.containers.store.StoredImage;
+import io.panal.images.client.RegistryCredentials;
+import io.panal.images.manifest.Platform;
+import io.panal.images.reference.Digest;
+import io.panal.images.reference.InvalidReferenceException;
+import io.panal.images.reference.Reference;
+import io.panal.images.transfer.PullProgress;
+import io.panal.images.transfer.Puller;
+import java.io.IOException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+
+/// Provides the base images of one build, of either builder.
+///
+/// A base for another platform is part of the build cache, and never takes a tag from the image that runs here.
+public final class BaseImages implements Build.Bases {
+    private final LocalImages images;
+    private final ImageStore store;
+    private final Builds builds;
+    private final boolean isPulled;
+    private final Client client;
+    private final Set<String> fresh = ConcurrentHashMap.newKeySet();
+
+    /// Runs a pull with the client's credentials, and shows it.
+    public interface Client {
+        void run(Reference name, Pull pull) throws IOException, InterruptedException;
+    }
+
+    public interface Pull {
+        void with(RegistryCredentials credentials, Consumer<PullProgress> progress)
+                throws IOException, InterruptedException;
+    }
+
+    /// @param isPulled whether to ask the registry even for images that are stored here
+    public BaseImages(LocalImages images, Builds builds, boolean isPulled, Client client) {
+        this.images = images;
+        this.store = images.store();
+        this.builds = builds;
+        this.isPulled = isPulled;
+        this.client = client;
+    }
+
+    @Override
+    public StoredImage image(String name, Optional<Platform> asked) throws IOException, InterruptedException {
+        Platform platform = asked.orElse(BuildPlatform.OWN);
+        Optional<StoredImage> tagged = builds.find(name);
+        if (tagged.isPresent()) {
+            tagged = Optional.of(member(tagged.get(), platform));
+        }
+        boolean isId = name.startsWith("sha256:");
+        boolean fits = tagged.isPresent() && (asked.isEmpty() || isId || fits(tagged.get(), platform));
+        boolean takesTag = platform.equals(BuildPlatform.OWN) && (tagged.isEmpty() || fits);
+        String aside = ImageStore.BUILD_STEP + "base-"
+                + Digest.of(name + " " + platform).hex();
+        Optional<StoredImage> here = fits || takesTag ? tagged : store.find(aside);
+        if (here.isPresent() && (!isPulled || isId)) {
+            return here.get();
+        }
+        if (!fresh.contains(aside)) {
+            Reference reference = reference(name);
+            client.run(reference, (credentials, progress) -> {
+                if (takesTag) {
+                    var _ = images.pull(reference, credentials, progress);
+                } else {
+                    images.pullAs(aside, new Puller.Order(reference, credentials, platform), progress);
+                }
+            });
+            fresh.add(aside);
+        }
+        return (takesTag ? builds.find(name) : store.find(aside))
+                .orElseThrow(() -> new BuildException("No such image: " + name));
+    }
+
+    private static Reference reference(String name) throws BuildException {
+        try {
+            return Reference.parse(name).taggedByDefault();
+        } catch (InvalidReferenceException wrong) {
+            throw new BuildException("failed to parse stage name \"%s\": %s".formatted(name, wrong.getMessage()));
+        }
+    }
+
+    private boolean fits(StoredImage image, Platform platform) throws IOException {
+        Platform own = store.platform(image);
+        return own.architecture().isEmpty() || platform.runs(own);
+    }
+
+    /// Chooses among the platforms of an image that was built for several.
+    private StoredImage member(StoredImage image, Platform platform) throws IOException {
+        List<StoredImage> members = store.members(image);
+        if (members.size() < 2) {
+            return image;
+        }
+        Map<String, Platform> platforms = new HashMap<>();
+        for (StoredImage member : members) {
+            platforms.put(member.digest(), store.platform(member));
+        }
+        StoredImage chosen = platform.best(members, member -> Optional.ofNullable(platforms.get(member.digest())))
+                .orElse(members.getFirst());
+        String name = ImageStore.BUILD_RESULT + Digest.of(chosen.digest()).hex();
+        try (ImageImport making = store.begin()) {
+            return making.complete(
+                    List.of(name), chosen.digest(), store.manifest(chosen).mediaType(), chosen.digest());
+        }
+    }
+}

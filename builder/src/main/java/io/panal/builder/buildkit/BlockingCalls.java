@@ -1,0 +1,64 @@
+package io.panal.builder.buildkit;
+
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import java.io.IOException;
+
+/// Answers gRPC calls with blocking code: each runs on its own thread, which is interrupted when the client
+/// disconnects.
+final class BlockingCalls {
+    private BlockingCalls() {}
+
+    /// Creates the answer.
+    interface Work<T> {
+        T result() throws IOException, InterruptedException;
+    }
+
+    /// Sends any number of answers.
+    interface StreamingWork<T> {
+        void run(ClientStream<T> client) throws IOException, InterruptedException;
+    }
+
+    static <T> void one(StreamObserver<T> client, Work<T> work) {
+        many(client, outlet -> outlet.send(work.result()));
+    }
+
+    static <T> void many(StreamObserver<T> client, StreamingWork<T> work) {
+        ClientStream<T> outlet = new ClientStream<>((ServerCallStreamObserver<T>) client);
+        Thread thread = Thread.ofVirtual().name("buildkit-call").unstarted(() -> {
+            try {
+                work.run(outlet);
+                client.onCompleted();
+            } catch (IOException | InterruptedException | RuntimeException failed) {
+                client.onError(Failures.status(failed));
+            } catch (StackOverflowError | OutOfMemoryError tooMuch) {
+                // Only this call has failed, for example because a Dockerfile is nested without end; its client
+                // must get an answer.
+                client.onError(Failures.status(new IllegalStateException(tooMuch)));
+            }
+        });
+        outlet.client.setOnCancelHandler(thread::interrupt);
+        outlet.client.setOnReadyHandler(outlet::wake);
+        thread.start();
+    }
+
+    /// Sends as fast as the client reads.
+    static final class ClientStream<T> {
+        private final ServerCallStreamObserver<T> client;
+
+        private ClientStream(ServerCallStreamObserver<T> client) {
+            this.client = client;
+        }
+
+        synchronized void send(T message) throws InterruptedException {
+            while (!client.isReady() && !client.isCancelled()) {
+                wait();
+            }
+            client.onNext(message);
+        }
+
+        private synchronized void wake() {
+            notifyAll();
+        }
+    }
+}

@@ -1,0 +1,96 @@
+package io.panal.builder.buildkit;
+
+import com.google.protobuf.ByteString;
+import io.grpc.stub.StreamObserver;
+import io.panal.builder.dockerfile.BuildException;
+import io.panal.buildkit.gateway.EvaluateRequest;
+import io.panal.buildkit.gateway.EvaluateResponse;
+import io.panal.buildkit.gateway.LLBBridgeGrpc.LLBBridgeImplBase;
+import io.panal.buildkit.gateway.PingRequest;
+import io.panal.buildkit.gateway.PongResponse;
+import io.panal.buildkit.gateway.Ref;
+import io.panal.buildkit.gateway.Result;
+import io.panal.buildkit.gateway.ReturnRequest;
+import io.panal.buildkit.gateway.ReturnResponse;
+import io.panal.buildkit.gateway.SolveRequest;
+import io.panal.buildkit.gateway.SolveResponse;
+import io.panal.containers.store.ImageStore;
+import io.panal.containers.store.StoredImage;
+import java.io.IOException;
+
+/// Answers a client's requests during its build. buildx itself decides what to build, image by image.
+final class BridgeService extends LLBBridgeImplBase {
+    private final AwaitedObjects<BuildJob> jobs;
+    private final Frontend frontend;
+    private final Builds builds;
+    private final Worker worker;
+    private final ImageStore store;
+
+    BridgeService(AwaitedObjects<BuildJob> jobs, Frontend frontend, Builds builds, Worker worker, ImageStore store) {
+        this.store = store;
+        this.jobs = jobs;
+        this.frontend = frontend;
+        this.builds = builds;
+        this.worker = worker;
+    }
+
+    /// A request's work for the build to which it belongs.
+    private interface Work<T> {
+        T result(BuildJob job) throws IOException, InterruptedException;
+    }
+
+    private <T> void answer(StreamObserver<T> client, Work<T> work) {
+        String build = CallHeaders.current().build();
+        BlockingCalls.one(client, () -> work.result(jobs.require(build)));
+    }
+
+    @Override
+    public void ping(PingRequest request, StreamObserver<PongResponse> client) {
+        answer(
+                client,
+                _ -> PongResponse.newBuilder()
+                        .addAllFrontendAPICaps(Worker.gateway())
+                        .addAllLLBCaps(Worker.instructions())
+                        .addWorkers(worker.describe())
+                        .build());
+    }
+
+    @Override
+    public void solve(SolveRequest request, StreamObserver<SolveResponse> client) {
+        answer(client, job -> {
+            StoredImage image = image(job, request);
+            Result.Builder result = Result.newBuilder()
+                    .setRef(Ref.newBuilder().setId(job.keep(image)).setDef(Definitions.of(image)))
+                    .putMetadata("containerimage.config", ByteString.copyFrom(store.source(image)));
+            return SolveResponse.newBuilder().setResult(result).build();
+        });
+    }
+
+    private StoredImage image(BuildJob job, SolveRequest request) throws IOException, InterruptedException {
+        if (request.getFrontend().isEmpty()) {
+            String name = Definitions.image(request.getDefinition());
+            return builds.find(name).orElseThrow(() -> new BuildException("No such image: " + name));
+        }
+        return frontend.build(
+                job,
+                new Frontend.Request(
+                        request.getFrontend(), request.getFrontendOptMap(), request.getFrontendInputsMap()));
+    }
+
+    /// Everything that the client asked for has been built already.
+    @Override
+    public void evaluate(EvaluateRequest request, StreamObserver<EvaluateResponse> client) {
+        answer(client, job -> {
+            var _ = job.result(request.getRef());
+            return EvaluateResponse.getDefaultInstance();
+        });
+    }
+
+    @Override
+    public void return_(ReturnRequest request, StreamObserver<ReturnResponse> client) {
+        answer(client, job -> {
+            job.ends(request);
+            return ReturnResponse.getDefaultInstance();
+        });
+    }
+}

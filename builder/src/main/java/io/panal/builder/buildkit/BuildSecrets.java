@@ -1,0 +1,106 @@
+package io.panal.builder.buildkit;
+
+import com.google.protobuf.ByteString;
+import io.panal.builder.dockerfile.Build;
+import io.panal.buildkit.ssh.BytesMessage;
+import io.panal.kernel.listener.Acceptor;
+import io.panal.kernel.listener.Budget;
+import java.io.Closeable;
+import java.io.IOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.ServerSocketChannel;
+import java.nio.channels.SocketChannel;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/// The secrets and ssh agents that a client provides for one build. Closing this removes its sockets.
+final class BuildSecrets implements Build.Entrusted, Closeable {
+    private static final Logger LOG = System.getLogger(BuildSecrets.class.getName());
+    private static final int PIECE_BYTES = 1 << 14;
+    private static final int USERS_MAX = 64;
+
+    private final BuildSession session;
+    private final Path directory;
+    private final Map<String, Agent> agents = new HashMap<>();
+    private final Budget users = new Budget(USERS_MAX);
+
+    private record Agent(Path path, Acceptor socket) {}
+
+    /// @param directory for the agents' sockets
+    BuildSecrets(BuildSession session, Path directory) {
+        this.session = session;
+        this.directory = directory;
+    }
+
+    @Override
+    public Optional<byte[]> secret(String id) throws IOException {
+        return session.secret(id);
+    }
+
+    @Override
+    public synchronized Optional<Path> agent(String id) throws IOException {
+        Agent known = agents.get(id);
+        if (known == null) {
+            if (!session.hasAgent(id)) {
+                return Optional.empty();
+            }
+            Path path = directory.resolve("agent-%d.sock".formatted(agents.size()));
+            ServerSocketChannel socket = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
+            try {
+                socket.bind(UnixDomainSocketAddress.of(path));
+            } catch (IOException failed) {
+                socket.close();
+                throw failed;
+            }
+            known = new Agent(path, Acceptor.start(socket, users, (user, _) -> relay(id, user)));
+            agents.put(id, known);
+        }
+        return Optional.of(known.path());
+    }
+
+    private void relay(String id, SocketChannel user) {
+        BlockingStream<BytesMessage, BytesMessage> agent = session.agent(id);
+        Thread answers = Thread.ofVirtual().name("ssh-agent-answers").start(() -> answer(agent, user));
+        try (user) {
+            ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
+            while (user.read(piece) >= 0) {
+                agent.write(BytesMessage.newBuilder()
+                        .setData(ByteString.copyFrom(piece.flip()))
+                        .build());
+                piece.clear();
+            }
+            agent.finish();
+            answers.join();
+        } catch (IOException | InterruptedException over) {
+            LOG.log(Level.DEBUG, () -> "ssh agent left id=%s reason=%s".formatted(id, over));
+        } finally {
+            agent.close();
+        }
+    }
+
+    private static void answer(BlockingStream<BytesMessage, BytesMessage> agent, SocketChannel user) {
+        try (user) {
+            for (Optional<BytesMessage> next = agent.read(); next.isPresent(); next = agent.read()) {
+                ByteBuffer bytes = next.get().getData().asReadOnlyByteBuffer();
+                while (bytes.hasRemaining()) {
+                    int _ = user.write(bytes);
+                }
+            }
+        } catch (IOException | InterruptedException over) {
+            LOG.log(Level.DEBUG, () -> "ssh agent ended reason=" + over);
+        }
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        for (Agent agent : agents.values()) {
+            agent.socket().close();
+        }
+    }
+}

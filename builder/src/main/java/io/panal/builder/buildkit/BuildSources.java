@@ -1,0 +1,220 @@
+package io.panal.builder.buildkit;
+
+import io.panal.builder.dockerfile.Build;
+import io.panal.builder.dockerfile.BuildException;
+import io.panal.builder.dockerfile.Builder;
+import io.panal.builder.dockerfile.RemoteContexts;
+import io.panal.buildkit.ops.Definition;
+import io.panal.core.text.Booleans;
+import io.panal.core.text.IgnoreFile;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// Fetches a build's input from its client: Dockerfile, `.dockerignore` and contexts.
+final class BuildSources {
+    private static final String IGNORED = ".dockerignore";
+    /// URL that stands for the client's input, as in `docker build -`. Source: buildx's `build/opt.go`.
+    private static final String UPLOADED = "http://buildkit-session";
+
+    private static final String LOCAL = "local:";
+    private static final String IMAGE = "docker-image://";
+    private static final String RESULT = "input:";
+
+    private final Sessions sessions;
+    private final BuildProgress progress;
+    private final Path directory;
+    private final FrontendOptions options;
+    private final Build.Entrusted lent;
+
+    /// Finds a session by its id.
+    interface Sessions {
+        BuildSession find(String id) throws InterruptedException;
+    }
+
+    /// @param sessions  finds sessions; an empty id means the build's own
+    /// @param directory for archives
+    BuildSources(
+            Sessions sessions, BuildProgress progress, Path directory, FrontendOptions options, Build.Entrusted lent) {
+        this.sessions = sessions;
+        this.progress = progress;
+        this.directory = directory;
+        this.options = options;
+        this.lent = lent;
+    }
+
+    /// Fetches the Dockerfile and the context.
+    ///
+    /// @param body    the context, if it came with the request
+    /// @param context receives the context's files
+    BuildSteps.Source fetch(Optional<Path> body, ContextStore.Context context, ContextStore store)
+            throws IOException, InterruptedException {
+        String remote = options.text("context");
+        boolean isLocal = body.isEmpty() && remote.isEmpty();
+        if (!isLocal) {
+            boolean _ = progress.show("[internal] load remote build context", _ -> {
+                if (body.isPresent()) {
+                    RemoteContexts.convert(body.get(), options.file(), context.archive());
+                } else {
+                    remote(remote, context.archive());
+                }
+                return true;
+            });
+            if (options.text("dockerfilekey").isEmpty()) {
+                return new BuildSteps.Source(options.file(), Builder.dockerfile(context.archive(), options.file()));
+            }
+        }
+        SmallFiles files = definition();
+        String text = files.text(options.file())
+                .orElseThrow(() -> new BuildException(
+                        "failed to read dockerfile: open %s: no such file or directory".formatted(options.file())));
+        if (text.isBlank()) {
+            throw new BuildException("the Dockerfile (%s) cannot be empty".formatted(options.file()));
+        }
+        if (isLocal) {
+            String name = options.directory("context");
+            BuildSession.Files wanted = new BuildSession.Files(name, List.of(), ignored(name, files));
+            boolean _ = progress.show("[internal] load build context", task -> {
+                Transferred transferred = new Transferred(task, "transferring context:");
+                owner(name).context(wanted, context, store, transferred::reached);
+                transferred.ends();
+                return true;
+            });
+        }
+        return new BuildSteps.Source(options.file(), text);
+    }
+
+    /// Returns the session that has a directory: several builds of one client may share a session.
+    private BuildSession owner(String name) throws InterruptedException {
+        String id = options.text("local-sessionid:" + name);
+        // The part before the colon only distinguishes builds.
+        return sessions.find(id.substring(id.indexOf(':') + 1));
+    }
+
+    private void remote(String address, Path archive) throws IOException, InterruptedException {
+        if (!address.startsWith(UPLOADED)) {
+            boolean keepsHistory = Booleans.isTrue(options.text("build-arg:BUILDKIT_CONTEXT_KEEP_GIT_DIR"));
+            RemoteContexts.fetch(new RemoteContexts.Wanted(address, options.file(), keepsHistory), lent, archive);
+            return;
+        }
+        Path sent = directory.resolve("uploaded");
+        try (OutputStream out = Files.newOutputStream(sent)) {
+            sessions.find("").upload(address.substring(UPLOADED.length()), out);
+        }
+        RemoteContexts.convert(sent, options.file(), archive);
+        Files.delete(sent);
+    }
+
+    private SmallFiles definition() throws IOException, InterruptedException {
+        List<String> wanted = List.of(options.file(), options.file() + IGNORED);
+        return progress.show(
+                "[internal] load build definition from " + options.file(),
+                task -> small(
+                        new BuildSession.Files(options.directory("dockerfile"), wanted, List.of()),
+                        task,
+                        "transferring dockerfile:"));
+    }
+
+    private SmallFiles small(BuildSession.Files wanted, BuildProgress.Task task, String what)
+            throws IOException, InterruptedException {
+        Path archive = directory.resolve("small.tar");
+        try {
+            copy(wanted, archive, task, what);
+            return SmallFiles.of(archive);
+        } finally {
+            Files.deleteIfExists(archive);
+        }
+    }
+
+    private void copy(BuildSession.Files wanted, Path archive, BuildProgress.Task task, String what)
+            throws IOException, InterruptedException {
+        Transferred transferred = new Transferred(task, what);
+        owner(wanted.directory()).files(wanted, archive, transferred::reached);
+        transferred.ends();
+    }
+
+    /// Reports the transferred bytes, at most ten times a second.
+    private static final class Transferred {
+        private static final long PAUSE_NANOS = 100_000_000;
+
+        private final BuildProgress.Task task;
+        private final String what;
+        private long toldAt = System.nanoTime();
+        private long bytes;
+
+        Transferred(BuildProgress.Task task, String what) {
+            this.task = task;
+            this.what = what;
+        }
+
+        void reached(long current) {
+            bytes = current;
+            if (System.nanoTime() - toldAt > PAUSE_NANOS) {
+                toldAt = System.nanoTime();
+                task.reached(what, current, 0, false);
+            }
+        }
+
+        void ends() {
+            task.reached(what, bytes, 0, true);
+        }
+    }
+
+    /// Returns the patterns of files to leave out of a directory.
+    ///
+    /// @param definition files beside the Dockerfile, which may include its own `.dockerignore`
+    private List<String> ignored(String name, SmallFiles definition) throws IOException, InterruptedException {
+        Optional<String> special = definition.text(options.file() + IGNORED);
+        return special.isPresent() ? IgnoreFile.patterns(special.get()) : ignored(name);
+    }
+
+    private List<String> ignored(String name) throws IOException, InterruptedException {
+        SmallFiles own = progress.show(
+                "[internal] load " + IGNORED,
+                task -> small(
+                        new BuildSession.Files(name, List.of(IGNORED), List.of()), task, "transferring context:"));
+        return own.text(IGNORED).map(IgnoreFile::patterns).orElse(List.of());
+    }
+
+    /// `--build-context`.
+    ///
+    /// @param inputs results of the client's other builds, by name
+    Map<String, Build.Context> contexts(Map<String, Definition> inputs) throws IOException, InterruptedException {
+        Map<String, Build.Context> contexts = new TreeMap<>();
+        for (Map.Entry<String, String> named : options.group("context:").entrySet()) {
+            String from = named.getValue();
+            String name = named.getKey();
+            if (from.startsWith(IMAGE)) {
+                contexts.put(name, new Build.Context.Image(from.substring(IMAGE.length())));
+            } else if (from.startsWith(RESULT)) {
+                Definition input =
+                        inputs.getOrDefault(from.substring(RESULT.length()), Definition.getDefaultInstance());
+                contexts.put(name, new Build.Context.Image(Definitions.image(input)));
+            } else if (from.startsWith(LOCAL)) {
+                Path archive = directory.resolve("named-%d.tar".formatted(contexts.size()));
+                String local = from.substring(LOCAL.length());
+                BuildSession.Files wanted = new BuildSession.Files(local, List.of(), ignored(local));
+                boolean _ = progress.show("[context %s] load from client".formatted(name), task -> {
+                    copy(wanted, archive, task, "transferring %s:".formatted(name));
+                    return true;
+                });
+                contexts.put(name, new Build.Context.Files(archive));
+            } else if (RemoteContexts.isRemote(from)) {
+                Path archive = directory.resolve("named-%d.tar".formatted(contexts.size()));
+                boolean _ = progress.show("[context %s] load remote build context".formatted(name), _ -> {
+                    RemoteContexts.fetch(new RemoteContexts.Wanted(from, "context", false), lent, archive);
+                    return true;
+                });
+                contexts.put(name, new Build.Context.Files(archive));
+            } else {
+                throw RealBuildkit.needed("the build context %s=%s".formatted(name, from));
+            }
+        }
+        return contexts;
+    }
+}

@@ -1,0 +1,123 @@
+package io.panal.builder.buildkit;
+
+import io.panal.builder.dockerfile.Build;
+import io.panal.builder.dockerfile.BuildException;
+import io.panal.containers.lifecycle.OutputReceiver;
+import io.panal.containers.logs.LogStream;
+import java.io.IOException;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
+
+/// Shows the steps of a Dockerfile to the client, each as its own vertex.
+final class BuildSteps implements Build.Telling {
+    private static final Pattern STAGE = Pattern.compile("(?im)^[ \\t]*FROM[ \\t]");
+
+    private final BuildProgress progress;
+    private final Source dockerfile;
+    private final String platform;
+    private final Set<Shown> open = ConcurrentHashMap.newKeySet();
+    /// Only the first failure is shown: others follow from it.
+    private final AtomicBoolean failed = new AtomicBoolean();
+
+    /// @param name the Dockerfile's name as the client shows it
+    record Source(String name, String text) {}
+
+    /// @param platform shown with each step; empty if the build has only one
+    BuildSteps(BuildProgress progress, Source dockerfile, String platform) {
+        this.platform = platform.isEmpty() ? "" : platform + " ";
+        this.progress = progress;
+        this.dockerfile = dockerfile;
+    }
+
+    @Override
+    public Build.Step begins(Build.Heading heading) {
+        return heading.place().number() == 0 ? new HiddenStep() : new Shown(heading);
+    }
+
+    @Override
+    public void warn(String rule, String text, int line) {
+        progress.warn(rule, text, new Failures.Lines(dockerfile.name(), dockerfile.text(), line, line));
+    }
+
+    /// Adds the failed lines of the Dockerfile to a failure.
+    RuntimeException located(IOException failure) {
+        String message = String.valueOf(failure.getMessage());
+        List.copyOf(open).forEach(step -> step.fails(message));
+        return failure instanceof BuildException wrong && wrong.firstLine() > 0
+                ? Failures.at(
+                        new Failures.Lines(dockerfile.name(), dockerfile.text(), wrong.firstLine(), wrong.lastLine()),
+                        message)
+                : Failures.status(failure);
+    }
+
+    /// Like BuildKit, omits the stage's name if there is only one stage without a name.
+    private String name(Build.Heading heading) {
+        boolean isOnly = heading.stage().equals("stage-0")
+                && STAGE.matcher(dockerfile.text()).results().count() == 1;
+        String stage = isOnly ? "" : heading.stage() + " ";
+        return "[%s%d/%d] %s"
+                .formatted(
+                        platform + stage,
+                        heading.place().number(),
+                        heading.place().total(),
+                        heading.text());
+    }
+
+    /// A step that creates no files, such as `ENV`; it takes no time and is not shown.
+    private final class HiddenStep implements Build.Step {
+        @Override
+        public OutputReceiver output() {
+            return (_, _) -> {};
+        }
+
+        @Override
+        public void note(String line) {
+            // Only the classic builder prints notes.
+        }
+
+        @Override
+        public void ends(boolean cached) {
+            // The step was never shown.
+        }
+
+        @Override
+        public void fails(String message) {
+            failed.set(true);
+        }
+    }
+
+    private final class Shown implements Build.Step {
+        private final BuildProgress.Task task;
+
+        Shown(Build.Heading heading) {
+            this.task = progress.begin(name(heading));
+            open.add(this);
+        }
+
+        @Override
+        public OutputReceiver output() {
+            return (stream, bytes) -> task.prints(stream == LogStream.STDERR ? 2 : 1, bytes);
+        }
+
+        @Override
+        public void note(String line) {
+            // Only the classic builder prints notes.
+        }
+
+        @Override
+        public void ends(boolean cached) {
+            open.remove(this);
+            task.ends(cached);
+        }
+
+        @Override
+        public void fails(String message) {
+            if (open.remove(this)) {
+                task.fails(failed.compareAndSet(false, true) ? message : "context canceled");
+            }
+        }
+    }
+}

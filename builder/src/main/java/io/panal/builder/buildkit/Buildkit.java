@@ -1,0 +1,129 @@
+package io.panal.builder.buildkit;
+
+import io.grpc.BindableService;
+import io.panal.containers.images.LocalImages;
+import io.panal.containers.lifecycle.Containers;
+import io.panal.http.Call;
+import io.panal.http.Duplex;
+import io.panal.http.Exchange;
+import io.panal.http.HttpRefusal;
+import java.io.ByteArrayInputStream;
+import java.io.Closeable;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.SequenceInputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+
+/// BuildKit's protocol on the engine's socket: upgrades `POST /grpc` and `POST /session` to HTTP/2 without TLS.
+///
+/// The transport is created for the first client, because many hosts never build.
+public final class Buildkit implements Closeable {
+    private static final String HTTP_2 = "h2c";
+    private static final String MEDIA_TYPE = "application/vnd.docker.raw-stream";
+
+    private final AwaitedObjects<BuildSession> sessions = new AwaitedObjects<>("session");
+    private final ContextStore contexts;
+    private final OlderClients older;
+    private final StepCache cache;
+    private final List<BindableService> services;
+    private Optional<GrpcTransport> transport = Optional.empty();
+
+    /// This engine, as clients see it.
+    ///
+    /// @param id        the engine's id
+    /// @param version   version of this program
+    /// @param directory for build contexts; contains nothing else
+    public record Name(String id, String version, Path directory) {}
+
+    public Buildkit(Containers containers, LocalImages images, Builds builds, Name name) {
+        AwaitedObjects<BuildJob> jobs = new AwaitedObjects<>("build");
+        Worker worker = new Worker(name.id(), name.version(), builds);
+        contexts = new ContextStore(name.directory());
+        Frontend frontend = new Frontend(new Frontend.Parts(containers, images, builds, sessions, contexts));
+        Exports exports = new Exports(containers, images, builds);
+        older = new OlderClients(sessions, frontend, exports);
+        cache = new StepCache(images.store(), builds, contexts);
+        services = List.of(
+                new ControlService(
+                        new ControlService.Parts(jobs, sessions, frontend, exports), cache, worker, this::open),
+                new BridgeService(jobs, frontend, builds, worker, images.store()));
+    }
+
+    private synchronized GrpcTransport transport() throws IOException {
+        if (transport.isEmpty()) {
+            transport = Optional.of(new GrpcTransport(services, new CallHeaders.Interceptor()));
+        }
+        return transport.get();
+    }
+
+    /// `POST /build?version=2`.
+    ///
+    /// @param body the request's, in a file
+    public void build(Call call, Path body) throws IOException {
+        older.build(call, body);
+    }
+
+    public StepCache cache() {
+        return cache;
+    }
+
+    /// `POST /build/cancel`.
+    public void cancel(Call call) throws IOException {
+        older.cancel(call);
+    }
+
+    /// `POST /grpc`: the client sends requests.
+    public void answer(Call call) throws IOException {
+        GrpcTransport open = transport();
+        try (Duplex client = upgrade(call.exchange())) {
+            open.serve(client);
+        }
+    }
+
+    /// Answers clients that speak HTTP/2 from the first byte.
+    ///
+    /// The beginning of their protocol looks like a request. Source: RFC 9113, section 3.4.
+    public void answerAtOnce(Call call) throws IOException {
+        GrpcTransport open = transport();
+        InputStream begin = new ByteArrayInputStream("PRI * HTTP/2.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+        try (Duplex client = call.exchange().takeOver()) {
+            open.serve(new Duplex(new SequenceInputStream(begin, client.input()), client.output()));
+        }
+    }
+
+    /// `POST /session`: the engine sends requests to the client.
+    public void ask(Call call) throws IOException {
+        String id = call.exchange()
+                .header("X-Docker-Expose-Session-Uuid")
+                .orElseThrow(() -> new HttpRefusal(400, "a session needs an id"));
+        String key = call.exchange().header("X-Docker-Expose-Session-Sharedkey").orElse("");
+        try (Duplex client = upgrade(call.exchange())) {
+            open(new CallHeaders("", id, key), client);
+        }
+    }
+
+    private void open(CallHeaders who, Duplex client) throws IOException {
+        try {
+            transport().ask(client, channel -> sessions.add(who.session(), new BuildSession(channel, who.key())));
+        } finally {
+            sessions.remove(who.session());
+        }
+    }
+
+    private static Duplex upgrade(Exchange exchange) throws IOException {
+        String wanted = exchange.header("Upgrade").orElse("");
+        if (!wanted.equals(HTTP_2)) {
+            throw new HttpRefusal(400, "upgrade to %s, not to \"%s\"".formatted(HTTP_2, wanted));
+        }
+        return exchange.upgrade(MEDIA_TYPE);
+    }
+
+    @Override
+    public synchronized void close() {
+        transport.ifPresent(GrpcTransport::close);
+        transport = Optional.empty();
+    }
+}

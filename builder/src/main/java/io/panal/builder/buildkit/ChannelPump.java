@@ -1,0 +1,105 @@
+package io.panal.builder.buildkit;
+
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.panal.http.Duplex;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.Optional;
+import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+
+/// Copies bytes between a client's upgraded connection and a channel inside this process, at whose other end gRPC
+/// speaks HTTP/2. Serves one channel.
+///
+/// HTTP/2's flow control limits what waits here: its sender stops until the receiver has read.
+final class ChannelPump extends ChannelInboundHandlerAdapter {
+    private static final Logger LOG = System.getLogger(ChannelPump.class.getName());
+    private static final int PIECE_BYTES = 1 << 16;
+    /// Waiting for each write to complete would cost more than the write.
+    private static final int MOST_UNSEEN_BYTES = 1 << 20;
+
+    private final BlockingQueue<Channel> connected = new ArrayBlockingQueue<>(1);
+    /// An empty element marks the end.
+    private final BlockingQueue<Optional<ByteBuf>> leaving = new LinkedBlockingQueue<>();
+
+    @Override
+    public void channelActive(ChannelHandlerContext context) {
+        connected.add(context.channel());
+    }
+
+    @Override
+    public void channelRead(ChannelHandlerContext context, Object message) {
+        leaving.add(Optional.of((ByteBuf) message));
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        leaving.add(Optional.empty());
+    }
+
+    /// Returns when one side has ended; both are closed then.
+    void run(Duplex client) throws IOException {
+        try {
+            Channel inside = connected.take();
+            Thread input = Thread.ofVirtual().name("buildkit-input").start(() -> feed(client, inside));
+            try {
+                forward(client.output());
+            } finally {
+                input.interrupt();
+                var _ = inside.close();
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("the client has left");
+        }
+    }
+
+    private void forward(OutputStream client) throws IOException, InterruptedException {
+        byte[] piece = new byte[PIECE_BYTES];
+        for (Optional<ByteBuf> next = leaving.take(); next.isPresent(); next = leaving.take()) {
+            ByteBuf bytes = next.get();
+            try {
+                while (bytes.isReadable()) {
+                    int count = Math.min(piece.length, bytes.readableBytes());
+                    bytes.readBytes(piece, 0, count);
+                    client.write(piece, 0, count);
+                }
+            } finally {
+                bytes.release();
+            }
+            if (leaving.isEmpty()) {
+                client.flush();
+            }
+        }
+    }
+
+    private static void feed(Duplex client, Channel inside) {
+        byte[] piece = new byte[PIECE_BYTES];
+        int unseen = 0;
+        try {
+            for (int count = client.input().read(piece);
+                    count >= 0;
+                    count = client.input().read(piece)) {
+                ChannelFuture written = inside.writeAndFlush(Unpooled.copiedBuffer(piece, 0, count));
+                unseen += count;
+                if (unseen > MOST_UNSEEN_BYTES) {
+                    var _ = written.sync();
+                    unseen = 0;
+                }
+            }
+        } catch (IOException | InterruptedException gone) {
+            LOG.log(Level.DEBUG, () -> "a client's connection ended reason=" + gone.getMessage());
+        } finally {
+            var _ = inside.close();
+        }
+    }
+}

@@ -1,0 +1,123 @@
+package io.panal.builder.buildkit;
+
+import com.google.protobuf.ByteString;
+import io.panal.buildkit.packets.Stat;
+import java.io.BufferedInputStream;
+import java.io.BufferedOutputStream;
+import java.io.Closeable;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.util.Optional;
+
+/// Compares a directory's files with the former context of the same directory, which has the entries of the
+/// unchanged ones.
+///
+/// Both lists are sorted by path, so neither is held in memory.
+final class ContextChanges implements Closeable {
+    private final Optional<FormerContext> former;
+    private final Optional<DataOutputStream> list;
+
+    private static final class FormerContext implements Closeable {
+        private final DataInputStream list;
+        private final FileChannel archive;
+        /// Its first file that has not been compared; the path is empty after the last file.
+        private Stat next = Stat.getDefaultInstance();
+        private long start;
+        private long end;
+
+        FormerContext(ContextStore.Context context) throws IOException {
+            archive = FileChannel.open(context.archive());
+            list = new DataInputStream(new BufferedInputStream(Files.newInputStream(context.list())));
+            advance();
+        }
+
+        private void advance() throws IOException {
+            Stat read = Stat.parseDelimitedFrom(list);
+            next = read == null ? Stat.getDefaultInstance() : read;
+            if (read != null) {
+                start = list.readLong();
+                end = list.readLong();
+            }
+        }
+
+        /// Whether the next file is this one, unchanged.
+        boolean finds(Stat file) throws IOException {
+            while (!next.getPath().isEmpty() && isBefore(next.getPath(), file.getPath())) {
+                advance();
+            }
+            return !file.getPath().isEmpty() && next.equals(file);
+        }
+
+        @Override
+        public void close() throws IOException {
+            try (archive) {
+                list.close();
+            }
+        }
+    }
+
+    private ContextChanges(Optional<FormerContext> former, Optional<DataOutputStream> list) {
+        this.former = former;
+        this.list = list;
+    }
+
+    /// For a directory that has no former context and is not kept.
+    static ContextChanges none() {
+        return new ContextChanges(Optional.empty(), Optional.empty());
+    }
+
+    /// @param before the former context, if there is one
+    static ContextChanges between(Optional<ContextStore.Context> before, ContextStore.Context now) throws IOException {
+        Optional<FormerContext> former =
+                before.isPresent() ? Optional.of(new FormerContext(before.get())) : Optional.empty();
+        return new ContextChanges(
+                former, Optional.of(new DataOutputStream(new BufferedOutputStream(Files.newOutputStream(now.list())))));
+    }
+
+    /// Compares paths by directory: a slash comes before every other character.
+    static boolean isBefore(ByteString one, ByteString other) {
+        int most = Math.min(one.size(), other.size());
+        for (int i = 0; i < most; i++) {
+            if (one.byteAt(i) != other.byteAt(i)) {
+                return rank(one.byteAt(i)) < rank(other.byteAt(i));
+            }
+        }
+        return one.size() < other.size();
+    }
+
+    private static int rank(byte letter) {
+        return letter == '/' ? 0 : letter & 0xff;
+    }
+
+    /// The file's entry in the former context, if it has not changed.
+    Optional<RandomAccessArchive.Range> unchanged(Stat file) throws IOException {
+        return former.isPresent() && former.get().finds(file)
+                ? Optional.of(new RandomAccessArchive.Range(former.get().archive, former.get().start, former.get().end))
+                : Optional.empty();
+    }
+
+    /// Records where the new archive has a file's entry, for the next build.
+    void record(Stat file, long start, long end) throws IOException {
+        if (list.isPresent()) {
+            file.writeDelimitedTo(list.get());
+            list.get().writeLong(start);
+            list.get().writeLong(end);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        try {
+            if (list.isPresent()) {
+                list.get().close();
+            }
+        } finally {
+            if (former.isPresent()) {
+                former.get().close();
+            }
+        }
+    }
+}

@@ -1,0 +1,225 @@
+package io.panal.builder.buildkit;
+
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+import io.panal.builder.dockerfile.BuildException;
+import io.panal.buildkit.control.BuildHistoryEvent;
+import io.panal.buildkit.control.BuildHistoryRequest;
+import io.panal.buildkit.control.BytesMessage;
+import io.panal.buildkit.control.CacheOptionsEntry;
+import io.panal.buildkit.control.ControlGrpc.ControlImplBase;
+import io.panal.buildkit.control.DiskUsageRequest;
+import io.panal.buildkit.control.DiskUsageResponse;
+import io.panal.buildkit.control.Exporter;
+import io.panal.buildkit.control.InfoRequest;
+import io.panal.buildkit.control.InfoResponse;
+import io.panal.buildkit.control.ListWorkersRequest;
+import io.panal.buildkit.control.ListWorkersResponse;
+import io.panal.buildkit.control.PruneRequest;
+import io.panal.buildkit.control.SolveRequest;
+import io.panal.buildkit.control.SolveResponse;
+import io.panal.buildkit.control.StatusRequest;
+import io.panal.buildkit.control.StatusResponse;
+import io.panal.buildkit.control.UsageRecord;
+import io.panal.containers.store.StoredImage;
+import io.panal.http.Duplex;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Answers requests for builds, their progress and their cache.
+final class ControlService extends ControlImplBase {
+    private static final String HOST_NETWORK = "network.host";
+
+    private final AwaitedObjects<BuildJob> jobs;
+    private final AwaitedObjects<BuildSession> sessions;
+    private final Frontend frontend;
+    private final Exports exports;
+    private final StepCache cache;
+    private final Worker worker;
+    private final SessionOpener sessionOpener;
+
+    /// Makes a client's session available until its connection ends.
+    interface SessionOpener {
+        void with(CallHeaders who, Duplex client) throws IOException;
+    }
+
+    /// What the builds need.
+    record Parts(
+            AwaitedObjects<BuildJob> jobs, AwaitedObjects<BuildSession> sessions, Frontend frontend, Exports exports) {}
+
+    ControlService(Parts parts, StepCache cache, Worker worker, SessionOpener sessionOpener) {
+        this.jobs = parts.jobs();
+        this.sessions = parts.sessions();
+        this.frontend = parts.frontend();
+        this.exports = parts.exports();
+        this.cache = cache;
+        this.worker = worker;
+        this.sessionOpener = sessionOpener;
+    }
+
+    @Override
+    public void info(InfoRequest request, StreamObserver<InfoResponse> client) {
+        BlockingCalls.one(
+                client,
+                () -> InfoResponse.newBuilder()
+                        .setBuildkitVersion(worker.version())
+                        .build());
+    }
+
+    @Override
+    public void listWorkers(ListWorkersRequest request, StreamObserver<ListWorkersResponse> client) {
+        BlockingCalls.one(
+                client,
+                () -> ListWorkersResponse.newBuilder()
+                        .addRecord(worker.describe())
+                        .build());
+    }
+
+    @Override
+    public void solve(SolveRequest request, StreamObserver<SolveResponse> client) {
+        BlockingCalls.one(client, () -> {
+            BuildJob job = new BuildJob(
+                    request.getSession(), request.getEntitlementsList().contains(HOST_NETWORK));
+            jobs.add(request.getRef(), job);
+            try {
+                return SolveResponse.newBuilder()
+                        .putAllExporterResponse(solve(request, job))
+                        .build();
+            } finally {
+                job.progress().end();
+                jobs.retire(request.getRef());
+            }
+        });
+    }
+
+    private Map<String, String> solve(SolveRequest request, BuildJob job) throws IOException, InterruptedException {
+        List<Exporter> exporters = exporters(request);
+        Exports.require(exporters, job.progress());
+        requireKnown(request);
+        if (request.getFrontend().isEmpty() && request.hasDefinition()) {
+            // The client has sent no instructions, and unlike buildx it will send none later.
+            return Map.of();
+        }
+        Optional<StoredImage> image = request.getFrontend().isEmpty()
+                ? job.outcome()
+                : Optional.of(frontend.build(
+                        job,
+                        new Frontend.Request(
+                                request.getFrontend(), request.getFrontendAttrsMap(), request.getFrontendInputsMap())));
+        if (image.isEmpty() || exporters.isEmpty()) {
+            return Map.of();
+        }
+        return exports.run(job.progress(), job.session(sessions), image.get(), exporters);
+    }
+
+    @Override
+    public StreamObserver<BytesMessage> session(StreamObserver<BytesMessage> client) {
+        CallHeaders who = CallHeaders.current();
+        return Tunnel.open(client, connection -> sessionOpener.with(who, connection));
+    }
+
+    /// Old clients, which can name only one exporter, use other fields.
+    private static List<Exporter> exporters(SolveRequest request) {
+        if (request.getExportersCount() > 0 || request.getExporterDeprecated().isEmpty()) {
+            return request.getExportersList();
+        }
+        return List.of(Exporter.newBuilder()
+                .setType(request.getExporterDeprecated())
+                .putAllAttrs(request.getExporterAttrsDeprecatedMap())
+                .build());
+    }
+
+    private static void requireKnown(SolveRequest request) throws BuildException {
+        if (request.getFrontend().isEmpty() && request.getDefinition().getDefCount() > 0) {
+            throw RealBuildkit.needed("a build from BuildKit's own instructions (LLB)");
+        }
+        if (request.hasSourcePolicy()) {
+            throw RealBuildkit.needed("a source policy");
+        }
+        for (String allowed : request.getEntitlementsList()) {
+            if (!allowed.equals(HOST_NETWORK)) {
+                throw RealBuildkit.needed("--allow " + allowed);
+            }
+        }
+        for (CacheOptionsEntry cache : request.getCache().getExportsList()) {
+            // `inline` asks for cache metadata inside the image, which only BuildKit reads.
+            if (!cache.getType().equals("inline")) {
+                throw RealBuildkit.needed("--cache-to type=" + cache.getType());
+            }
+        }
+    }
+
+    @Override
+    public void status(StatusRequest request, StreamObserver<StatusResponse> client) {
+        BlockingCalls.many(client, outlet -> {
+            BuildProgress progress = jobs.require(request.getRef()).progress();
+            try {
+                for (var news = progress.next(); news.isPresent(); news = progress.next()) {
+                    outlet.send(news.get());
+                }
+            } finally {
+                progress.end();
+            }
+        });
+    }
+
+    @Override
+    public void listenBuildHistory(BuildHistoryRequest request, StreamObserver<BuildHistoryEvent> client) {
+        client.onError(Status.UNIMPLEMENTED
+                .withDescription("Panal keeps no history of builds")
+                .asRuntimeException());
+    }
+
+    @Override
+    public void diskUsage(DiskUsageRequest request, StreamObserver<DiskUsageResponse> client) {
+        BlockingCalls.one(client, () -> {
+            requireNoFilter(request.getFilterList());
+            DiskUsageResponse.Builder usage = DiskUsageResponse.newBuilder();
+            for (StepCache.Kept step : cache.list()) {
+                usage.addRecord(record(step));
+            }
+            return usage.build();
+        });
+    }
+
+    /// Clients without a filter send an empty one.
+    private static void requireNoFilter(List<String> filters) throws BuildException {
+        for (String filter : filters) {
+            if (!filter.isEmpty()) {
+                throw new BuildException("the filter %s is not supported".formatted(filter));
+            }
+        }
+    }
+
+    private static UsageRecord record(StepCache.Kept step) {
+        return UsageRecord.newBuilder()
+                .setID(step.id())
+                .setSize(step.sizeBytes())
+                .setInUse(step.isUsed())
+                .setShared(step.isUsed())
+                .setCreatedAt(BuildProgress.timestamp(step.createdAt()))
+                .setDescription(step.description())
+                .setRecordType("regular")
+                .build();
+    }
+
+    @Override
+    public void prune(PruneRequest request, StreamObserver<UsageRecord> client) {
+        BlockingCalls.many(client, outlet -> {
+            requireNoFilter(request.getFilterList());
+            var limits = new StepCache.Limits(
+                    Optional.of(request.getKeepDuration())
+                            .filter(nanos -> nanos > 0)
+                            .map(Instant.now()::minusNanos),
+                    request.getReservedSpace(),
+                    request.getMaxUsedSpace(),
+                    request.getMinFreeSpace());
+            for (StepCache.Kept step : cache.prune(limits)) {
+                outlet.send(record(step));
+            }
+        });
+    }
+}

@@ -1,0 +1,76 @@
+package io.panal.builder.buildkit;
+
+import com.google.protobuf.Any;
+import com.google.protobuf.ByteString;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+import io.grpc.protobuf.StatusProto;
+import io.panal.core.text.Printable;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
+import java.util.Base64;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/// Converts failures to the form that BuildKit's clients read.
+final class Failures {
+    private static final Logger LOG = System.getLogger(Failures.class.getName());
+    /// Type of the detail whose lines the client prints. Source: BuildKit's `solver/errdefs`.
+    private static final String SOURCE = "github.com/moby/buildkit/errdefs.Source+json";
+
+    private Failures() {}
+
+    /// Lines of a file, counted from one.
+    record Lines(String file, String text, int first, int last) {}
+
+    /// A failure at these lines of the user's Dockerfile.
+    static StatusRuntimeException at(Lines lines, String message) {
+        ObjectNode source = JsonMapper.shared().createObjectNode();
+        source.putObject("info")
+                .put("filename", lines.file())
+                .put("data", Base64.getEncoder().encodeToString(lines.text().getBytes(StandardCharsets.UTF_8)))
+                .put("language", "Dockerfile");
+        ObjectNode range = source.putArray("ranges").addObject();
+        range.putObject("start").put("line", lines.first());
+        range.putObject("end").put("line", lines.last());
+        return StatusProto.toStatusRuntimeException(com.google.rpc.Status.newBuilder()
+                .setCode(Status.Code.UNKNOWN.value())
+                .setMessage(Printable.lines(message))
+                .addDetails(Any.newBuilder()
+                        .setTypeUrl(SOURCE)
+                        .setValue(ByteString.copyFrom(JsonMapper.shared().writeValueAsBytes(source))))
+                .build());
+    }
+
+    /// Converts a failure to the status that ends a call.
+    static RuntimeException status(Exception failure) {
+        return switch (failure) {
+            case StatusRuntimeException known -> known;
+            case InterruptedException _ -> cancelled();
+            case InterruptedIOException _ -> cancelled();
+            case IOException told ->
+                Status.UNKNOWN
+                        .withDescription(Printable.lines(String.valueOf(told.getMessage())))
+                        .asRuntimeException();
+            default -> {
+                LOG.log(Level.ERROR, "BuildKit request failed", failure);
+                yield Status.INTERNAL
+                        .withDescription("internal error, see the daemon's log: "
+                                + failure.getClass().getSimpleName())
+                        .asRuntimeException();
+            }
+        };
+    }
+
+    private static StatusRuntimeException cancelled() {
+        return Status.CANCELLED.withDescription("context canceled").asRuntimeException();
+    }
+
+    /// Converts a failed call to the client.
+    static IOException refused(StatusRuntimeException refused) {
+        return new IOException(refused.getStatus().getDescription(), refused);
+    }
+}

@@ -1,0 +1,169 @@
+package io.panal.builder.buildkit;
+
+import com.google.protobuf.ByteString;
+import io.panal.buildkit.packets.Packet;
+import io.panal.buildkit.packets.Packet.PacketType;
+import io.panal.buildkit.packets.Stat;
+import io.panal.images.archive.FileNames;
+import io.panal.images.archive.TarEntry;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.LongConsumer;
+
+/// Copies a directory from the client into an archive.
+///
+/// The client first lists all files, in the order of their paths. Then we request contents by number, and the client
+/// sends those of several files mixed. Source: tonistiigi/fsutil, `receive.go` and `send.go`.
+final class FileReceiver {
+    /// Enough requests to keep the client busy; with thousands it would wait for us to read.
+    private static final int MOST_ASKED = 128;
+
+    private final BlockingStream<Packet, Packet> client;
+    private final RandomAccessArchive archive;
+    private final ContextChanges changes;
+    private final LongConsumer progress;
+    private final List<Wanted> wanted = new ArrayList<>();
+    private long arrivedBytes;
+
+    /// A file whose content has not arrived completely.
+    private static final class Wanted {
+        private final int id;
+        private final TarEntry entry;
+        private final long place;
+        private long arrivedBytes;
+
+        Wanted(int id, TarEntry entry, long place) {
+            this.id = id;
+            this.entry = entry;
+            this.place = place;
+        }
+    }
+
+    /// Where the files are written.
+    ///
+    /// @param changes comparison with the former context
+    record Target(RandomAccessArchive archive, ContextChanges changes) {}
+
+    private FileReceiver(BlockingStream<Packet, Packet> client, Target target, LongConsumer progress) {
+        this.client = client;
+        this.archive = target.archive();
+        this.changes = target.changes();
+        this.progress = progress;
+    }
+
+    /// @param progress receives the number of bytes that have arrived so far
+    static void receive(BlockingStream<Packet, Packet> client, Target target, LongConsumer progress)
+            throws IOException, InterruptedException {
+        FileReceiver receiver = new FileReceiver(client, target, progress);
+        receiver.list();
+        receiver.contents();
+        receiver.finish();
+    }
+
+    private void list() throws IOException, InterruptedException {
+        int id = 0;
+        for (Packet next = next(); next.hasStat(); next = next()) {
+            add(id++, next.getStat());
+        }
+    }
+
+    private void add(int id, Stat file) throws IOException {
+        long start = archive.end();
+        Optional<RandomAccessArchive.Range> unchanged = changes.unchanged(file);
+        if (unchanged.isPresent()) {
+            archive.addAll(unchanged.get());
+        } else {
+            Optional<TarEntry> entry = entry(file);
+            if (entry.isEmpty()) {
+                return;
+            }
+            long place = archive.add(entry.get());
+            if (entry.get().sizeBytes() > 0) {
+                wanted.add(new Wanted(id, entry.get(), place));
+            }
+        }
+        changes.record(file, start, archive.end());
+    }
+
+    private Packet next() throws IOException, InterruptedException {
+        Packet packet =
+                client.read().orElseThrow(() -> new IOException("the client ended before it had sent all files"));
+        if (packet.getType() == PacketType.PACKET_ERR) {
+            throw new IOException(
+                    "the client cannot send its files: " + packet.getData().toStringUtf8());
+        }
+        arrivedBytes += packet.getSerializedSize();
+        progress.accept(arrivedBytes);
+        return packet;
+    }
+
+    private void contents() throws IOException, InterruptedException {
+        Map<Integer, Wanted> open = new HashMap<>();
+        int asked = 0;
+        while (asked < wanted.size() || !open.isEmpty()) {
+            // Requests that go together cost both sides one wake-up.
+            boolean hasRoom = open.size() <= MOST_ASKED / 2;
+            while (hasRoom && asked < wanted.size() && open.size() < MOST_ASKED) {
+                Wanted file = wanted.get(asked++);
+                open.put(file.id, file);
+                client.write(Packet.newBuilder()
+                        .setType(PacketType.PACKET_REQ)
+                        .setID(file.id)
+                        .build());
+            }
+            Packet piece = next();
+            Wanted file = open.get(piece.getID());
+            if (file == null || piece.getType() != PacketType.PACKET_DATA) {
+                throw new IOException("the client sent what it was not asked for: " + piece.getType());
+            }
+            if (piece.getData().isEmpty()) {
+                complete(file);
+                open.remove(file.id);
+            } else {
+                take(file, piece.getData());
+            }
+        }
+    }
+
+    /// If a file grows while it is read, as a log does, only the length from the list is used.
+    private void take(Wanted file, ByteString bytes) throws IOException {
+        long room = file.entry.sizeBytes() - file.arrivedBytes;
+        int count = (int) Math.min(room, bytes.size());
+        archive.write(bytes.substring(0, count).asReadOnlyByteBuffer(), file.place + file.arrivedBytes);
+        file.arrivedBytes += count;
+    }
+
+    private static void complete(Wanted file) throws IOException {
+        if (file.arrivedBytes < file.entry.sizeBytes()) {
+            throw new IOException("%s became shorter while it was read".formatted(FileNames.shown(file.entry.name())));
+        }
+    }
+
+    private void finish() throws IOException, InterruptedException {
+        client.write(Packet.newBuilder().setType(PacketType.PACKET_FIN).build());
+        client.finish();
+        while (client.read().isPresent()) {
+            // Messages after the last file have no meaning here.
+        }
+    }
+
+    /// Empty for a socket, which is useless without its program.
+    private static Optional<TarEntry> entry(Stat stat) {
+        Optional<TarEntry.Kind> kind = FileModes.kind(stat);
+        String link = FileNames.text(stat.getLinkname().toByteArray());
+        return kind.map(one -> new TarEntry(
+                FileNames.text(stat.getPath().toByteArray()),
+                one,
+                FileModes.permissions(stat.getMode()),
+                new TarEntry.Owner(Integer.toUnsignedLong(stat.getUid()), Integer.toUnsignedLong(stat.getGid())),
+                Instant.ofEpochSecond(0, stat.getModTime()),
+                one == TarEntry.Kind.FILE ? stat.getSize() : 0,
+                link,
+                new TarEntry.Device((int) stat.getDevmajor(), (int) stat.getDevminor())));
+    }
+}

@@ -1,0 +1,133 @@
+package io.panal.builder.buildkit;
+
+import com.google.protobuf.ByteString;
+import io.panal.buildkit.packets.Packet;
+import io.panal.buildkit.packets.Packet.PacketType;
+import io.panal.buildkit.packets.Stat;
+import io.panal.images.archive.FileNames;
+import io.panal.images.archive.TarEntry;
+import io.panal.images.archive.TarReader;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Sends the files of an archive to the client, which writes them to a directory on its host; see [FileReceiver].
+final class FileSender {
+    private static final int PIECE_BYTES = 32 << 10;
+
+    private final BlockingStream<Packet, Packet> client;
+    private final List<Placed> files = new ArrayList<>();
+
+    /// @param path  without slashes at its ends
+    /// @param place position of the content in the archive
+    private record Placed(String path, TarEntry entry, long place) {}
+
+    private FileSender(BlockingStream<Packet, Packet> client) {
+        this.client = client;
+    }
+
+    static void send(BlockingStream<Packet, Packet> client, Path archive) throws IOException, InterruptedException {
+        FileSender sender = new FileSender(client);
+        sender.read(archive);
+        try (FileChannel content = FileChannel.open(archive)) {
+            sender.list();
+            sender.answer(content);
+        }
+    }
+
+    private void read(Path archive) throws IOException {
+        Map<String, Placed> known = new HashMap<>();
+        try (InputStream in = new BufferedInputStream(Files.newInputStream(archive), 1 << 16)) {
+            TarReader tar = new TarReader(in);
+            for (Optional<TarEntry> next = tar.next(); next.isPresent(); next = tar.next()) {
+                String path = plain(next.get().name());
+                Placed placed = new Placed(path, next.get(), tar.position());
+                if (next.get().kind() == TarEntry.Kind.HARD_LINK) {
+                    // Each hard link is sent with its own content, because the client would require the first link
+                    // before the others.
+                    Placed real = known.get(plain(next.get().link()));
+                    placed = real == null ? placed : new Placed(path, real.entry(), real.place());
+                }
+                known.put(path, placed);
+                if (!path.isEmpty()) {
+                    files.add(placed);
+                }
+            }
+        }
+        // Directories come right before their contents: a slash comes before every other character.
+        files.sort(Comparator.comparing(file -> file.path().replace('/', '\0')));
+    }
+
+    private static String plain(String name) {
+        return name.replaceFirst("^(\\.?/)+", "").replaceFirst("^\\.$", "").replaceFirst("/+$", "");
+    }
+
+    private void list() throws InterruptedException {
+        for (Placed file : files) {
+            TarEntry entry = file.entry();
+            send(Packet.newBuilder()
+                    .setType(PacketType.PACKET_STAT)
+                    .setStat(Stat.newBuilder()
+                            .setPath(ByteString.copyFrom(FileNames.bytes(file.path())))
+                            .setMode(FileModes.mode(entry))
+                            .setUid((int) entry.owner().user())
+                            .setGid((int) entry.owner().group())
+                            .setSize(entry.sizeBytes())
+                            .setModTime(entry.modified().getEpochSecond() * 1_000_000_000L)
+                            .setLinkname(ByteString.copyFrom(FileNames.bytes(entry.link())))
+                            .setDevmajor(entry.device().major())
+                            .setDevminor(entry.device().minor())));
+        }
+        send(Packet.newBuilder().setType(PacketType.PACKET_STAT));
+    }
+
+    private void answer(FileChannel content) throws IOException, InterruptedException {
+        for (Optional<Packet> next = client.read(); next.isPresent(); next = client.read()) {
+            Packet packet = next.get();
+            switch (packet.getType()) {
+                case PACKET_REQ -> content(files.get(packet.getID()), packet.getID(), content);
+                case PACKET_FIN -> {
+                    send(Packet.newBuilder().setType(PacketType.PACKET_FIN));
+                    client.finish();
+                }
+                case PACKET_ERR ->
+                    throw new IOException("the client cannot write the files: "
+                            + packet.getData().toStringUtf8());
+                default -> throw new IOException("the client sent an unknown packet: " + packet.getType());
+            }
+        }
+    }
+
+    private void content(Placed file, int id, FileChannel from) throws IOException, InterruptedException {
+        long left = file.entry().sizeBytes();
+        long at = file.place();
+        while (left > 0) {
+            ByteBuffer piece = ByteBuffer.allocate((int) Math.min(PIECE_BYTES, left));
+            int count = from.read(piece, at);
+            if (count < 0) {
+                throw new IOException("the files to be sent are gone");
+            }
+            send(Packet.newBuilder()
+                    .setType(PacketType.PACKET_DATA)
+                    .setID(id)
+                    .setData(ByteString.copyFrom(piece.flip())));
+            at += count;
+            left -= count;
+        }
+        send(Packet.newBuilder().setType(PacketType.PACKET_DATA).setID(id));
+    }
+
+    private void send(Packet.Builder packet) throws InterruptedException {
+        client.write(packet.build());
+    }
+}

@@ -1,0 +1,180 @@
+package io.panal.builder.buildkit;
+
+import io.panal.builder.dockerfile.Build;
+import io.panal.builder.dockerfile.BuildException;
+import io.panal.builder.dockerfile.Builder;
+import io.panal.buildkit.ops.Definition;
+import io.panal.containers.images.LocalImages;
+import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.store.ImageStore;
+import io.panal.containers.store.StoredImage;
+import io.panal.images.reference.Reference;
+import io.panal.images.transfer.PullProgress.Amount;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Builds a Dockerfile with the files and secrets of the client's session.
+final class Frontend {
+    private static final Pattern SYNTAX = Pattern.compile("(?i)\\A(?:#[^\\n]*\\n)*?#\\s*syntax\\s*=\\s*(\\S+)");
+    /// The image of the Dockerfile's own syntax, in any registry.
+    private static final Pattern DOCKERFILE = Pattern.compile("(.*/)?docker/dockerfile(-upstream)?([:@].*)?");
+
+    private static final String JOINED = ImageStore.BUILD_RESULT + "platforms-";
+
+    private final Containers containers;
+    private final LocalImages images;
+    private final Builds builds;
+    private final AwaitedObjects<BuildSession> sessions;
+    private final ContextStore contexts;
+
+    /// What the frontend needs.
+    record Parts(
+            Containers containers,
+            LocalImages images,
+            Builds builds,
+            AwaitedObjects<BuildSession> sessions,
+            ContextStore contexts) {}
+
+    Frontend(Parts parts) {
+        this.containers = parts.containers();
+        this.images = parts.images();
+        this.builds = parts.builds();
+        this.sessions = parts.sessions();
+        this.contexts = parts.contexts();
+    }
+
+    /// A request for a build.
+    ///
+    /// @param frontend   `dockerfile.v0`, or `gateway.v0` with the image of a frontend
+    /// @param attributes see [FrontendOptions]
+    /// @param inputs     results of the client's other builds, by name
+    /// @param body       the context, if it came with the request
+    record Request(
+            String frontend, Map<String, String> attributes, Map<String, Definition> inputs, Optional<Path> body) {
+        Request(String frontend, Map<String, String> attributes, Map<String, Definition> inputs) {
+            this(frontend, attributes, inputs, Optional.empty());
+        }
+    }
+
+    /// @throws RuntimeException a gRPC status that shows the failed lines of the Dockerfile
+    StoredImage build(BuildJob job, Request order) throws IOException, InterruptedException {
+        FrontendOptions options = FrontendOptions.of(order.attributes());
+        requireDockerfile(order.frontend(), options);
+        options.warnings().forEach(job.progress()::warn);
+        BuildSession session = job.session(sessions);
+        try (Builds.TemporaryDirectory temporary = builds.temporaryDirectory();
+                ContextStore.Context context = contexts.begin();
+                BuildSecrets lent = new BuildSecrets(session, temporary.directory())) {
+            BuildSources sources = new BuildSources(
+                    id -> id.isEmpty() ? session : sessions.require(id),
+                    job.progress(),
+                    temporary.directory(),
+                    options,
+                    lent);
+            BuildSteps.Source dockerfile = sources.fetch(order.body(), context, contexts);
+            requireSyntax(dockerfile.text());
+            var surroundings = new Build.Surroundings(
+                    containers,
+                    new BaseImages(
+                            images,
+                            builds,
+                            options.text("image-resolve-mode").equals("pull"),
+                            (name, pull) -> pull(session, job.progress(), name, pull)),
+                    withBuildkitMessages(
+                            builds.runs(options.text("force-network-mode"), job.hasHostNetwork(), options.wishes())),
+                    temporary.directory());
+            Map<String, Build.Context> named = sources.contexts(order.inputs());
+            List<StoredImage> built = new ArrayList<>();
+            for (String platform : options.platforms()) {
+                Build build = new Build(dockerfile.text(), context.archive(), named, options.build(platform), lent);
+                String shown = options.isMultiPlatform() ? platform : "";
+                built.add(run(build, surroundings, new BuildSteps(job.progress(), dockerfile, shown)));
+            }
+            return options.isMultiPlatform()
+                    ? job.progress().show("joining platforms", _ -> images.joined(built, JOINED + UUID.randomUUID()))
+                    : built.getFirst();
+        }
+    }
+
+    /// Whether a build's result has an image for each of its platforms.
+    static boolean isMultiPlatform(StoredImage result) {
+        return result.names().stream().anyMatch(name -> name.startsWith(JOINED));
+    }
+
+    private static StoredImage run(Build build, Build.Surroundings surroundings, BuildSteps steps)
+            throws InterruptedException {
+        try {
+            return Builder.run(build, surroundings, steps);
+        } catch (IOException failed) {
+            throw steps.located(failed);
+        }
+    }
+
+    private static void requireDockerfile(String frontend, FrontendOptions options) throws BuildException {
+        boolean known = frontend.equals("dockerfile.v0")
+                || (frontend.equals("gateway.v0")
+                        && DOCKERFILE.matcher(options.text("source")).matches());
+        if (!known) {
+            throw RealBuildkit.needed("the frontend %s %s"
+                    .formatted(frontend, options.text("source"))
+                    .strip());
+        }
+        requireKnown(options.group("build-arg:").getOrDefault("BUILDKIT_SYNTAX", ""));
+    }
+
+    private static void requireSyntax(String dockerfile) throws BuildException {
+        Matcher syntax = SYNTAX.matcher(dockerfile);
+        if (syntax.find()) {
+            requireKnown(syntax.group(1));
+        }
+    }
+
+    private static void requireKnown(String syntax) throws BuildException {
+        if (!syntax.isEmpty() && !DOCKERFILE.matcher(syntax).matches()) {
+            throw RealBuildkit.needed("the frontend " + syntax);
+        }
+    }
+
+    /// Runs commands, and describes a failed one with BuildKit's message.
+    private static Build.Runs withBuildkitMessages(Build.Runs runs) {
+        return new Build.Runs() {
+            @Override
+            public <T> T run(Build.Command command, Build.Step step, Build.After<T> after)
+                    throws IOException, InterruptedException {
+                try {
+                    return runs.run(command, step, after);
+                } catch (BuildException failed) {
+                    if (failed.code() == 0) {
+                        throw failed;
+                    }
+                    throw new BuildException(
+                            "process \"%s\" did not complete successfully: exit code: %d"
+                                    .formatted(String.join(" ", command.arguments()), failed.code()),
+                            failed.code());
+                }
+            }
+        };
+    }
+
+    private static void pull(BuildSession session, BuildProgress progress, Reference name, BaseImages.Pull pull)
+            throws IOException, InterruptedException {
+        boolean _ = progress.show("[internal] pull " + name, task -> {
+            pull.with(
+                    session.credentials(name),
+                    line -> line.id().ifPresent(layer -> {
+                        Amount amount = line.amount().orElse(new Amount(0, 0));
+                        boolean isThere = line.status().equals("Pull complete")
+                                || line.status().equals("Already exists");
+                        task.reached(layer, amount.current(), amount.total(), isThere);
+                    }));
+            return true;
+        });
+    }
+}

@@ -1,0 +1,190 @@
+package io.panal.builder.buildkit;
+
+import io.panal.builder.dockerfile.Build;
+import io.panal.builder.dockerfile.BuildException;
+import io.panal.builder.dockerfile.BuildHistory;
+import io.panal.builder.dockerfile.BuildPlatform;
+import io.panal.core.text.Booleans;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ArrayNode;
+
+/// The client's options for the Dockerfile frontend. Those that Docker would honour and Panal does not are refused.
+///
+/// Source: BuildKit's `frontend/dockerui/config.go`, buildx's `build/opt.go`.
+record FrontendOptions(Map<String, String> attributes) {
+    private static final Set<String> KNOWN = Set.of(
+            "add-hosts",
+            "cgroup-parent",
+            "context",
+            "contextkey",
+            "dockerfilekey",
+            "filename",
+            "force-network-mode",
+            "image-resolve-mode",
+            "multi-platform",
+            "no-cache",
+            "platform",
+            "shm-size",
+            "target",
+            "ulimit");
+    /// The client's capabilities, optional cache hints, and the frontend's image.
+    private static final Set<String> WITHOUT_EFFECT =
+            Set.of("cache-from", "cache-imports", "cmdline", "frontend.caps", "source");
+
+    /// An attestation that is switched off, or that buildx adds by itself.
+    private static final String UNASKED = "(.*,)?disabled=true(,.*)?|mode=min,inline-only=true";
+
+    private static final Set<String> REFUSED =
+            Set.of("build-arg:BUILDKIT_SANDBOX_HOSTNAME", "contextsubdir", "hostname");
+
+    private static final List<String> GROUPS = List.of(
+            "attest:", "build-arg:", "context:", "input-metadata:", "label:", "local-sessionid:", "sharedkey:", "vcs:");
+
+    FrontendOptions {
+        attributes = Map.copyOf(attributes);
+    }
+
+    static FrontendOptions of(Map<String, String> attributes) throws BuildException {
+        for (Map.Entry<String, String> each : new TreeMap<>(attributes).entrySet()) {
+            String name = each.getKey();
+            String value = each.getValue();
+            if (name.equals("requestid")) {
+                throw RealBuildkit.needed("--call (%s)".formatted(value));
+            }
+            if (name.startsWith("attest:") && !value.matches(UNASKED)) {
+                throw RealBuildkit.needed("the attestation --" + name.substring("attest:".length()));
+            }
+            if (REFUSED.contains(name) && !value.isEmpty()) {
+                throw RealBuildkit.needed("the build option " + name);
+            }
+        }
+        return new FrontendOptions(attributes);
+    }
+
+    /// The platforms to build for, this host's first; one empty text if the client names none.
+    List<String> platforms() throws BuildException {
+        Set<String> platforms = new LinkedHashSet<>();
+        for (String text : list("platform")) {
+            BuildPlatform.parse(text).ifPresent(platform -> platforms.add(platform.toString()));
+        }
+        String own = BuildPlatform.OWN.toString();
+        return platforms.isEmpty()
+                ? List.of("")
+                : platforms.stream()
+                        .sorted(Comparator.comparing((String text) -> !text.equals(own))
+                                .thenComparing(text -> !text.startsWith(own + "/")))
+                        .toList();
+    }
+
+    boolean isMultiPlatform() throws BuildException {
+        return platforms().size() > 1
+                || Booleans.isTrue(text("multi-platform"))
+                || Booleans.isTrue(text("build-arg:BUILDKIT_MULTI_PLATFORM"));
+    }
+
+    Build.Options build(String platform) {
+        return new Build.Options(
+                group("build-arg:"),
+                group("label:"),
+                text("target"),
+                platform,
+                isCached(),
+                fresh(),
+                BuildHistory.BUILDKIT);
+    }
+
+    /// Warnings about the options that Docker does not know either.
+    List<String> warnings() {
+        return attributes.keySet().stream()
+                .filter(name -> !KNOWN.contains(name) && !WITHOUT_EFFECT.contains(name) && !REFUSED.contains(name))
+                .filter(name -> GROUPS.stream().noneMatch(name::startsWith))
+                .sorted()
+                .map("the unknown build option %s is ignored"::formatted)
+                .toList();
+    }
+
+    /// Returns an empty text if the option is not set.
+    String text(String name) {
+        return attributes.getOrDefault(name, "");
+    }
+
+    /// Returns the client's name for the directory with the Dockerfile or the context.
+    ///
+    /// @param role `dockerfile` or `context`
+    String directory(String role) {
+        return text(role + "key").isEmpty() ? role : text(role + "key");
+    }
+
+    String file() {
+        return text("filename").isEmpty() ? "Dockerfile" : text("filename");
+    }
+
+    /// Returns the options with a prefix, by their names without it.
+    Map<String, String> group(String prefix) {
+        Map<String, String> group = new TreeMap<>();
+        attributes.forEach((name, value) -> {
+            if (name.startsWith(prefix)) {
+                group.put(name.substring(prefix.length()), value);
+            }
+        });
+        return group;
+    }
+
+    /// Whether to reuse cached steps.
+    private boolean isCached() {
+        return !attributes.containsKey("no-cache") || !text("no-cache").isEmpty();
+    }
+
+    /// Stages that must be built without the cache.
+    private Set<String> fresh() {
+        return text("no-cache").isEmpty()
+                ? Set.of()
+                : new TreeSet<>(List.of(text("no-cache").split(",", -1)));
+    }
+
+    /// Options for the commands' containers, by the names of the parameters of `POST /build`.
+    Map<String, String> wishes() throws BuildException {
+        Map<String, String> wishes = new TreeMap<>();
+        wishes.put("shmsize", text("shm-size"));
+        wishes.put("cgroupparent", text("cgroup-parent"));
+        List<String> hosts = new ArrayList<>();
+        for (String host : list("add-hosts")) {
+            hosts.add(host.replaceFirst("=", ":"));
+        }
+        wishes.put("extrahosts", String.join(",", hosts));
+        if (!text("ulimit").isEmpty()) {
+            wishes.put("ulimits", limits());
+        }
+        return wishes;
+    }
+
+    private List<String> list(String name) {
+        return text(name).isEmpty()
+                ? List.of()
+                : List.of(text(name).replace("\"", "").split(",", -1));
+    }
+
+    /// Converts `nofile=1000:2000,nproc=10` to JSON.
+    private String limits() throws BuildException {
+        ArrayNode limits = JsonMapper.shared().createArrayNode();
+        for (String limit : list("ulimit")) {
+            String[] parts = limit.split("[=:]", 3);
+            if (parts.length < 2 || !limit.matches("[a-z]+=-?[0-9]{1,18}(:-?[0-9]{1,18})?")) {
+                throw new BuildException("invalid ulimit: " + limit);
+            }
+            limits.addObject()
+                    .put("Name", parts[0])
+                    .put("Soft", Long.parseLong(parts[1]))
+                    .put("Hard", Long.parseLong(parts[parts.length - 1]));
+        }
+        return limits.toString();
+    }
+}

@@ -1,0 +1,107 @@
+package io.panal.builder.buildkit;
+
+import io.grpc.BindableService;
+import io.grpc.ManagedChannel;
+import io.grpc.Server;
+import io.grpc.ServerInterceptor;
+import io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.NettyServerBuilder;
+import io.netty.bootstrap.Bootstrap;
+import io.netty.bootstrap.ServerBootstrap;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.channel.local.LocalAddress;
+import io.netty.channel.local.LocalChannel;
+import io.netty.channel.local.LocalIoHandler;
+import io.netty.channel.local.LocalServerChannel;
+import io.panal.http.Duplex;
+import java.io.Closeable;
+import java.io.IOException;
+import java.util.List;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+
+/// gRPC on connections that began as an HTTP/1.1 request.
+///
+/// gRPC insists on opening and accepting connections itself. It does so inside this process, and [ChannelPump] copies
+/// the bytes from and to the client's connection.
+final class GrpcTransport implements Closeable {
+    private static final int LARGEST_MESSAGE_BYTES = 16 << 20;
+    /// gRPC closes connections without calls, but a long build step makes none.
+    private static final long NEVER_IDLE_DAYS = 365;
+
+    private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
+            1, Thread.ofPlatform().daemon().name("buildkit").factory(), LocalIoHandler.newFactory());
+    private final LocalAddress address = new LocalAddress("buildkit-" + UUID.randomUUID());
+    private final Server server;
+
+    /// @param services  must not block the calling thread
+    GrpcTransport(List<BindableService> services, ServerInterceptor interceptor) throws IOException {
+        NettyServerBuilder builder = NettyServerBuilder.forAddress(address)
+                .bossEventLoopGroup(loop)
+                .workerEventLoopGroup(loop)
+                .channelType(LocalServerChannel.class)
+                // gRPC sets this option by default, and a channel that is no socket warns about it.
+                .withChildOption(ChannelOption.SO_KEEPALIVE, null)
+                .maxInboundMessageSize(LARGEST_MESSAGE_BYTES)
+                .directExecutor()
+                .intercept(interceptor);
+        services.forEach(builder::addService);
+        server = builder.build().start();
+    }
+
+    /// Answers a client's calls until the connection ends.
+    void serve(Duplex client) throws IOException {
+        ChannelPump pump = new ChannelPump();
+        var _ = new Bootstrap()
+                .group(loop)
+                .channel(LocalChannel.class)
+                .handler(pump)
+                .connect(address);
+        pump.run(client);
+    }
+
+    /// Receives a channel to the client; must return at once.
+    interface ChannelUser {
+        void open(ManagedChannel client);
+    }
+
+    /// Provides a channel for requests to the client until the connection ends.
+    void ask(Duplex client, ChannelUser user) throws IOException {
+        LocalAddress own = new LocalAddress("session-" + UUID.randomUUID());
+        ChannelPump pump = new ChannelPump();
+        Channel accepting = new ServerBootstrap()
+                .group(loop)
+                .channel(LocalServerChannel.class)
+                .childHandler(pump)
+                .bind(own)
+                .syncUninterruptibly()
+                .channel();
+        ManagedChannel channel = NettyChannelBuilder.forAddress(own)
+                .eventLoopGroup(loop)
+                .channelType(LocalChannel.class, LocalAddress.class)
+                .overrideAuthority("localhost")
+                .withOption(ChannelOption.SO_KEEPALIVE, null)
+                .maxInboundMessageSize(LARGEST_MESSAGE_BYTES)
+                .idleTimeout(NEVER_IDLE_DAYS, TimeUnit.DAYS)
+                .directExecutor()
+                .usePlaintext()
+                .build();
+        try {
+            var _ = channel.getState(true);
+            user.open(channel);
+            pump.run(client);
+        } finally {
+            var _ = channel.shutdownNow();
+            var _ = accepting.close();
+        }
+    }
+
+    @Override
+    public void close() {
+        var _ = server.shutdownNow();
+        var _ = loop.shutdownGracefully(0, 1, TimeUnit.SECONDS);
+    }
+}

@@ -1,0 +1,61 @@
+package io.panal.builder.buildkit;
+
+import io.panal.builder.dockerfile.BuildException;
+import io.panal.images.archive.ListBudget;
+import io.panal.images.archive.TarEntry;
+import io.panal.images.archive.TarReader;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/// Reads small text files from an archive: a Dockerfile and its `.dockerignore`.
+final class SmallFiles {
+    private static final int MOST_BYTES = 1 << 20;
+    private static final int MOST_LINKS = 40;
+
+    private final Map<String, String> texts = new HashMap<>();
+    private final ListBudget budget = new ListBudget();
+    private final Map<String, String> links = new HashMap<>();
+
+    static SmallFiles of(Path archive) throws IOException {
+        SmallFiles files = new SmallFiles();
+        try (InputStream in = new BufferedInputStream(Files.newInputStream(archive))) {
+            TarReader tar = new TarReader(in);
+            for (Optional<TarEntry> next = tar.next(); next.isPresent(); next = tar.next()) {
+                files.add(next.get(), tar);
+            }
+        }
+        return files;
+    }
+
+    private void add(TarEntry entry, TarReader tar) throws IOException {
+        if (entry.kind() == TarEntry.Kind.FILE) {
+            if (entry.sizeBytes() > MOST_BYTES) {
+                throw new BuildException(
+                        "%s is too large: %d bytes, and the limit is 1 MiB".formatted(entry.name(), entry.sizeBytes()));
+            }
+            String text = new String(tar.content().readAllBytes(), StandardCharsets.UTF_8);
+            budget.spend(entry.name(), text);
+            texts.put(entry.name(), text);
+        } else if (entry.kind() == TarEntry.Kind.SYMBOLIC_LINK) {
+            budget.spend(entry.name(), entry.name(), entry.link());
+            Path from = Path.of("/", entry.name()).resolveSibling(entry.link());
+            links.put(entry.name(), from.normalize().toString().substring(1));
+        }
+    }
+
+    /// Returns the text of a file; follows links.
+    Optional<String> text(String name) {
+        String path = name;
+        for (int i = 0; i < MOST_LINKS && links.containsKey(path); i++) {
+            path = links.getOrDefault(path, path);
+        }
+        return Optional.ofNullable(texts.get(path));
+    }
+}

@@ -1,0 +1,119 @@
+package io.panal.builder.buildkit;
+
+import com.google.protobuf.ByteString;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import io.panal.buildkit.control.BytesMessage;
+import io.panal.http.Duplex;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.InterruptedIOException;
+import java.io.OutputStream;
+import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+
+/// A connection inside a gRPC call: clients that speak gRPC from the first byte open their session this way.
+final class Tunnel implements StreamObserver<BytesMessage> {
+    private final ServerCallStreamObserver<BytesMessage> client;
+    /// An empty element marks the end.
+    private final BlockingQueue<Optional<ByteString>> arrived = new LinkedBlockingQueue<>();
+
+    private Tunnel(ServerCallStreamObserver<BytesMessage> client) {
+        this.client = client;
+    }
+
+    /// Uses the connection until it ends.
+    interface Use {
+        void with(Duplex connection) throws IOException;
+    }
+
+    /// @return receives the client's messages
+    static StreamObserver<BytesMessage> open(StreamObserver<BytesMessage> answers, Use use) {
+        Tunnel tunnel = new Tunnel((ServerCallStreamObserver<BytesMessage>) answers);
+        // Requests one message at a time, so that unread data stays at the client.
+        tunnel.client.disableAutoRequest();
+        BlockingCalls.many(answers, outlet -> {
+            tunnel.client.request(1);
+            use.with(new Duplex(tunnel.new Input(), new Output(outlet)));
+        });
+        return tunnel;
+    }
+
+    @Override
+    public void onNext(BytesMessage message) {
+        arrived.add(Optional.of(message.getData()));
+    }
+
+    @Override
+    public void onError(Throwable reason) {
+        arrived.add(Optional.empty());
+    }
+
+    @Override
+    public void onCompleted() {
+        arrived.add(Optional.empty());
+    }
+
+    private final class Input extends InputStream {
+        private ByteString current = ByteString.EMPTY;
+        private boolean ended;
+
+        @Override
+        public int read() throws IOException {
+            byte[] one = new byte[1];
+            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+        }
+
+        @Override
+        public int read(byte[] target, int start, int length) throws IOException {
+            while (current.isEmpty() && !ended) {
+                advance();
+            }
+            if (current.isEmpty()) {
+                return -1;
+            }
+            int count = Math.min(length, current.size());
+            current.substring(0, count).copyTo(target, start);
+            current = current.substring(count);
+            return count;
+        }
+
+        private void advance() throws IOException {
+            try {
+                Optional<ByteString> next = arrived.take();
+                ended = next.isEmpty();
+                current = next.orElse(ByteString.EMPTY);
+                client.request(1);
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException("the client has left");
+            }
+        }
+    }
+
+    private static final class Output extends OutputStream {
+        private final BlockingCalls.ClientStream<BytesMessage> client;
+
+        Output(BlockingCalls.ClientStream<BytesMessage> client) {
+            this.client = client;
+        }
+
+        @Override
+        public void write(int one) throws IOException {
+            write(new byte[] {(byte) one}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] source, int start, int length) throws IOException {
+            try {
+                client.send(BytesMessage.newBuilder()
+                        .setData(ByteString.copyFrom(source, start, length))
+                        .build());
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+                throw new InterruptedIOException("the client has left");
+            }
+        }
+    }
+}

@@ -1,0 +1,85 @@
+package io.panal.builder.buildkit;
+
+import io.panal.buildkit.caps.APICap;
+import io.panal.buildkit.ops.Platform;
+import io.panal.buildkit.worker.BuildkitVersion;
+import io.panal.buildkit.worker.WorkerRecord;
+import java.util.List;
+
+/// Describes this host's abilities to BuildKit's clients.
+///
+/// They include attestations, so that buildx sends the request and Panal's refusal can say what to do. Source of the
+/// names: BuildKit's `frontend/gateway/pb/caps.go`, `solver/pb/caps.go` and `worker/label`.
+final class Worker {
+    private static final List<String> GATEWAY = List.of(
+            "solve.base",
+            "resolveimage",
+            "resolveimage.resolvemode",
+            "return",
+            "importcaches",
+            "proto.refarray",
+            "reference.output",
+            "frontend.inputs",
+            "gateway.solve.metadata",
+            "gateway.solve.evaluate",
+            "gateway.evaluate",
+            "frontend.caps");
+    private static final List<String> INSTRUCTIONS = List.of(
+            "source.image",
+            "constraints",
+            "platform",
+            "meta.description",
+            "exporter.multiple",
+            "exporter.image.attestations",
+            "gc.freespacefilter");
+
+    private final String id;
+    private final String version;
+    private final Builds builds;
+
+    /// @param id      this engine's id
+    /// @param version version of this program
+    Worker(String id, String version, Builds builds) {
+        this.id = id;
+        this.version = version;
+        this.builds = builds;
+    }
+
+    BuildkitVersion version() {
+        return BuildkitVersion.newBuilder()
+                .setPackage("panal")
+                .setVersion(version)
+                .build();
+    }
+
+    WorkerRecord describe() {
+        var here = io.panal.images.manifest.Platform.here();
+        WorkerRecord.Builder worker = WorkerRecord.newBuilder()
+                .setID(id)
+                // This label tells the client that images can be exported as archives.
+                .putLabels("org.mobyproject.buildkit.worker.snapshotter", "overlayfs")
+                .addPlatforms(Platform.newBuilder()
+                        .setArchitecture(here.architecture())
+                        .setOS(here.os())
+                        .setVariant(here.variant()))
+                .setBuildkitVersion(version());
+        builds.gateway()
+                .ifPresent(
+                        address -> worker.putLabels("org.mobyproject.buildkit.worker.moby.host-gateway-ip", address));
+        return worker.build();
+    }
+
+    static List<APICap> gateway() {
+        return enabled(GATEWAY);
+    }
+
+    static List<APICap> instructions() {
+        return enabled(INSTRUCTIONS);
+    }
+
+    private static List<APICap> enabled(List<String> names) {
+        return names.stream()
+                .map(name -> APICap.newBuilder().setID(name).setEnabled(true).build())
+                .toList();
+    }
+}

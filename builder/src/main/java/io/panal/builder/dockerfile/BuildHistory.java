@@ -1,0 +1,65 @@
+package io.panal.builder.dockerfile;
+
+/// The style in which a builder writes steps into an image's history.
+public enum BuildHistory {
+    /// Docker's classic builder, which stores the result of each step as an image.
+    CLASSIC {
+        @Override
+        String setting(String text) {
+            return "/bin/sh -c #(nop)  " + text;
+        }
+
+        @Override
+        String command(String words) {
+            return words;
+        }
+
+        @Override
+        String files(String instruction, String fingerprint) {
+            return "/bin/sh -c #(nop) " + fingerprint;
+        }
+
+        @Override
+        String comment() {
+            return "";
+        }
+    },
+
+    /// BuildKit, which stores results in its cache.
+    BUILDKIT {
+        @Override
+        String setting(String text) {
+            return text;
+        }
+
+        @Override
+        String command(String words) {
+            return "RUN %s # buildkit".formatted(words);
+        }
+
+        @Override
+        String files(String instruction, String fingerprint) {
+            return instruction + " # buildkit";
+        }
+
+        @Override
+        String comment() {
+            return CACHED;
+        }
+    };
+
+    /// BuildKit's comment for each step, by which clients recognise its images.
+    public static final String CACHED = "buildkit.dockerfile.v0";
+
+    /// The text for an instruction that changes no file, or creates the working directory.
+    abstract String setting(String text);
+
+    /// @param words the command as the shell receives it
+    abstract String command(String words);
+
+    /// @param instruction its text in the Dockerfile
+    /// @param fingerprint the instruction with a hash of its files
+    abstract String files(String instruction, String fingerprint);
+
+    abstract String comment();
+}

@@ -1,0 +1,173 @@
+package io.panal.builder.dockerfile;
+
+import io.panal.images.manifest.Platform;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+
+/// A Dockerfile's stages, and which of them the image needs.
+///
+/// @param before the `ARG` instructions before the first stage
+/// @param arguments their values, and those that every Dockerfile has
+/// @param target index of the stage that becomes the image
+/// @param needed indexes of the stages to build, including the target
+record BuildPlan(
+        List<Instruction> before, Map<String, String> arguments, List<Part> parts, int target, Set<Integer> needed) {
+    /// A stage.
+    ///
+    /// @param name `stage-0` and so on if it has none
+    /// @param base the image or stage that it begins with, after variables were replaced
+    /// @param platform of its base image; empty if neither the user nor the Dockerfile names one
+    /// @param steps without `FROM`
+    record Part(
+            int index,
+            String name,
+            boolean isNamed,
+            String base,
+            Optional<Platform> platform,
+            Instruction from,
+            List<Instruction> steps) {
+        /// Number of steps that change files, including `FROM`.
+        int places() {
+            return 1 + (int) steps.stream().filter(Part::makesFiles).count();
+        }
+
+        static boolean makesFiles(Instruction step) {
+            return Set.of("RUN", "COPY", "ADD", "WORKDIR").contains(step.word());
+        }
+    }
+
+    static BuildPlan of(List<Instruction> instructions, Build.Options options) throws BuildException {
+        List<Instruction> before = new ArrayList<>();
+        List<Part> parts = new ArrayList<>();
+        Optional<Platform> platform = BuildPlatform.parse(options.platform());
+        Map<String, String> arguments = BuildPlatform.arguments(platform.orElse(BuildPlatform.OWN), options.target());
+        for (Instruction each : instructions) {
+            if (each.word().equals("FROM")) {
+                parts.add(part(parts.size(), each, arguments, platform));
+            } else if (!parts.isEmpty()) {
+                parts.getLast().steps().add(each);
+            } else if (each.word().equals("ARG")) {
+                before.add(each);
+                for (BuildVariables.Argument argument : BuildVariables.arguments(each, arguments)) {
+                    Optional.ofNullable(options.arguments().get(argument.name()))
+                            .or(argument::value)
+                            .ifPresent(value -> arguments.put(argument.name(), value));
+                }
+            } else {
+                throw new BuildException("no build stage in current context").at(each.place());
+            }
+        }
+        if (parts.isEmpty()) {
+            throw new BuildException(
+                    instructions.isEmpty() ? "file with no instructions" : "no build stage in current context");
+        }
+        int target = target(parts, options.target());
+        return new BuildPlan(before, arguments, parts, target, needed(parts, target, options.history()));
+    }
+
+    private static Part part(int index, Instruction from, Map<String, String> arguments, Optional<Platform> target)
+            throws BuildException {
+        List<String> words = new ArrayList<>(List.of(from.rest().split("\\s+")));
+        boolean named = words.size() == 3 && words.get(1).equalsIgnoreCase("as");
+        if (from.rest().isEmpty() || (words.size() != 1 && !named)) {
+            throw from.refuse("FROM requires either one or three arguments");
+        }
+        String name = named ? words.getLast().toLowerCase(Locale.ROOT) : "stage-" + index;
+        if (named && !name.matches("[a-z][a-z0-9-_.]*")) {
+            throw from.refuse("invalid name for build stage: \"%s\", name can't start with a number or contain symbols"
+                    .formatted(words.getLast()));
+        }
+        try {
+            String base = from.fill(words.getFirst(), arguments);
+            if (base.isEmpty()) {
+                throw new BuildException("base name (%s) should not be blank".formatted(words.getFirst()));
+            }
+            Optional<Platform> own = BuildPlatform.parse(from.fill(from.flag("platform"), arguments));
+            return new Part(index, name, named, base, own.or(() -> target), from, new ArrayList<>());
+        } catch (BuildException wrong) {
+            throw wrong.at(from.place());
+        }
+    }
+
+    private static int target(List<Part> parts, String wanted) throws BuildException {
+        if (wanted.isEmpty()) {
+            return parts.size() - 1;
+        }
+        Optional<Part> named = named(parts, wanted, parts.size());
+        if (named.isEmpty() && wanted.matches("[0-9]{1,6}") && Integer.parseInt(wanted) < parts.size()) {
+            return Integer.parseInt(wanted);
+        }
+        return named.orElseThrow(() -> new BuildException("target stage \"%s\" could not be found".formatted(wanted)))
+                .index();
+    }
+
+    private static Optional<Part> named(List<Part> parts, String name, int before) {
+        return parts.subList(0, before).reversed().stream()
+                .filter(part -> part.isNamed() && part.name().equalsIgnoreCase(name))
+                .findFirst();
+    }
+
+    /// The stage that a stage begins with; empty if it begins with an image.
+    Optional<Part> base(Part part) {
+        return named(parts, part.base(), part.index());
+    }
+
+    /// The stage that `--from` refers to; empty if it refers to something else.
+    ///
+    /// @param before index of the stage that contains `--from`; it can only use earlier stages
+    Optional<Part> source(String from, int before) throws BuildException {
+        return source(parts, from, before);
+    }
+
+    private static Optional<Part> source(List<Part> parts, String from, int before) throws BuildException {
+        Optional<Part> named = named(parts, from, before);
+        if (named.isPresent() || !from.matches("[0-9]{1,6}")) {
+            return named;
+        }
+        if (Integer.parseInt(from) >= before) {
+            throw new BuildException("invalid stage index " + from);
+        }
+        return Optional.of(parts.get(Integer.parseInt(from)));
+    }
+
+    /// The classic builder runs all stages up to the target, so a stage with tests counts even if no other uses it.
+    private static Set<Integer> needed(List<Part> parts, int target, BuildHistory builder) throws BuildException {
+        Set<Integer> needed = new TreeSet<>();
+        Deque<Integer> open = new ArrayDeque<>(List.of(target));
+        if (builder == BuildHistory.CLASSIC) {
+            IntStream.range(0, target).forEach(open::add);
+        }
+        while (!open.isEmpty()) {
+            Part part = parts.get(open.pop());
+            if (needed.add(part.index())) {
+                named(parts, part.base(), part.index()).ifPresent(base -> open.push(base.index()));
+                for (Instruction step : part.steps()) {
+                    for (String from : sources(step)) {
+                        try {
+                            source(parts, from, part.index()).ifPresent(source -> open.push(source.index()));
+                        } catch (BuildException wrong) {
+                            throw wrong.at(step.place());
+                        }
+                    }
+                }
+            }
+        }
+        return needed;
+    }
+
+    /// The stages and images that a step copies files from.
+    private static List<String> sources(Instruction step) throws BuildException {
+        if (step.word().equals("RUN")) {
+            return RunMounts.sources(step);
+        }
+        return step.flag("from").isEmpty() ? List.of() : List.of(step.flag("from"));
+    }
+}

@@ -1,0 +1,91 @@
+package io.panal.builder.dockerfile;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// The build arguments of a stage. Only one thread may use them.
+///
+/// If `ARG` and `ENV` have the same name, the later one applies, as in Docker 28.5.
+final class BuildVariables {
+    /// Commands get these arguments even without `ARG`. They do not affect whether a cached result is used.
+    static final Set<String> PROXIES = Set.of(
+            "HTTP_PROXY",
+            "http_proxy",
+            "HTTPS_PROXY",
+            "https_proxy",
+            "FTP_PROXY",
+            "ftp_proxy",
+            "NO_PROXY",
+            "no_proxy",
+            "ALL_PROXY",
+            "all_proxy");
+
+    private final Map<String, String> given;
+    private final Map<String, String> globals;
+    private final Map<String, String> arguments = new TreeMap<>();
+
+    /// @param given `--build-arg`
+    /// @param globals arguments from before the first stage
+    BuildVariables(Map<String, String> given, Map<String, String> globals) {
+        this.given = given;
+        this.globals = globals;
+    }
+
+    /// A name in an `ARG`, with its default value if there is one.
+    record Argument(String name, Optional<String> value) {}
+
+    static List<Argument> arguments(Instruction instruction, Map<String, String> variables) throws BuildException {
+        List<Argument> arguments = new ArrayList<>();
+        for (String pair : instruction.split(variables)) {
+            String[] parts = pair.split("=", 2);
+            if (parts[0].isEmpty()) {
+                throw instruction.refuse("ARG names can not be blank");
+            }
+            arguments.add(new Argument(parts[0], parts.length == 2 ? Optional.of(parts[1]) : Optional.empty()));
+        }
+        return arguments;
+    }
+
+    void declare(Instruction instruction, Map<String, String> environment) throws BuildException {
+        for (Argument argument : arguments(instruction, variables(environment))) {
+            Optional.ofNullable(given.get(argument.name()))
+                    .or(argument::value)
+                    .or(() -> Optional.ofNullable(globals.get(argument.name())))
+                    .ifPresent(value -> arguments.put(argument.name(), value));
+        }
+    }
+
+    /// Removes arguments, because a later `ENV` replaces them.
+    void hide(Set<String> names) {
+        arguments.keySet().removeAll(names);
+    }
+
+    /// All variables that an instruction may use.
+    Map<String, String> variables(Map<String, String> environment) {
+        Map<String, String> variables = new TreeMap<>(environment);
+        variables.putAll(arguments);
+        return variables;
+    }
+
+    /// The arguments that a command gets in addition to the environment, `NAME=value`.
+    List<String> declared() {
+        return pairs(arguments);
+    }
+
+    List<String> proxies() {
+        Map<String, String> proxies = new TreeMap<>(given);
+        proxies.keySet().retainAll(PROXIES);
+        proxies.keySet().removeAll(arguments.keySet());
+        return pairs(proxies);
+    }
+
+    private static List<String> pairs(Map<String, String> values) {
+        return values.entrySet().stream()
+                .map(each -> each.getKey() + "=" + each.getValue())
+                .toList();
+    }
+}

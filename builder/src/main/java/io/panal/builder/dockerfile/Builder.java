@@ -1,0 +1,291 @@
+package io.panal.builder.dockerfile;
+
+import io.panal.containers.store.Accounts;
+import io.panal.containers.store.StoredImage;
+import io.panal.images.manifest.Platform;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicReference;
+
+/// Builds an image. The stages run at the same time; a stage waits for another one only if it needs its files.
+public final class Builder {
+    /// Java cannot load classes where a container's root is the root. Naming them here loads them before.
+    static final List<Class<?>> NEEDED_INSIDE = List.of(
+            ImagePaths.class,
+            ImageFiles.class,
+            CopiedFiles.class,
+            CopiedFiles.Source.class,
+            CopiedFiles.Writing.class,
+            Permissions.class,
+            Globs.Exclusions.class,
+            AddedArchives.class,
+            FileSet.Placed.class,
+            FileSet.Slice.class,
+            // An instance, so that the class also loads those that it needs.
+            Accounts.none().getClass(),
+            BuildException.class);
+
+    static final int LARGEST_TEXT_BYTES = 1 << 20;
+
+    private final Build build;
+    private final Build.Surroundings here;
+    private final Build.Telling telling;
+    private final BuildPlan plan;
+    private final StepImages images;
+    /// Limits the number of steps that run at the same time.
+    private final Semaphore turns =
+            new Semaphore(Math.max(2, Runtime.getRuntime().availableProcessors()));
+    private final Map<Integer, FutureTask<Stage.Made>> stages = new TreeMap<>();
+    private final AtomicReference<Optional<Exception>> failure = new AtomicReference<>(Optional.empty());
+
+    private Builder(Build build, Build.Surroundings here, Build.Telling telling, BuildPlan plan) {
+        this.build = build;
+        this.here = here;
+        this.telling = telling;
+        this.plan = plan;
+        this.images = new StepImages(here.containers(), here.runs().keepsContainers());
+    }
+
+    /// Builds a Dockerfile's image.
+    ///
+    /// @return the image of the last stage, or of the requested one
+    /// @throws IOException with a message for users
+    public static StoredImage run(Build build, Build.Surroundings here, Build.Telling telling)
+            throws IOException, InterruptedException {
+        try (FileSet context = FileSet.open(build.context())) {
+            Dockerfile.Read read = Dockerfile.read(build.dockerfile());
+            BuildPlan plan = BuildPlan.of(read.instructions(), build.options());
+            Checks.of(read, plan).withArguments(build.options().arguments()).tell(telling);
+            context.leaveOut(Globs.Exclusions.of(build.ignored()));
+            return new Builder(build, here, telling, plan).run(context);
+        } catch (BuildException failed) {
+            throw failed.in(build.dockerfile(), "Dockerfile");
+        }
+    }
+
+    /// Names of `--build-arg` that no `ARG` of the Dockerfile declares, sorted.
+    public static List<String> unused(Build build) throws BuildException {
+        Set<String> known =
+                new HashSet<>(BuildPlatform.arguments(BuildPlatform.OWN, "").keySet());
+        known.addAll(BuildVariables.PROXIES);
+        known.add("SOURCE_DATE_EPOCH");
+        for (Instruction each : Dockerfile.parse(build.dockerfile())) {
+            if (each.word().equals("ARG")) {
+                for (BuildVariables.Argument argument : BuildVariables.arguments(each, Map.of())) {
+                    known.add(argument.name());
+                }
+            }
+        }
+        return build.options().arguments().keySet().stream()
+                .filter(name -> !known.contains(name))
+                .sorted()
+                .toList();
+    }
+
+    /// The text of a context's Dockerfile, which is checked for errors before the build starts.
+    ///
+    /// @param context an uncompressed archive
+    /// @throws IOException with a message for users
+    public static String dockerfile(Path context, String name) throws IOException {
+        try (FileSet files = FileSet.open(context)) {
+            String text = text(
+                            files, name.equals("Dockerfile") && files.find(name).isEmpty() ? "dockerfile" : name)
+                    .orElseThrow(() -> new BuildException("Cannot locate specified Dockerfile: " + name));
+            if (text.isEmpty()) {
+                throw new BuildException("the Dockerfile (%s) cannot be empty".formatted(name));
+            }
+            try {
+                var _ = Dockerfile.parse(text);
+            } catch (BuildException wrong) {
+                throw wrong.in(text, name);
+            }
+            return text;
+        }
+    }
+
+    /// The patterns of files to ignore in a complete context: those of `NAME.dockerignore`. Without that file,
+    /// these are the Dockerfile and `.dockerignore` themselves if the latter excludes them, because clients always
+    /// send both.
+    ///
+    /// @param name of the Dockerfile in the context
+    public static List<String> ignored(Path context, String name) throws IOException {
+        try (FileSet files = FileSet.open(context)) {
+            Optional<String> own = text(files, name + ".dockerignore");
+            if (own.isPresent()) {
+                return own.get().lines().toList();
+            }
+            var usual = Globs.Exclusions.of(
+                    text(files, ".dockerignore").orElse("").lines().toList());
+            return List.of(FileSet.clean(name), ".dockerignore").stream()
+                    .filter(usual::leavesOut)
+                    .toList();
+        }
+    }
+
+    private static Optional<String> text(FileSet files, String name) throws IOException {
+        Optional<FileSet.Placed> file = files.find(name);
+        if (file.isPresent() && files.size(file.get()) > LARGEST_TEXT_BYTES) {
+            throw new BuildException(
+                    "%s is too large: %d bytes, and the limit is 1 MiB".formatted(name, files.size(file.get())));
+        }
+        return file.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new String(files.content(file.get()).readAllBytes(), StandardCharsets.UTF_8));
+    }
+
+    private StoredImage run(FileSet context) throws IOException, InterruptedException {
+        int total = total();
+        int number = 1;
+        for (Instruction each : plan.before()) {
+            Build.Heading heading = new Build.Heading("", number++, total, each.text(), new Build.Place(0, 0));
+            telling.begins(heading).ends(false);
+        }
+        try (MountedFiles mounted = new MountedFiles(images, here.scratch(), context);
+                ExecutorService scope = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (int index : plan.needed()) {
+                BuildPlan.Part part = plan.parts().get(index);
+                Stage stage = new Stage(this, part, new Stage.Numbers(number, total), context, mounted);
+                stages.put(index, new FutureTask<>(() -> run(stage, scope)));
+                number += 1 + part.steps().size();
+            }
+            synchronized (stages) {
+                stages.values().forEach(scope::execute);
+            }
+            try {
+                for (int index : plan.needed()) {
+                    if (index != plan.target()) {
+                        made(index).image().ifPresent(telling::staged);
+                    }
+                }
+                return made(plan.target())
+                        .image()
+                        .orElseThrow(() -> new BuildException("No image was generated. Is your Dockerfile empty?"));
+            } finally {
+                // All stages have ended, unless one has failed or the build was cancelled.
+                var _ = scope.shutdownNow();
+            }
+        }
+    }
+
+    private int total() {
+        int steps = plan.before().size() + (build.options().labels().isEmpty() ? 0 : 1);
+        for (int index : plan.needed()) {
+            steps += 1 + plan.parts().get(index).steps().size();
+        }
+        return steps;
+    }
+
+    /// Runs a stage. Its failure ends the other stages.
+    private Stage.Made run(Stage stage, ExecutorService scope) throws IOException, InterruptedException {
+        try {
+            return stage.run();
+        } catch (IOException | InterruptedException | RuntimeException failed) {
+            if (failure.compareAndSet(Optional.empty(), Optional.of(failed))) {
+                // A scope that is shut down would refuse the stages that have not started yet.
+                synchronized (stages) {
+                    var _ = scope.shutdownNow();
+                }
+            }
+            throw failed;
+        }
+    }
+
+    /// Waits for a stage and returns its result.
+    Stage.Made made(int index) throws IOException, InterruptedException {
+        FutureTask<Stage.Made> stage = stages.get(index);
+        if (stage == null) {
+            throw new BuildException("only a trigger of the base image uses stage %s: use it in a step too"
+                    .formatted(plan.parts().get(index).name()));
+        }
+        try {
+            return stage.get();
+        } catch (ExecutionException failed) {
+            switch (failure.get().orElse(failed)) {
+                case IOException known -> throw known;
+                case InterruptedException stopped -> throw stopped;
+                case RuntimeException bug -> throw bug;
+                case Exception other -> throw new IllegalStateException(other);
+            }
+        }
+    }
+
+    /// Finds the files that `--from` refers to.
+    ///
+    /// @param index of the stage that contains `--from`
+    Source source(String from, int index) throws IOException, InterruptedException {
+        Optional<Platform> platform = BuildPlatform.parse(build.options().platform());
+        Optional<Build.Context> named = context(from);
+        if (named.isPresent()) {
+            return switch (named.get()) {
+                case Build.Context.Files files -> new Source.Archive(files.archive());
+                case Build.Context.Image image -> new Source.Image(here.bases().image(image.name(), platform));
+            };
+        }
+        Optional<BuildPlan.Part> stage = plan.source(from, index);
+        if (stage.isEmpty()) {
+            return new Source.Image(here.bases().image(from, platform));
+        }
+        Stage.Made made = made(stage.get().index());
+        return new Source.Image(
+                made.image().orElseThrow(() -> new BuildException("stage %s has no files".formatted(from))));
+    }
+
+    /// Files that are not from the main context.
+    sealed interface Source {
+        record Archive(Path archive) implements Source {}
+
+        record Image(StoredImage image) implements Source {}
+    }
+
+    /// The replacement for an image or stage by `--build-context`.
+    Optional<Build.Context> context(String name) {
+        String brief = name.toLowerCase(Locale.ROOT).replaceFirst("^docker\\.io/(library/)?", "");
+        List<String> spellings = new ArrayList<>(List.of(name, brief, brief.replaceFirst(":latest$", "")));
+        return spellings.stream()
+                .filter(build.contexts()::containsKey)
+                .findFirst()
+                .map(build.contexts()::get);
+    }
+
+    Build build() {
+        return build;
+    }
+
+    Build.Surroundings here() {
+        return here;
+    }
+
+    Build.Telling telling() {
+        return telling;
+    }
+
+    BuildPlan plan() {
+        return plan;
+    }
+
+    StepImages images() {
+        return images;
+    }
+
+    Semaphore turns() {
+        return turns;
+    }
+
+    static String brief(StoredImage image) {
+        return image.configuration().id().replaceFirst("^sha256:", "").substring(0, 12);
+    }
+}

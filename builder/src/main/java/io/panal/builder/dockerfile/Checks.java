@@ -1,0 +1,142 @@
+package io.panal.builder.dockerfile;
+
+import io.panal.core.text.Booleans;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Finds probable mistakes in a Dockerfile.
+///
+/// Source: Docker's build checks. The names and messages are those of Docker 28.5.
+record Checks(List<Found> found, String directive) {
+    private static final Set<String> LAST_COUNTS = Set.of("CMD", "ENTRYPOINT", "HEALTHCHECK");
+
+    private record Found(String rule, String text, int line) {}
+
+    static Checks of(Dockerfile.Read read, BuildPlan plan) {
+        List<Found> found = new ArrayList<>();
+        for (int line : read.gaps()) {
+            found.add(new Found("NoEmptyContinuation", "Empty continuation line", line));
+        }
+        casing(read.instructions(), found);
+        Set<String> names = new HashSet<>();
+        for (BuildPlan.Part part : plan.parts()) {
+            int line = part.from().line();
+            if (part.isNamed() && !names.add(part.name())) {
+                found.add(new Found(
+                        "DuplicateStageName",
+                        "Duplicate stage name \"%s\", stage names should be unique".formatted(part.name()),
+                        line));
+            }
+            if (part.isNamed() && Set.of("scratch", "context").contains(part.name())) {
+                found.add(new Found(
+                        "ReservedStageName",
+                        "Stage name should not use the same name as reserved stage \"%s\"".formatted(part.name()),
+                        line));
+            }
+            stage(part, plan.base(part).isPresent(), found);
+        }
+        return new Checks(List.copyOf(found), read.directives().check());
+    }
+
+    private static void casing(List<Instruction> instructions, List<Found> found) {
+        long small = instructions.stream().filter(Checks::isSmall).count();
+        boolean mostlySmall = 2 * small > instructions.size();
+        for (Instruction each : instructions) {
+            String written = each.text().split("\\s+", 2)[0];
+            String wanted = mostlySmall ? each.word().toLowerCase(Locale.ROOT) : each.word();
+            if (!written.equals(wanted)) {
+                found.add(new Found(
+                        "ConsistentInstructionCasing",
+                        "Command '%s' should match the case of the command majority (%s)"
+                                .formatted(written, mostlySmall ? "lowercase" : "uppercase"),
+                        each.line()));
+            }
+        }
+    }
+
+    private static boolean isSmall(Instruction instruction) {
+        return instruction.text().startsWith(instruction.word().toLowerCase(Locale.ROOT));
+    }
+
+    private static void stage(BuildPlan.Part part, boolean continues, List<Found> found) {
+        Set<String> seen = new HashSet<>();
+        for (Instruction each : part.steps()) {
+            String word = each.word();
+            if (LAST_COUNTS.contains(word) && !seen.add(word)) {
+                found.add(new Found(
+                        "MultipleInstructionsDisallowed",
+                        "Multiple %s instructions should not be used in the same stage because only the last one will be used"
+                                .formatted(word),
+                        each.line()));
+            }
+            if (Set.of("CMD", "ENTRYPOINT").contains(word) && each.list().isEmpty()) {
+                found.add(new Found(
+                        "JSONArgsRecommended",
+                        "JSON arguments recommended for %s to prevent unintended behavior related to OS signals"
+                                .formatted(word),
+                        each.line()));
+            }
+            if (word.equals("MAINTAINER")) {
+                found.add(new Found(
+                        "MaintainerDeprecated",
+                        "Maintainer instruction is deprecated in favor of using label",
+                        each.line()));
+            }
+            boolean old = !each.rest().split("\\s+", 2)[0].contains("=");
+            if (Set.of("ENV", "LABEL").contains(word) && old) {
+                found.add(new Found(
+                        "LegacyKeyValueFormat",
+                        "\"%s key=value\" should be used instead of legacy \"%s key value\" format"
+                                .formatted(word, word),
+                        each.line()));
+            }
+            if (word.equals("WORKDIR")
+                    && seen.add(word)
+                    && !continues
+                    && !each.rest().matches("[/$\"'].*")) {
+                found.add(new Found(
+                        "WorkdirRelativePath",
+                        "Relative workdir \"%s\" can have unexpected results if the base image changes"
+                                .formatted(each.rest()),
+                        each.line()));
+            }
+        }
+    }
+
+    /// The build argument `BUILDKIT_DOCKERFILE_CHECK` takes the place of `# check=`.
+    Checks withArguments(Map<String, String> arguments) {
+        return new Checks(found, arguments.getOrDefault("BUILDKIT_DOCKERFILE_CHECK", directive));
+    }
+
+    /// Reports the mistakes, except those of the rules in `# check=skip=...`.
+    ///
+    /// @throws BuildException if there are any and the Dockerfile contains `# check=error=true`
+    void tell(Build.Telling telling) throws BuildException {
+        Set<String> skipped = new HashSet<>(List.of(option("skip").split("\\s*,\\s*")));
+        Set<String> broken = new TreeSet<>();
+        for (Found each : found) {
+            if (!skipped.contains("all") && !skipped.contains(each.rule())) {
+                telling.warn(each.rule(), each.text(), each.line());
+                broken.add(each.rule());
+            }
+        }
+        if (!broken.isEmpty() && Booleans.isTrue(option("error"))) {
+            throw new BuildException("lint violation found for rules: " + String.join(", ", broken));
+        }
+    }
+
+    private String option(String name) {
+        for (String each : directive.split(";", -1)) {
+            String[] parts = each.strip().split("=", 2);
+            if (parts.length == 2 && parts[0].equals(name)) {
+                return parts[1].strip();
+            }
+        }
+        return "";
+    }
+}

@@ -1,0 +1,113 @@
+package io.panal.builder.dockerfile;
+
+import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.plan.Container;
+import io.panal.containers.store.ImageLayer;
+import io.panal.containers.store.StoredImage;
+import io.panal.core.codec.Codec;
+import io.panal.core.host.ContainerConfig;
+import io.panal.images.manifest.Platform;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.List;
+import java.util.Locale;
+import java.util.Set;
+
+/// Creates an image from a container or from an archive, without a Dockerfile.
+///
+/// @param changes instructions of a Dockerfile that change no files
+/// @param names for the image in the store
+public record Commit(String comment, String author, List<String> changes, List<String> names) {
+    private static final Set<String> CHANGES = Set.of(
+            "CMD",
+            "ENTRYPOINT",
+            "ENV",
+            "EXPOSE",
+            "HEALTHCHECK",
+            "LABEL",
+            "ONBUILD",
+            "STOPSIGNAL",
+            "USER",
+            "VOLUME",
+            "WORKDIR");
+
+    /// Creates an image from a container's files and settings.
+    ///
+    /// @param settings the later ones win; empty fields change nothing
+    public StoredImage of(Containers containers, Container container, List<ContainerConfig> settings)
+            throws IOException {
+        // The image's name may belong to another image now.
+        StoredImage image = containers.images().describe(container.image());
+        ImageDraft draft = ImageDraft.of(containers.images(), image);
+        container.plan().labels().forEach(draft::label);
+        settings.forEach(each -> take(draft, each));
+        change(draft, String.join(" ", container.plan().process().command().orElse(List.of())));
+        try (var making = containers.images().begin()) {
+            ImageLayer layer = containers.changes(container.id(), making);
+            List<ImageLayer> layers = ImageLayer.appended(containers.images().layers(image), layer);
+            return making.compose(layers, draft.document(), names);
+        }
+    }
+
+    /// Creates an image from an uncompressed archive.
+    ///
+    /// @param platform of the programs in it
+    public StoredImage of(Containers containers, Path archive, Platform platform) throws IOException {
+        ImageDraft draft = ImageDraft.scratch();
+        draft.platform(platform);
+        change(draft, "");
+        try (var making = containers.images().begin()) {
+            return making.compose(List.of(making.layer(archive)), draft.document(), names);
+        }
+    }
+
+    private void change(ImageDraft draft, String by) throws BuildException {
+        Metadata metadata = new Metadata();
+        var budget = new TextBudget();
+        for (String change : changes) {
+            String word = change.strip().split("\\s+", 2)[0];
+            if (!CHANGES.contains(word.toUpperCase(Locale.ROOT))) {
+                throw new BuildException(word + " is not a valid change command");
+            }
+            String _ = metadata.apply(Dockerfile.instruction(change, budget), draft, draft.environment());
+        }
+        if (!author.isEmpty()) {
+            draft.author(author);
+        }
+        draft.step(by, comment, false, Instant.now());
+    }
+
+    private static void take(ImageDraft draft, ContainerConfig settings) {
+        ContainerConfig.Command process = settings.command();
+        List<String> entrypoint = process.entrypoint().orElse(List.of());
+        if (process.entrypoint().isPresent()) {
+            draft.words("Entrypoint", entrypoint.equals(List.of("")) ? List.of() : entrypoint);
+        }
+        if (!entrypoint.isEmpty()) {
+            draft.words("Cmd", List.of());
+        }
+        if (!process.cmd().isEmpty()) {
+            draft.words("Cmd", process.cmd());
+        }
+        for (String pair : process.env()) {
+            String[] parts = pair.split("=", 2);
+            if (parts.length == 2) {
+                draft.environment(parts[0], parts[1]);
+            }
+        }
+        replace(draft, "WorkingDir", process.workingDir());
+        replace(draft, "User", process.user());
+        replace(draft, "StopSignal", process.stopSignal());
+        settings.labels().forEach(draft::label);
+        settings.exposedPorts().keySet().forEach(port -> draft.member("ExposedPorts", port));
+        settings.volumes().keySet().forEach(path -> draft.member("Volumes", path));
+        settings.healthcheck().ifPresent(check -> draft.merge("Healthcheck", Codec.JSON.tree(check)));
+    }
+
+    private static void replace(ImageDraft draft, String key, String text) {
+        if (!text.isEmpty()) {
+            draft.text(key, text);
+        }
+    }
+}

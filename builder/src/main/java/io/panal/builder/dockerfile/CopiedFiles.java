@@ -1,0 +1,188 @@
+package io.panal.builder.dockerfile;
+
+import io.panal.core.Hashes;
+import io.panal.images.archive.FileNames;
+import io.panal.images.archive.TarEntry;
+import io.panal.images.archive.TarReader;
+import io.panal.images.archive.TarWriter;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.time.Instant;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// The files that a `COPY` or `ADD` writes into a layer.
+///
+/// @param sources in the order of copying
+record CopiedFiles(List<Source> sources, Manner manner) {
+    /// A file or directory to copy.
+    ///
+    /// @param path in its file set, after links were followed
+    /// @param name relative to the destination; empty if a directory's content goes into the destination itself
+    /// @param unpacks whether to unpack it if it is an archive
+    record Source(FileSet files, String path, String name, boolean unpacks) {
+        boolean isDirectory() {
+            return files.isDirectory(path);
+        }
+
+        /// The files of a directory by their relative paths. A single file has the empty path.
+        private Map<String, FileSet.Placed> tree(Globs.Exclusions excluded) {
+            Map<String, FileSet.Placed> tree = files.below(path);
+            tree.keySet().removeIf(excluded::leavesOut);
+            if (!isDirectory()) {
+                files.find(path).ifPresent(placed -> tree.put("", placed));
+            }
+            return tree;
+        }
+    }
+
+    /// Where and how files are copied.
+    ///
+    /// @param destination an absolute path; it ends with a slash if it must be a directory
+    /// @param chown `user[:group]`; empty for root
+    /// @param excluded patterns for paths relative to the copied directories
+    /// @param keepsOwners whether files keep their owners, as those of another stage do
+    record Manner(
+            String destination, String chown, Permissions chmod, Globs.Exclusions excluded, boolean keepsOwners) {}
+
+    /// A hash of the files and their attributes, except their times.
+    String fingerprint() throws IOException {
+        MessageDigest hash = Hashes.sha256();
+        for (Source source : sources) {
+            hash.update(FileNames.bytes("%s %b\n".formatted(source.name(), source.isDirectory())));
+            FileSet files = source.files();
+            for (Map.Entry<String, FileSet.Placed> each :
+                    source.tree(manner.excluded()).entrySet()) {
+                TarEntry entry = each.getValue().entry();
+                hash.update(FileNames.bytes(String.join(
+                        " ",
+                        each.getKey(),
+                        entry.kind().toString(),
+                        Integer.toOctalString(entry.mode()),
+                        entry.link(),
+                        files.size(each.getValue()) + "\n")));
+                if (manner.keepsOwners()) {
+                    hash.update(FileNames.bytes(entry.owner() + "\n"));
+                }
+                if (isFile(entry)) {
+                    hash.update(FileNames.bytes(entry.capabilities()));
+                    files.update(hash, each.getValue());
+                }
+            }
+        }
+        return HexFormat.of().formatHex(hash.digest());
+    }
+
+    private static boolean isFile(TarEntry entry) {
+        return entry.kind() == TarEntry.Kind.FILE || entry.kind() == TarEntry.Kind.HARD_LINK;
+    }
+
+    /// Writes the layer. The calling thread's root must be that of the previous image.
+    ///
+    /// @param archives the result of [#archives]
+    void write(TarWriter layer, AddedArchives archives) throws IOException {
+        ImagePaths places = new ImagePaths();
+        Optional<TarEntry.Owner> owner = manner.chown().isEmpty() && manner.keepsOwners()
+                ? Optional.empty()
+                : Optional.of(places.owner(manner.chown()));
+        String destination = manner.destination();
+        boolean into = destination.endsWith("/") || Files.isDirectory(Path.of(destination));
+        if (!into && sources.stream().filter(source -> !source.isDirectory()).count() > 1) {
+            throw new BuildException(
+                    "When using COPY with more than one source file, the destination must be a directory and end with a /");
+        }
+        Writing writing = new Writing(layer, places, owner, manner.chmod());
+        for (Source source : sources) {
+            Optional<TarReader> archive = archives.find(source);
+            if (archive.isPresent()) {
+                unpack(layer, places, archive.get());
+            } else if (source.isDirectory() || into) {
+                tree(writing, source);
+            } else {
+                writing.put(
+                        destination,
+                        source.files(),
+                        source.files().find(source.path()).orElseThrow());
+            }
+        }
+    }
+
+    private void tree(Writing writing, Source source) throws IOException {
+        String to = writing.places().directory(manner.destination());
+        writing.directory(to);
+        String name = source.name();
+        for (int end = name.indexOf('/'); end > 0; end = name.indexOf('/', end + 1)) {
+            writing.directory(to + "/" + name.substring(0, end));
+        }
+        String root = name.isEmpty() ? to : to + "/" + name;
+        if (source.isDirectory()) {
+            writing.directory(root);
+        }
+        for (Map.Entry<String, FileSet.Placed> each :
+                source.tree(manner.excluded()).entrySet()) {
+            String target = each.getKey().isEmpty() ? root : root + "/" + each.getKey();
+            writing.put(target, source.files(), each.getValue());
+        }
+    }
+
+    /// The layer that is being written.
+    record Writing(TarWriter layer, ImagePaths places, Optional<TarEntry.Owner> owner, Permissions chmod) {
+        /// Adds a directory that is not among the copied files, unless it exists.
+        void directory(String path) throws IOException {
+            if (!path.isEmpty() && !Files.isDirectory(FileNames.path(path)) && places.isFirst(path)) {
+                TarEntry.Owner own = owner.orElse(TarEntry.Owner.ROOT);
+                layer.add(TarEntry.directory(places.of(path).substring(1), 0755, own, Instant.now()));
+            }
+        }
+
+        void put(String target, FileSet files, FileSet.Placed file) throws IOException {
+            TarEntry source = files.standalone(file);
+            TarEntry entry = chmod.applied(owner.map(source::ownedBy).orElse(source));
+            Path there = FileNames.path(target);
+            // The link must remain, because a new directory would hide the files of the one that it leads to.
+            if (entry.kind() == TarEntry.Kind.DIRECTORY && Files.isSymbolicLink(there) && Files.isDirectory(there)) {
+                return;
+            }
+            String name = places.of(target).substring(1);
+            try (InputStream content = files.content(file)) {
+                layer.add(entry.called(name), content);
+            }
+        }
+    }
+
+    /// Opens the archives to unpack.
+    AddedArchives archives() throws IOException {
+        var archives = new AddedArchives();
+        try {
+            for (Source source : sources) {
+                if (source.unpacks() && !source.isDirectory()) {
+                    FileSet files = source.files();
+                    archives.open(
+                            source, files.content(files.find(source.path()).orElseThrow()));
+                }
+            }
+            return archives;
+        } catch (IOException | RuntimeException failed) {
+            archives.close();
+            throw failed;
+        }
+    }
+
+    private void unpack(TarWriter layer, ImagePaths places, TarReader tar) throws IOException {
+        String to = places.directory(manner.destination());
+        for (Optional<TarEntry> next = tar.next(); next.isPresent(); next = tar.next()) {
+            String path = FileSet.clean(next.get().name());
+            if (!path.isEmpty()) {
+                TarEntry placed = next.get().called(places.of(to + "/" + path).substring(1));
+                boolean link = placed.kind() == TarEntry.Kind.HARD_LINK;
+                String target = to + "/" + FileSet.clean(placed.link());
+                layer.add(link ? placed.linkedTo(places.of(target).substring(1)) : placed, tar.content());
+            }
+        }
+    }
+}

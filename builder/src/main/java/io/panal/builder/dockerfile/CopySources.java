@@ -1,0 +1,122 @@
+package io.panal.builder.dockerfile;
+
+import io.panal.images.archive.FileNames;
+import io.panal.images.archive.TarEntry;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Collects the sources of a `COPY` or `ADD` from the context, other images, here-documents and the network. Only
+/// one thread may use it.
+///
+/// Downloaded files are in a temporary directory until it is closed.
+final class CopySources implements AutoCloseable {
+    private final Instruction instruction;
+    private final Path scratch;
+    private final List<CopiedFiles.Source> sources = new ArrayList<>();
+    private final List<FileSet> opened = new ArrayList<>();
+    private final List<Path> fetched = new ArrayList<>();
+
+    CopySources(Instruction instruction, Path scratch) {
+        this.instruction = instruction;
+        this.scratch = scratch;
+    }
+
+    List<CopiedFiles.Source> sources() {
+        return List.copyOf(sources);
+    }
+
+    /// Creates a temporary file, which is deleted when this is closed.
+    Path file() throws IOException {
+        Path file = Files.createTempFile(scratch, "fetched-", "");
+        fetched.add(file);
+        return file;
+    }
+
+    FileSet open(Path archive) throws IOException {
+        FileSet files = FileSet.open(archive);
+        opened.add(files);
+        return files;
+    }
+
+    /// Adds the files that a path or pattern matches. A pattern may match none.
+    void add(FileSet files, String word) throws IOException {
+        List<String> found = files.matching(word);
+        if (found.isEmpty() && !Globs.isPattern(word)) {
+            throw new BuildException(
+                    "%s failed: file not found in build context or excluded by .dockerignore: stat %s: file does not exist"
+                            .formatted(instruction.word(), FileSet.clean(word)));
+        }
+        boolean unpacks =
+                instruction.word().equals("ADD") && !instruction.flag("unpack").equals("false");
+        for (String path : found) {
+            String real = files.resolve(path).orElse(path);
+            sources.add(new CopiedFiles.Source(files, real, name(files, word, path, real), unpacks));
+        }
+    }
+
+    private String name(FileSet files, String word, String path, String real) {
+        if (instruction.isSet("parents")) {
+            // The part before `/./` does not belong to the path that is preserved.
+            int pivot = word.indexOf("/./");
+            String before = pivot < 0 ? "" : FileSet.clean(word.substring(0, pivot));
+            return before.isEmpty() ? path : path.substring(Math.min(path.length(), before.length() + 1));
+        }
+        return files.isDirectory(real)
+                ? ""
+                : FileNames.text(FileNames.path("/" + path).getFileName());
+    }
+
+    /// Adds a here-document.
+    void add(String name, String text) throws IOException {
+        byte[] content = text.getBytes(StandardCharsets.UTF_8);
+        Path file = file();
+        Files.write(file, content);
+        // The time does not affect whether a cached result is used.
+        single(file, TarEntry.file(name, 0644, TarEntry.Owner.ROOT, Instant.now(), content.length), false);
+    }
+
+    /// Downloads a git repository or a file.
+    ///
+    /// @param entrusted provides the client's ssh agent
+    void fetch(String address, Build.Entrusted entrusted) throws IOException, InterruptedException {
+        Optional<Repositories.Address> repository = Repositories.address(address);
+        if (repository.isPresent()) {
+            Path archive = file();
+            Repositories.fetch(
+                    repository.get(),
+                    instruction.isSet("keep-git-dir"),
+                    instruction.flag("checksum"),
+                    entrusted,
+                    archive);
+            sources.add(new CopiedFiles.Source(open(archive), "", "", false));
+            return;
+        }
+        Path file = file();
+        Downloads.Download got = Downloads.fetch(address, instruction.flag("checksum"), file);
+        TarEntry entry = TarEntry.file(got.name(), 0600, TarEntry.Owner.ROOT, got.modified(), Files.size(file));
+        single(file, entry, instruction.isSet("unpack"));
+    }
+
+    private void single(Path file, TarEntry entry, boolean unpacks) throws IOException {
+        FileSet files = FileSet.single(file, entry);
+        opened.add(files);
+        String name = FileSet.clean(entry.name());
+        sources.add(new CopiedFiles.Source(files, name, name, unpacks));
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (FileSet files : opened) {
+            files.close();
+        }
+        for (Path file : fetched) {
+            Files.deleteIfExists(file);
+        }
+    }
+}

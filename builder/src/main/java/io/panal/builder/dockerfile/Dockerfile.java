@@ -1,0 +1,190 @@
+package io.panal.builder.dockerfile;
+
+import io.panal.builder.dockerfile.Instruction.Document;
+import io.panal.builder.dockerfile.Instruction.Place;
+import io.panal.core.text.Suggestions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+
+/// Reads a Dockerfile. Only one thread may use it.
+///
+/// Source: the Dockerfile reference (docker/dockerfile 1.x). The messages are those of Docker 28.5.
+final class Dockerfile {
+    private static final Set<String> WORDS = Set.of(
+            "ADD",
+            "ARG",
+            "CMD",
+            "COPY",
+            "ENTRYPOINT",
+            "ENV",
+            "EXPOSE",
+            "FROM",
+            "HEALTHCHECK",
+            "LABEL",
+            "MAINTAINER",
+            "ONBUILD",
+            "RUN",
+            "SHELL",
+            "STOPSIGNAL",
+            "USER",
+            "VOLUME",
+            "WORKDIR");
+    /// Instructions whose arguments may be a JSON list.
+    private static final Set<String> LISTS =
+            Set.of("ADD", "CMD", "COPY", "ENTRYPOINT", "HEALTHCHECK", "RUN", "SHELL", "VOLUME");
+    private static final Pattern DOCUMENTED =
+            Pattern.compile("(ONBUILD\\s+)?(RUN|COPY|ADD)\\s.*", Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
+
+    private final List<String> lines;
+    private final Directives directives;
+    private final List<Instruction> instructions = new ArrayList<>();
+    private final List<Integer> gaps = new ArrayList<>();
+    private final TextBudget budget;
+    private int at;
+
+    private Dockerfile(List<String> lines, Directives directives, TextBudget budget) {
+        this.budget = budget;
+        this.lines = lines;
+        this.directives = directives;
+    }
+
+    /// @param gaps lines of instructions that continue after an empty line; the first line is 1
+    record Read(Directives directives, List<Instruction> instructions, List<Integer> gaps) {}
+
+    static List<Instruction> parse(String text) throws BuildException {
+        return read(text).instructions();
+    }
+
+    static Read read(String text) throws BuildException {
+        var budget = new TextBudget();
+        budget.spend(text.chars().filter(each -> each == '\n').count(), text.length());
+        List<String> lines = List.of(text.replaceFirst("^\ufeff", "").split("\r?\n", -1));
+        Dockerfile file = new Dockerfile(lines, Directives.of(lines), budget);
+        while (file.at < lines.size()) {
+            file.next();
+        }
+        return new Read(file.directives, List.copyOf(file.instructions), List.copyOf(file.gaps));
+    }
+
+    private static boolean isComment(String line) {
+        return line.stripLeading().startsWith("#");
+    }
+
+    private void next() throws BuildException {
+        int first = at + 1;
+        StringBuilder open = new StringBuilder();
+        boolean goesOn = true;
+        boolean gap = false;
+        while (goesOn && at < lines.size()) {
+            String line = lines.get(at++);
+            if (isComment(line)) {
+                goesOn = !open.isEmpty();
+                continue;
+            }
+            if (line.isBlank() && !open.isEmpty()) {
+                gap = true;
+                continue;
+            }
+            String end = line.stripTrailing();
+            goesOn = !end.isEmpty() && end.charAt(end.length() - 1) == directives.escape();
+            line = goesOn ? end.substring(0, end.length() - 1) : line;
+            open.append(open.isEmpty() ? line.stripLeading() : line);
+        }
+        if (gap) {
+            gaps.add(first);
+        }
+        String text = open.toString().strip();
+        if (!text.isEmpty()) {
+            List<Document> documents = documents(text, first);
+            instructions.add(instruction(new Place(first, at, directives.escape()), text, documents, budget));
+        }
+    }
+
+    private List<Document> documents(String text, int first) throws BuildException {
+        List<Document> documents = new ArrayList<>();
+        if (!DOCUMENTED.matcher(text).matches()) {
+            return documents;
+        }
+        for (HereDocuments.Named named : HereDocuments.of(text)) {
+            StringBuilder content = new StringBuilder();
+            while (at < lines.size() && !named.endsWith(lines.get(at))) {
+                content.append(lines.get(at++)).append('\n');
+            }
+            if (at == lines.size()) {
+                throw new BuildException("dockerfile parse error on line %d: unterminated heredoc".formatted(first))
+                        .at(new Place(first, first, directives.escape()));
+            }
+            at++;
+            documents.add(named.of(content.toString()));
+        }
+        return documents;
+    }
+
+    /// Reads an instruction that is not from a Dockerfile.
+    static Instruction instruction(String text) throws BuildException {
+        return instruction(text, new TextBudget());
+    }
+
+    /// As [#instruction(String)], for one of several.
+    static Instruction instruction(String text, TextBudget budget) throws BuildException {
+        return instruction(Place.NONE, text, List.of(), budget);
+    }
+
+    /// @param text the instruction on one line
+    static Instruction instruction(Place place, String text, List<Document> documents, TextBudget budget)
+            throws BuildException {
+        budget.spend(4, text.length());
+        String[] parts = text.split("\\s+", 2);
+        String word = parts[0].toUpperCase(Locale.ROOT);
+        Instruction bare = new Instruction(
+                place,
+                text,
+                word,
+                Map.of(),
+                parts.length == 2 ? parts[1].strip() : "",
+                Optional.empty(),
+                documents,
+                budget);
+        if (!WORDS.contains(word)) {
+            throw bare.refuse("unknown instruction: " + parts[0] + Suggestions.of(word, WORDS));
+        }
+        try {
+            Flags flags = Flags.of(word, bare.rest(), place.escape());
+            Optional<List<String>> list = LISTS.contains(word) ? list(flags.rest()) : Optional.empty();
+            budget.spend(list.map(List::size).orElse(0), 0);
+            Instruction read =
+                    new Instruction(place, text, word, flags.values(), flags.rest(), list, documents, budget);
+            ArgumentCounts.check(read);
+            return read;
+        } catch (BuildException wrong) {
+            throw wrong.firstLine() > 0 ? wrong : bare.refuse(String.valueOf(wrong.getMessage()));
+        }
+    }
+
+    private static Optional<List<String>> list(String rest) throws BuildException {
+        if (!rest.startsWith("[")) {
+            return Optional.empty();
+        }
+        JsonNode tree;
+        try {
+            tree = JsonMapper.shared().readTree(rest);
+        } catch (JacksonException plainText) {
+            return Optional.empty();
+        }
+        if (!tree.isArray()) {
+            return Optional.empty();
+        }
+        if (!tree.valueStream().allMatch(JsonNode::isString)) {
+            throw new BuildException("when using JSON array syntax, arrays must be comprised of strings only");
+        }
+        return Optional.of(tree.valueStream().map(JsonNode::asString).toList());
+    }
+}

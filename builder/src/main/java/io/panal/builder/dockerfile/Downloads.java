@@ -1,0 +1,137 @@
+package io.panal.builder.dockerfile;
+
+import io.panal.core.Hashes;
+import io.panal.images.client.TimedBody;
+import io.panal.images.outside.Outside;
+import io.panal.images.outside.WebClient;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZonedDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.HexFormat;
+import java.util.Objects;
+import java.util.Optional;
+
+/// Downloads files for `ADD`, and contexts.
+final class Downloads {
+    private static final Duration LONGEST_CONNECTING = Duration.ofSeconds(30);
+    private static final int MOST_REDIRECTS = 10;
+    private static final int FIRST_REDIRECT = 300;
+    private static final int FIRST_ERROR = 400;
+    private static final long LOOK_AGAIN_BYTES = 16 << 20;
+
+    private Downloads() {}
+
+    /// @param name the last part of the address
+    /// @param modified the server's time; without one, the beginning of 1970, so that a cached result can be used
+    record Download(String name, Instant modified) {}
+
+    static boolean isAddress(String word) {
+        return word.matches("https?://.*");
+    }
+
+    /// @param checksum `sha256:` and 64 hexadecimal digits; empty to accept any content
+    static Download fetch(String address, String checksum, Path file) throws IOException, InterruptedException {
+        return fetch(address, checksum, file, DownloadLimit.of(address));
+    }
+
+    static Download fetch(String address, String checksum, Path file, DownloadLimit allowance)
+            throws IOException, InterruptedException {
+        URI uri;
+        try {
+            uri = URI.create(address);
+        } catch (IllegalArgumentException wrong) {
+            throw new BuildException("invalid address %s: %s".formatted(address, wrong.getMessage()));
+        }
+        String path = uri.getPath() == null ? "" : uri.getPath();
+        String name = path.substring(path.lastIndexOf('/') + 1);
+        try (var client = new WebClient(Outside.ofProcess(), LONGEST_CONNECTING)) {
+            HttpResponse<InputStream> answer = follow(client, uri);
+            try (InputStream body = answer.body()) {
+                if (answer.statusCode() >= FIRST_ERROR) {
+                    throw new BuildException(
+                            "invalid response status %d of %s".formatted(answer.statusCode(), address));
+                }
+                if (answer.statusCode() >= FIRST_REDIRECT) {
+                    throw new BuildException(
+                            "%s redirects too often, or from HTTPS to HTTP (status %d): use the file's final address"
+                                    .formatted(address, answer.statusCode()));
+                }
+                String digest = "sha256:" + write(body, file, allowance);
+                if (!checksum.isEmpty() && !checksum.equals(digest)) {
+                    throw new BuildException("digest mismatch %s: %s".formatted(digest, checksum));
+                }
+            }
+            return new Download(
+                    name.isEmpty() ? "download" : name,
+                    modified(answer.headers().firstValue("Last-Modified").orElse("")));
+        } catch (BuildException known) {
+            throw known;
+        } catch (IOException | IllegalArgumentException failed) {
+            throw new BuildException("cannot fetch %s: %s"
+                    .formatted(address, Objects.requireNonNullElse(failed.getMessage(), failed.toString())));
+        }
+    }
+
+    /// Follows redirects, but none from HTTPS to HTTP.
+    private static HttpResponse<InputStream> follow(WebClient client, URI first)
+            throws IOException, InterruptedException {
+        URI uri = first;
+        for (int hop = 0; ; hop++) {
+            HttpResponse<InputStream> answer = client.send(
+                    HttpRequest.newBuilder(uri).timeout(DownloadLimit.SILENCE).build(),
+                    WebClient.Trust.SYSTEM,
+                    _ -> new TimedBody(DownloadLimit.SILENCE),
+                    () -> false);
+            Optional<URI> next = WebClient.redirect(answer)
+                    .map(uri::resolve)
+                    .filter(to -> "https".equals(to.getScheme())
+                            || answer.uri().getScheme().equals(to.getScheme()));
+            if (next.isEmpty() || hop == MOST_REDIRECTS) {
+                return answer;
+            }
+            answer.body().close();
+            uri = next.get();
+        }
+    }
+
+    /// @return the SHA-256 of the bytes
+    static String write(InputStream body, Path file, DownloadLimit allowance) throws IOException {
+        MessageDigest hash = Hashes.sha256();
+        try (var out = Files.newOutputStream(file)) {
+            byte[] piece = new byte[1 << 16];
+            long bytes = 0;
+            for (int count = body.read(piece); count >= 0; count = body.read(piece)) {
+                // True about once in 16 MiB.
+                if (bytes % LOOK_AGAIN_BYTES < piece.length) {
+                    allowance.checkRoom(file);
+                }
+                bytes += count;
+                allowance.check(bytes);
+                hash.update(piece, 0, count);
+                out.write(piece, 0, count);
+            }
+        }
+        return HexFormat.of().formatHex(hash.digest());
+    }
+
+    private static Instant modified(String date) {
+        try {
+            return date.isEmpty()
+                    ? Instant.EPOCH
+                    : ZonedDateTime.parse(date, DateTimeFormatter.RFC_1123_DATE_TIME)
+                            .toInstant();
+        } catch (DateTimeException _) {
+            return Instant.EPOCH;
+        }
+    }
+}

@@ -1,0 +1,225 @@
+package io.panal.builder.dockerfile;
+
+import io.panal.core.text.Glob;
+import io.panal.images.archive.FileNames;
+import io.panal.images.archive.ListBudget;
+import io.panal.images.archive.TarEntry;
+import io.panal.images.archive.TarReader;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Path;
+import java.security.MessageDigest;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// The files of an archive, by path. They are not unpacked, so no path in the archive can lead to a file of the
+/// host.
+final class FileSet implements AutoCloseable {
+    private static final int MOST_LINKS = 40;
+
+    private final FileChannel channel;
+    private final TreeMap<String, Placed> files = new TreeMap<>();
+
+    /// @param entry shares its name with the set's key, and its owner with the file before, to save memory
+    /// @param offset of the file's content in the archive
+    record Placed(TarEntry entry, long offset) {}
+
+    private FileSet(FileChannel channel) {
+        this.channel = channel;
+    }
+
+    static FileSet open(Path archive) throws IOException {
+        FileSet set = new FileSet(FileChannel.open(archive));
+        try (InputStream in = new BufferedInputStream(Channels.newInputStream(FileChannel.open(archive)), 1 << 16)) {
+            TarReader tar = new TarReader(in);
+            var budget = new ListBudget(Runtime.getRuntime().maxMemory() / 3);
+            TarEntry.Owner owner = TarEntry.Owner.ROOT;
+            for (Optional<TarEntry> next = tar.next(); next.isPresent(); next = tar.next()) {
+                owner = owner.equals(next.get().owner()) ? owner : next.get().owner();
+                TarEntry entry = next.get().called(clean(next.get().name())).ownedBy(owner);
+                budget.spend(entry.name(), entry.link(), entry.capabilities());
+                set.files.put(entry.name(), new Placed(entry, tar.position()));
+            }
+        } catch (IOException | RuntimeException failed) {
+            set.close();
+            throw failed;
+        }
+        return set;
+    }
+
+    /// A set with a single file.
+    ///
+    /// @param entry name and attributes of the file
+    static FileSet single(Path file, TarEntry entry) throws IOException {
+        FileSet set = new FileSet(FileChannel.open(file));
+        set.files.put(clean(entry.name()), new Placed(entry, 0));
+        return set;
+    }
+
+    /// Removes ignored files from the set.
+    void leaveOut(Globs.Exclusions ignored) {
+        files.entrySet()
+                .removeIf(each -> ignored.leavesOut(each.getKey())
+                        && (each.getValue().entry().kind() != TarEntry.Kind.DIRECTORY || !ignored.bringsBack()));
+    }
+
+    /// Normalises a path: removes outer slashes and dots, and parts that lead above the root. The root is empty.
+    static String clean(String name) {
+        boolean isClean = !name.startsWith("/")
+                && !name.startsWith(".")
+                && !name.endsWith("/")
+                && !name.contains("//")
+                && !name.contains("/.")
+                && name.indexOf(0) < 0;
+        return isClean ? name : text(FileNames.path("/" + name).normalize());
+    }
+
+    private static String text(Path whole) {
+        return FileNames.text(whole).substring(1);
+    }
+
+    /// Finds a file by path, and follows links inside the archive.
+    Optional<Placed> find(String path) {
+        return resolve(clean(path), 0).map(files::get);
+    }
+
+    /// The path after links were followed; empty if there is no such file.
+    Optional<String> resolve(String path) {
+        return resolve(clean(path), 0);
+    }
+
+    private Optional<String> resolve(String path, int links) {
+        if (links > MOST_LINKS) {
+            return Optional.empty();
+        }
+        Path whole = FileNames.path("/" + path);
+        Path done = Path.of("/");
+        for (Path part : whole) {
+            Path here = done.resolve(part);
+            Placed placed = files.get(text(here));
+            if (placed != null && placed.entry().kind() == TarEntry.Kind.SYMBOLIC_LINK) {
+                Path to = done.resolve(FileNames.path(placed.entry().link())).normalize();
+                Path rest = here.relativize(whole);
+                return resolve(text(to.resolve(rest).normalize()), links + 1);
+            }
+            done = here;
+        }
+        String found = text(done);
+        boolean there =
+                found.isEmpty() || files.containsKey(found) || !below(found).isEmpty();
+        return there ? Optional.of(found) : Optional.empty();
+    }
+
+    boolean isDirectory(String path) {
+        Placed placed = files.get(path);
+        return placed == null || placed.entry().kind() == TarEntry.Kind.DIRECTORY;
+    }
+
+    /// All files below a directory, by relative path.
+    Map<String, Placed> below(String directory) {
+        String prefix = directory.isEmpty() ? "" : directory + "/";
+        Map<String, Placed> below = new TreeMap<>();
+        for (Map.Entry<String, Placed> each : files.tailMap(prefix, true).entrySet()) {
+            if (!each.getKey().startsWith(prefix)) {
+                break;
+            }
+            if (each.getKey().length() > prefix.length()) {
+                below.put(each.getKey().substring(prefix.length()), each.getValue());
+            }
+        }
+        return below;
+    }
+
+    /// The paths that a pattern matches. A path without wildcards matches itself.
+    List<String> matching(String pattern) throws BuildException {
+        String cleaned = clean(pattern);
+        if (!Globs.isPattern(cleaned)) {
+            return resolve(cleaned).isPresent() ? List.of(cleaned) : List.of();
+        }
+        Glob wanted = Globs.path(cleaned);
+        return files.keySet().stream()
+                .filter(path -> !path.isEmpty() && wanted.matches(path))
+                .toList();
+    }
+
+    /// The content of a file. A hard link has the content of its target.
+    InputStream content(Placed placed) throws IOException {
+        Placed real = placed.entry().kind() == TarEntry.Kind.HARD_LINK
+                ? Optional.ofNullable(files.get(clean(placed.entry().link())))
+                        .orElseThrow(() -> new BuildException("the context contains a hard link to a missing file: "
+                                + FileNames.shown(placed.entry().link())))
+                : placed;
+        return new Slice(channel, real.offset(), real.entry().sizeBytes());
+    }
+
+    /// The entry of a file for another archive, where a hard link becomes a file of its own.
+    TarEntry standalone(Placed placed) {
+        TarEntry entry = placed.entry();
+        if (entry.kind() != TarEntry.Kind.HARD_LINK) {
+            return entry;
+        }
+        String capabilities =
+                files.getOrDefault(clean(entry.link()), placed).entry().capabilities();
+        return TarEntry.file(entry.name(), entry.mode(), entry.owner(), entry.modified(), size(placed))
+                .capableOf(capabilities);
+    }
+
+    /// The size of a file. A hard link has the size of its target.
+    long size(Placed placed) {
+        Placed target = files.get(clean(placed.entry().link()));
+        return placed.entry().kind() == TarEntry.Kind.HARD_LINK && target != null
+                ? target.entry().sizeBytes()
+                : placed.entry().sizeBytes();
+    }
+
+    /// Adds a file's content to a hash.
+    void update(MessageDigest hash, Placed placed) throws IOException {
+        try (InputStream content = content(placed)) {
+            byte[] piece = new byte[Math.clamp(size(placed), 1, 1 << 16)];
+            for (int count = content.read(piece); count >= 0; count = content.read(piece)) {
+                hash.update(piece, 0, count);
+            }
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        channel.close();
+    }
+
+    /// Reads a part of a file without changing the channel's position, so that several can be read at the same
+    /// time.
+    static final class Slice extends InputStream {
+        private final FileChannel channel;
+        private long at;
+        private final long end;
+
+        Slice(FileChannel channel, long at, long size) {
+            this.channel = channel;
+            this.at = at;
+            this.end = at + size;
+        }
+
+        @Override
+        public int read() throws IOException {
+            byte[] one = new byte[1];
+            return read(one, 0, 1) < 0 ? -1 : one[0] & 0xff;
+        }
+
+        @Override
+        public int read(byte[] bytes, int start, int length) throws IOException {
+            if (at >= end) {
+                return -1;
+            }
+            int count = channel.read(ByteBuffer.wrap(bytes, start, (int) Math.min(length, end - at)), at);
+            at += Math.max(0, count);
+            return count;
+        }
+    }
+}

@@ -1,0 +1,112 @@
+package io.panal.builder.dockerfile;
+
+import io.panal.core.text.Suggestions;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Set;
+
+/// The flags of an instruction, `--name=value`, which precede its arguments.
+///
+/// @param rest the text after the flags
+record Flags(Map<String, List<String>> values, String rest) {
+    private enum Kind {
+        TEXT,
+        TEXTS,
+        SWITCH
+    }
+
+    private static final Map<String, Map<String, Kind>> KNOWN = Map.of(
+            "FROM",
+            Map.of("platform", Kind.TEXT),
+            "RUN",
+            Map.of("mount", Kind.TEXTS, "network", Kind.TEXT, "security", Kind.TEXT),
+            "COPY",
+            Map.of(
+                    "from", Kind.TEXT,
+                    "chown", Kind.TEXT,
+                    "chmod", Kind.TEXT,
+                    "link", Kind.SWITCH,
+                    "parents", Kind.SWITCH,
+                    "exclude", Kind.TEXTS),
+            "ADD",
+            Map.of(
+                    "chown", Kind.TEXT,
+                    "chmod", Kind.TEXT,
+                    "link", Kind.SWITCH,
+                    "exclude", Kind.TEXTS,
+                    "checksum", Kind.TEXT,
+                    "keep-git-dir", Kind.SWITCH,
+                    "unpack", Kind.SWITCH),
+            "HEALTHCHECK",
+            Map.of(
+                    "interval", Kind.TEXT,
+                    "timeout", Kind.TEXT,
+                    "start-period", Kind.TEXT,
+                    "start-interval", Kind.TEXT,
+                    "retries", Kind.TEXT));
+
+    /// Separates the flags from the arguments.
+    ///
+    /// @throws BuildException if the instruction does not have such a flag; without a line number
+    static Flags of(String word, String text, char escape) throws BuildException {
+        Map<String, List<String>> values = new LinkedHashMap<>();
+        String rest = text;
+        while (rest.startsWith("--")) {
+            int end = end(rest, escape);
+            String flag = WordSplitter.fill(
+                    rest.substring(0, end).replace("$", escape + "$"), Map.of(), escape, new TextBudget());
+            rest = rest.substring(end).stripLeading();
+            if (flag.equals("--")) {
+                break;
+            }
+            take(word, flag, values);
+        }
+        return new Flags(values, rest);
+    }
+
+    /// The end of a word whose quotes may contain spaces.
+    private static int end(String text, char escape) {
+        char quote = 0;
+        for (int i = 0; i < text.length(); i++) {
+            char next = text.charAt(i);
+            if (next == escape) {
+                i++;
+            } else if (quote != 0) {
+                quote = next == quote ? 0 : quote;
+            } else if (next == '"' || next == '\'') {
+                quote = next;
+            } else if (Character.isWhitespace(next)) {
+                return i;
+            }
+        }
+        return text.length();
+    }
+
+    private static void take(String word, String flag, Map<String, List<String>> values) throws BuildException {
+        String[] parts = flag.substring(2).split("=", 2);
+        String name = parts[0];
+        Map<String, Kind> known = KNOWN.getOrDefault(word, Map.of());
+        Kind kind = known.get(name);
+        if (kind == null) {
+            throw new BuildException("unknown flag: --" + name + Suggestions.of(name, known.keySet()));
+        }
+        if (values.containsKey(name) && kind != Kind.TEXTS) {
+            throw new BuildException("duplicate flag specified: --" + name);
+        }
+        boolean alone = parts.length < 2;
+        if (kind == Kind.SWITCH ? !alone && parts[1].isEmpty() : alone) {
+            throw new BuildException("missing a value on flag: --" + name);
+        }
+        String value = parts.length == 2 ? parts[1] : "true";
+        if (kind == Kind.SWITCH) {
+            value = value.toLowerCase(Locale.ROOT);
+            if (!Set.of("true", "false").contains(value)) {
+                throw new BuildException("expecting boolean value for flag --%s, not: %s".formatted(name, value));
+            }
+        }
+        values.computeIfAbsent(name, _ -> new ArrayList<>()).add(value);
+    }
+}

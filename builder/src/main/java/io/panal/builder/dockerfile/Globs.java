@@ -1,0 +1,69 @@
+package io.panal.builder.dockerfile;
+
+import io.panal.core.text.Glob;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Lists of patterns.
+final class Globs {
+    private Globs() {}
+
+    static Glob text(String pattern) throws BuildException {
+        try {
+            return Glob.text(pattern);
+        } catch (Glob.Malformed wrong) {
+            throw new BuildException(String.valueOf(wrong.getMessage()));
+        }
+    }
+
+    static Glob path(String pattern) throws BuildException {
+        try {
+            return Glob.path(pattern);
+        } catch (Glob.Malformed wrong) {
+            throw new BuildException(String.valueOf(wrong.getMessage()));
+        }
+    }
+
+    static boolean isPattern(String text) {
+        return text.matches("(?s).*[*?\\[].*");
+    }
+
+    /// The patterns of a `.dockerignore`. The last pattern that matches a path, or a directory above it, decides;
+    /// one with `!` includes the path again.
+    ///
+    /// Source: the reference of `.dockerignore`.
+    record Exclusions(List<Rule> rules) {
+        static final Exclusions NONE = new Exclusions(List.of());
+
+        private record Rule(Glob pattern, boolean leavesOut) {}
+
+        static Exclusions of(List<String> lines) throws BuildException {
+            List<Rule> rules = new ArrayList<>();
+            var budget = new TextBudget();
+            for (String line : lines) {
+                String pattern = line.strip();
+                if (!pattern.isEmpty() && !pattern.startsWith("#")) {
+                    // A pattern keeps an object for each character.
+                    budget.spend(4, 8L * pattern.length());
+                    boolean back = pattern.startsWith("!");
+                    String cleaned = FileSet.clean(back ? pattern.substring(1).strip() : pattern);
+                    rules.add(new Rule(path(cleaned), !back));
+                }
+            }
+            return new Exclusions(List.copyOf(rules));
+        }
+
+        boolean leavesOut(String path) {
+            boolean out = false;
+            for (Rule rule : rules) {
+                out = rule.pattern().covers(path) ? rule.leavesOut() : out;
+            }
+            return out;
+        }
+
+        /// Whether a pattern may include an excluded file again.
+        boolean bringsBack() {
+            return rules.stream().anyMatch(rule -> !rule.leavesOut());
+        }
+    }
+}

@@ -1,0 +1,63 @@
+package io.panal.builder.dockerfile;
+
+import io.panal.core.text.Durations;
+import java.time.Duration;
+import java.util.Locale;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/// Reads `HEALTHCHECK`.
+final class Healthchecks {
+
+    private Healthchecks() {}
+
+    static ObjectNode of(Instruction instruction) throws BuildException {
+        ObjectNode check = JsonNodeFactory.instance.objectNode();
+        ArrayNode test = check.putArray("Test");
+        String[] parts = instruction.rest().split("\\s+", 2);
+        if (parts[0].equalsIgnoreCase("NONE")) {
+            test.add("NONE");
+            return check;
+        }
+        if (!parts[0].equalsIgnoreCase("CMD") || parts.length < 2) {
+            throw new BuildException(
+                    "Unknown type \"%s\" in HEALTHCHECK (try CMD)".formatted(parts[0].toUpperCase(Locale.ROOT)));
+        }
+        Instruction command = Dockerfile.instruction("CMD " + parts[1]);
+        if (command.list().isPresent()) {
+            test.add("CMD");
+            command.list().get().forEach(test::add);
+        } else {
+            test.add("CMD-SHELL").add(command.rest());
+        }
+        span(instruction, "interval", check, "Interval");
+        span(instruction, "timeout", check, "Timeout");
+        span(instruction, "start-period", check, "StartPeriod");
+        span(instruction, "start-interval", check, "StartInterval");
+        String retries = instruction.flag("retries");
+        if (!retries.isEmpty()) {
+            if (!retries.matches("[0-9]{1,6}")) {
+                throw new BuildException("--retries must be a number, not " + retries);
+            }
+            check.put("Retries", Integer.parseInt(retries));
+        }
+        return check;
+    }
+
+    private static void span(Instruction instruction, String flag, ObjectNode check, String key) throws BuildException {
+        String text = instruction.flag(flag);
+        if (text.isEmpty()) {
+            return;
+        }
+        Duration span = Durations.parse(text)
+                .orElseThrow(() -> new BuildException(Durations.refusal(text).orElseThrow()));
+        if (span.isZero()) {
+            return;
+        }
+        if (span.toMillis() < 1) {
+            throw new BuildException("Interval \"%s\" cannot be less than 1ms".formatted(flag));
+        }
+        check.put(key, span.toNanos());
+    }
+}

@@ -1,0 +1,82 @@
+package io.panal.builder.dockerfile;
+
+import io.panal.builder.dockerfile.Instruction.Document;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Finds here-documents in an instruction: `<<NAME`, `<<-NAME`, `<<"NAME"`.
+///
+/// Source: the Dockerfile reference, "Here-Documents", and POSIX's shell.
+final class HereDocuments {
+    private static final Pattern NAMED = Pattern.compile("[0-9]*<<(-?)([^<]+)");
+    private static final Pattern LEADING_TABS = Pattern.compile("(?m)^\t+");
+
+    private HereDocuments() {}
+
+    /// A here-document whose lines are not read yet.
+    record Named(String name, boolean fills, boolean stripsTabs) {
+        /// Whether a line ends the document.
+        boolean endsWith(String line) {
+            return (stripsTabs ? line.replaceFirst("^\t+", "") : line).equals(name);
+        }
+
+        Document of(String text) {
+            return new Document(
+                    name, fills, stripsTabs ? LEADING_TABS.matcher(text).replaceAll("") : text);
+        }
+    }
+
+    /// The here-document that a word refers to; empty for any other word.
+    static Optional<Named> named(String word) throws BuildException {
+        Matcher named = NAMED.matcher(word);
+        if (!named.matches()) {
+            return Optional.empty();
+        }
+        String name = WordSplitter.fill(named.group(2), Map.of(), '\\', new TextBudget());
+        return name.isEmpty()
+                ? Optional.empty()
+                : Optional.of(new Named(
+                        name, name.equals(named.group(2)), !named.group(1).isEmpty()));
+    }
+
+    /// All here-documents in a line, in order.
+    static List<Named> of(String line) throws BuildException {
+        List<Named> found = new ArrayList<>();
+        if (line.contains("<<")) {
+            for (String word : raw(line)) {
+                named(word).ifPresent(found::add);
+            }
+        }
+        return found;
+    }
+
+    /// Splits a line into words with their quotes, because `"<<EOF"` is not a here-document.
+    private static List<String> raw(String line) {
+        List<String> words = new ArrayList<>();
+        StringBuilder word = new StringBuilder();
+        char quote = 0;
+        for (int i = 0; i < line.length(); i++) {
+            char next = line.charAt(i);
+            if (quote == 0 && Character.isWhitespace(next)) {
+                words.add(word.toString());
+                word.setLength(0);
+                continue;
+            }
+            if (next == quote) {
+                quote = 0;
+            } else if (quote == 0 && (next == '"' || next == '\'')) {
+                quote = next;
+            }
+            word.append(next);
+            if (next == '\\' && quote != '\'' && i + 1 < line.length()) {
+                word.append(line.charAt(++i));
+            }
+        }
+        words.add(word.toString());
+        return words;
+    }
+}

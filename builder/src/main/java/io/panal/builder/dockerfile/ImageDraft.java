@@ -1,0 +1,164 @@
+package io.panal.builder.dockerfile;
+
+import io.panal.containers.plan.ContainersException;
+import io.panal.containers.store.ImageStore;
+import io.panal.containers.store.StoredImage;
+import io.panal.images.manifest.ConfigurationDocument;
+import io.panal.images.manifest.Platform;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/// An image's configuration while a build changes it. Only one thread may use it.
+final class ImageDraft {
+    private static final List<String> DEFAULT_SHELL = List.of("/bin/sh", "-c");
+    private static final String DEFAULT_PATH = "PATH=/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin";
+
+    private final ObjectNode document;
+
+    private ImageDraft(ObjectNode document) {
+        this.document = document;
+    }
+
+    /// Begins with an image's configuration.
+    static ImageDraft of(ImageStore store, StoredImage image) throws ContainersException {
+        return ConfigurationDocument.read(store.source(image)) instanceof ObjectNode known
+                ? new ImageDraft(known)
+                : scratch();
+    }
+
+    /// Begins as `FROM scratch` does.
+    static ImageDraft scratch() {
+        ObjectNode document = JsonNodeFactory.instance.objectNode();
+        document.put("architecture", BuildPlatform.OWN.architecture());
+        document.put("os", "linux");
+        ImageDraft draft = new ImageDraft(document);
+        draft.words("Env", List.of(DEFAULT_PATH));
+        return draft;
+    }
+
+    Platform platform() {
+        return Platform.of(document);
+    }
+
+    void platform(Platform platform) {
+        platform.describe(document);
+    }
+
+    /// A copy that can be changed independently.
+    ImageDraft copy() {
+        return new ImageDraft(document.deepCopy());
+    }
+
+    /// The part with the defaults for containers.
+    private ObjectNode config() {
+        return document.withObjectProperty("config");
+    }
+
+    private List<String> words(String key) {
+        return config().path(key).valueStream().map(JsonNode::asString).toList();
+    }
+
+    void words(String key, List<String> words) {
+        ArrayNode list = config().putArray(key);
+        words.forEach(list::add);
+    }
+
+    void text(String key, String text) {
+        config().put(key, text);
+    }
+
+    String text(String key) {
+        return config().path(key).asString("");
+    }
+
+    void member(String key, String name) {
+        config().withObjectProperty(key).putObject(name);
+    }
+
+    void label(String name, String value) {
+        config().withObjectProperty("Labels").put(name, value);
+    }
+
+    void set(String key, JsonNode value) {
+        config().set(key, value);
+    }
+
+    /// Replaces the fields of an object for which `fields` has a value other than zero or an empty list.
+    void merge(String key, JsonNode fields) {
+        for (Map.Entry<String, JsonNode> field : fields.properties()) {
+            if (!field.getValue().isEmpty() || field.getValue().asLong(0) != 0) {
+                config().withObjectProperty(key).set(field.getKey(), field.getValue());
+            }
+        }
+    }
+
+    List<String> shell() {
+        List<String> own = words("Shell");
+        return own.isEmpty() ? DEFAULT_SHELL : own;
+    }
+
+    Map<String, String> environment() {
+        Map<String, String> variables = new LinkedHashMap<>();
+        for (String pair : words("Env")) {
+            String[] parts = pair.split("=", 2);
+            variables.put(parts[0], parts.length == 2 ? parts[1] : "");
+        }
+        return variables;
+    }
+
+    void environment(String name, String value) {
+        Map<String, String> variables = environment();
+        variables.put(name, value);
+        words(
+                "Env",
+                variables.entrySet().stream()
+                        .map(entry -> entry.getKey() + "=" + entry.getValue())
+                        .toList());
+    }
+
+    /// Removes and returns the `ONBUILD` triggers.
+    List<String> takeTriggers() {
+        List<String> triggers = new ArrayList<>(words("OnBuild"));
+        config().remove("OnBuild");
+        return triggers;
+    }
+
+    void trigger(String text) {
+        List<String> triggers = new ArrayList<>(words("OnBuild"));
+        triggers.add(text);
+        words("OnBuild", triggers);
+    }
+
+    void author(String name) {
+        document.put("author", name);
+    }
+
+    /// Adds a step to the image's history.
+    ///
+    /// @param by the text that `docker history` shows
+    /// @param empty whether it changed no files
+    void step(String by, String comment, boolean empty, Instant now) {
+        document.put("created", now.toString());
+        ObjectNode step = document.withArrayProperty("history").addObject();
+        step.put("created", now.toString());
+        step.put("created_by", by);
+        if (!comment.isEmpty()) {
+            step.put("comment", comment);
+        }
+        if (empty) {
+            step.put("empty_layer", true);
+        }
+    }
+
+    /// The whole configuration, without layers. The import adds them.
+    ObjectNode document() {
+        return document;
+    }
+}

@@ -1,0 +1,42 @@
+package io.panal.builder.dockerfile;
+
+import io.panal.containers.lifecycle.FileArchive;
+import io.panal.images.archive.FileNames;
+import io.panal.images.archive.TarWriter;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.TreeSet;
+
+/// Copies files out of an image. The calling thread's root must be that of the image.
+final class ImageFiles {
+    private ImageFiles() {}
+
+    /// Writes all files that the paths or patterns may match: everything below the directory before the first
+    /// wildcard.
+    static void write(TarWriter tar, List<String> wanted) throws IOException {
+        TreeSet<String> roots = new TreeSet<>();
+        for (String each : wanted) {
+            Path plain = Path.of("/");
+            for (Path part : FileNames.path("/" + each).normalize()) {
+                if (part.toString().matches(".*[*?\\[].*")) {
+                    break;
+                }
+                plain = plain.resolve(part);
+            }
+            roots.add(FileNames.text(plain));
+        }
+        String last = "\0";
+        for (String root : roots) {
+            boolean within = root.equals(last) || root.startsWith(last.equals("/") ? "/" : last + "/");
+            // A link that leads nowhere counts as missing, which the caller reports.
+            if (!within && Files.exists(FileNames.path(root))) {
+                // The entry has the path of the link but the content of its target, because the archive may not
+                // contain the links above.
+                FileArchive.write(tar, FileNames.path(root).toRealPath(), root.equals("/") ? "." : root.substring(1));
+                last = root;
+            }
+        }
+    }
+}

@@ -1,0 +1,164 @@
+package io.panal.builder.dockerfile;
+
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// Applies instructions that change an image's configuration, but no files.
+final class Metadata {
+    /// An `ENTRYPOINT` removes the command of the base image, but not a `CMD` of this Dockerfile.
+    private boolean hasCommand;
+
+    /// Applies an instruction.
+    ///
+    /// @return the text for `docker history`
+    String apply(Instruction instruction, ImageDraft draft, Map<String, String> variables) throws BuildException {
+        return switch (instruction.word()) {
+            case "ENV" -> {
+                Map<String, String> pairs = pairs(instruction, variables);
+                pairs.forEach(draft::environment);
+                yield "ENV" + shown(pairs);
+            }
+            case "LABEL" -> {
+                Map<String, String> pairs = pairs(instruction, variables);
+                pairs.forEach(draft::label);
+                yield "LABEL" + shown(pairs);
+            }
+            case "CMD" -> {
+                hasCommand = true;
+                draft.words("Cmd", words(instruction, draft));
+                yield "CMD " + quoted(words(instruction, draft));
+            }
+            case "ENTRYPOINT" -> {
+                draft.words("Entrypoint", words(instruction, draft));
+                if (!hasCommand) {
+                    draft.words("Cmd", List.of());
+                }
+                yield "ENTRYPOINT " + quoted(words(instruction, draft));
+            }
+            case "SHELL" -> {
+                List<String> shell = instruction
+                        .list()
+                        .orElseThrow(() -> instruction.refuse("SHELL requires the arguments to be in JSON form"));
+                draft.words("Shell", shell);
+                yield "SHELL [%s]".formatted(String.join(" ", shell));
+            }
+            default -> plain(instruction, draft, variables);
+        };
+    }
+
+    private static String plain(Instruction instruction, ImageDraft draft, Map<String, String> variables)
+            throws BuildException {
+        return switch (instruction.word()) {
+            case "WORKDIR" -> {
+                String directory = instruction.fill(instruction.rest(), variables);
+                Path from = Path.of(draft.text("WorkingDir").isEmpty() ? "/" : draft.text("WorkingDir"));
+                draft.text("WorkingDir", from.resolve(directory).normalize().toString());
+                yield "WORKDIR " + draft.text("WorkingDir");
+            }
+            case "USER" -> {
+                draft.text("User", instruction.fill(instruction.rest(), variables));
+                yield "USER " + draft.text("User");
+            }
+            case "STOPSIGNAL" -> {
+                draft.text("StopSignal", instruction.fill(instruction.rest(), variables));
+                yield "STOPSIGNAL " + draft.text("StopSignal");
+            }
+            case "EXPOSE" -> {
+                List<String> ports = instruction.split(variables);
+                for (String port : ports) {
+                    expose(port, draft, instruction.budget());
+                }
+                yield "EXPOSE " + String.join(" ", ports);
+            }
+            case "VOLUME" -> {
+                List<String> volumes =
+                        instruction.list().isPresent() ? instruction.list().get() : instruction.split(variables);
+                volumes.forEach(volume -> draft.member("Volumes", volume));
+                yield "VOLUME [%s]".formatted(String.join(" ", volumes));
+            }
+            case "HEALTHCHECK" -> {
+                draft.set("Healthcheck", Healthchecks.of(instruction));
+                yield instruction.text();
+            }
+            case "ONBUILD" -> {
+                draft.trigger(instruction.rest());
+                yield instruction.text();
+            }
+            case "MAINTAINER" -> {
+                draft.author(instruction.rest());
+                yield instruction.text();
+            }
+            default -> throw instruction.refuse(instruction.word() + " is not a valid change command");
+        };
+    }
+
+    private static void expose(String port, ImageDraft draft, TextBudget budget) throws BuildException {
+        String[] parts = port.split("/", 2);
+        String[] ends = parts[0].split("-", 2);
+        if (!parts[0].matches("[0-9]{1,5}(-[0-9]{1,5})?")) {
+            throw new BuildException("invalid containerPort: " + port);
+        }
+        for (int each = Integer.parseInt(ends[0]); each <= Integer.parseInt(ends[ends.length - 1]); each++) {
+            draft.member("ExposedPorts", budget.spend(each + "/" + (parts.length == 2 ? parts[1] : "tcp")));
+        }
+    }
+
+    /// Names of the variables that an `ENV` sets.
+    static Set<String> names(Instruction instruction, Map<String, String> variables) throws BuildException {
+        return pairs(instruction, variables).keySet();
+    }
+
+    /// Reads `A=1 B=2`, or the old form `A the rest`.
+    private static Map<String, String> pairs(Instruction instruction, Map<String, String> variables)
+            throws BuildException {
+        Map<String, String> pairs = new LinkedHashMap<>();
+        String first = instruction.rest().split("\\s+", 2)[0];
+        if (!first.contains("=")) {
+            String[] old = instruction.rest().split("\\s+", 2);
+            if (old.length < 2) {
+                throw new BuildException(instruction.word() + " must have two arguments");
+            }
+            pairs.put(instruction.fill(old[0], variables), instruction.fill(old[1], variables));
+            return pairs;
+        }
+        for (String word : instruction.split(variables)) {
+            String[] parts = word.split("=", 2);
+            if (parts.length < 2) {
+                throw new BuildException(
+                        "Syntax error - can't find = in \"%s\". Must be of the form: name=value".formatted(word));
+            }
+            if (parts[0].isEmpty()) {
+                throw instruction.refuse(instruction.word() + " names can not be blank");
+            }
+            pairs.put(parts[0], parts[1]);
+        }
+        return pairs;
+    }
+
+    private static String shown(Map<String, String> pairs) {
+        StringBuilder shown = new StringBuilder();
+        pairs.forEach((key, value) -> shown.append(" %s=%s".formatted(key, value)));
+        return shown.toString();
+    }
+
+    private static String quoted(List<String> words) {
+        return words.stream()
+                .map(word -> "\"" + word.replace("\\", "\\\\").replace("\"", "\\\"") + "\"")
+                .collect(Collectors.joining(" ", "[", "]"));
+    }
+
+    /// The words of a command. If it is not a JSON list, the shell runs it.
+    static List<String> words(Instruction instruction, ImageDraft draft) {
+        if (instruction.list().isPresent()) {
+            return instruction.list().get();
+        }
+        List<String> words = new ArrayList<>(draft.shell());
+        words.add(instruction.rest());
+        return words;
+    }
+}

@@ -1,0 +1,116 @@
+package io.panal.builder.dockerfile;
+
+import io.panal.containers.store.StoredImage;
+import io.panal.kernel.system.FileTrees;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Unpacks the files that commands mount. They remain on this host until the build ends.
+///
+/// Files that are only read are unpacked once. Safe for concurrent use.
+final class MountedFiles implements AutoCloseable {
+    private final StepImages images;
+    private final Path scratch;
+    private final FileSet context;
+    private final Map<String, Path> known = new HashMap<>();
+
+    MountedFiles(StepImages images, Path scratch, FileSet context) {
+        this.images = images;
+        this.scratch = scratch;
+        this.context = context;
+    }
+
+    /// Unpacks a file or directory of the main context.
+    ///
+    /// @param shared whether several commands may use the same copy
+    synchronized Path ofContext(String path, boolean shared) throws IOException {
+        return unpacked(context, "context\n" + FileSet.clean(path), path, shared, false);
+    }
+
+    /// Unpacks a file or directory of an archive.
+    synchronized Path ofArchive(Path archive, String path, boolean shared) throws IOException {
+        String key = archive + "\n" + FileSet.clean(path);
+        if (shared && known.containsKey(key)) {
+            return known.get(key);
+        }
+        try (FileSet files = FileSet.open(archive)) {
+            return unpacked(files, key, path, shared, false);
+        }
+    }
+
+    /// Unpacks a file or directory of an image.
+    synchronized Path ofImage(StoredImage image, String path, boolean shared) throws IOException {
+        String key = image.digest() + "\n" + FileSet.clean(path);
+        if (shared && known.containsKey(key)) {
+            return known.get(key);
+        }
+        Path archive = Files.createTempFile(scratch, "mounted-", ".tar");
+        try {
+            images.files(image, List.of(path), archive);
+            try (FileSet files = FileSet.open(archive)) {
+                return unpacked(files, key, path, shared, true);
+            }
+        } finally {
+            Files.delete(archive);
+        }
+    }
+
+    /// A hash of files in the main context.
+    String fingerprint(String path) throws IOException {
+        return fingerprint(context, path);
+    }
+
+    /// A hash of files in an archive.
+    String fingerprint(Path archive, String path) throws IOException {
+        try (FileSet files = FileSet.open(archive)) {
+            return fingerprint(files, path);
+        }
+    }
+
+    private static String fingerprint(FileSet files, String path) throws IOException {
+        String real = files.resolve(path)
+                .orElseThrow(() -> new BuildException(
+                        "failed to compute cache key: \"/%s\": not found".formatted(FileSet.clean(path))));
+        var all = new CopiedFiles.Source(files, real, "", false);
+        var manner = new CopiedFiles.Manner("/", "", new Permissions(""), Globs.Exclusions.NONE, false);
+        return new CopiedFiles(List.of(all), manner).fingerprint();
+    }
+
+    /// Writes files into a directory of the caller.
+    void write(Builder.Source source, String path, Path directory) throws IOException {
+        Path archive = Files.createTempFile(scratch, "mounted-", ".tar");
+        try {
+            if (source instanceof Builder.Source.Image(StoredImage image)) {
+                images.files(image, List.of(path), archive);
+            }
+            Path from = source instanceof Builder.Source.Archive(Path given) ? given : archive;
+            try (FileSet files = FileSet.open(from)) {
+                UnpackedFiles.write(files, path, directory, true);
+            }
+        } finally {
+            Files.delete(archive);
+        }
+    }
+
+    private Path unpacked(FileSet files, String key, String path, boolean shared, boolean keepsOwners)
+            throws IOException {
+        if (shared && known.containsKey(key)) {
+            return known.get(key);
+        }
+        Path place = Files.createTempDirectory(scratch, "mounted-");
+        known.put(shared ? key : place.toString(), place.resolve("files"));
+        UnpackedFiles.write(files, path, place.resolve("files"), keepsOwners);
+        return place.resolve("files");
+    }
+
+    @Override
+    public synchronized void close() throws IOException {
+        for (Path files : known.values()) {
+            FileTrees.delete(files.resolveSibling(""));
+        }
+    }
+}

@@ -1,0 +1,74 @@
+package io.panal.builder.dockerfile;
+
+import io.panal.images.archive.TarEntry;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// The value of `--chmod`: octal digits, or words such as `u=rwX,go=rX`.
+///
+/// Source: chmod(1). The error message is that of Docker 28.5.
+///
+/// @param wanted empty to keep permissions unchanged
+record Permissions(String wanted) {
+    private static final Pattern CLAUSE = Pattern.compile("([ugoa]*)([-+=])([rwxXst]*)");
+    private static final int EXECUTABLE = 0111;
+
+    static Permissions of(String wanted) throws BuildException {
+        boolean digits = wanted.matches("[0-7]{1,5}") && Integer.parseInt(wanted, 8) <= 07777;
+        boolean words = !wanted.isEmpty();
+        for (String clause : wanted.split(",", -1)) {
+            words &= CLAUSE.matcher(clause).matches();
+        }
+        if (!wanted.isEmpty() && !digits && !words) {
+            throw new BuildException("invalid chmod parameter: '%s'. it should be octal string and between 0 and 07777"
+                    .formatted(wanted));
+        }
+        return new Permissions(wanted);
+    }
+
+    TarEntry applied(TarEntry entry) {
+        if (wanted.isEmpty() || entry.kind() == TarEntry.Kind.SYMBOLIC_LINK) {
+            return entry;
+        }
+        return entry.permitting(mode(entry.mode(), entry.kind() == TarEntry.Kind.DIRECTORY));
+    }
+
+    int mode(int before, boolean isDirectory) {
+        if (wanted.isEmpty()) {
+            return before;
+        }
+        if (Character.isDigit(wanted.charAt(0))) {
+            return Integer.parseInt(wanted, 8);
+        }
+        int mode = before;
+        for (String text : wanted.split(",", -1)) {
+            Matcher clause = CLAUSE.matcher(text);
+            if (clause.matches()) {
+                mode = changed(mode, clause, isDirectory);
+            }
+        }
+        return mode;
+    }
+
+    private static int changed(int before, Matcher clause, boolean isDirectory) {
+        String who = clause.group(1).isEmpty() || clause.group(1).contains("a") ? "ugo" : clause.group(1);
+        int classes =
+                (who.contains("u") ? 04700 : 0) | (who.contains("g") ? 02070 : 0) | (who.contains("o") ? 01007 : 0);
+        int bits = 0;
+        for (char each : clause.group(3).toCharArray()) {
+            bits |= switch (each) {
+                case 'r' -> 0444;
+                case 'w' -> 0222;
+                case 'x' -> EXECUTABLE;
+                case 'X' -> isDirectory || (before & EXECUTABLE) != 0 ? EXECUTABLE : 0;
+                case 's' -> 06000;
+                default -> 01000;
+            };
+        }
+        return switch (clause.group(2)) {
+            case "+" -> before | (bits & classes);
+            case "-" -> before & ~(bits & classes);
+            default -> (before & ~classes) | (bits & classes);
+        };
+    }
+}

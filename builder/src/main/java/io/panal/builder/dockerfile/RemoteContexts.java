@@ -1,0 +1,78 @@
+package io.panal.builder.dockerfile;
+
+import io.panal.containers.lifecycle.PlainArchive;
+import io.panal.images.archive.TarEntry;
+import io.panal.images.archive.TarWriter;
+import java.io.BufferedInputStream;
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.Optional;
+
+/// Makes a build's context of a git repository, a URL or an upload. Only git writes their files to this host.
+public final class RemoteContexts {
+    private static final int HEADER_BYTES = 512;
+
+    private RemoteContexts() {}
+
+    /// @param dockerfile the name that a download gets if it is not an archive
+    /// @param keepsHistory whether a repository keeps its `.git`
+    public record Wanted(String address, String dockerfile, boolean keepsHistory) {}
+
+    public static boolean isRemote(String address) {
+        return Downloads.isAddress(address) || repository(address).isPresent();
+    }
+
+    private static Optional<Repositories.Address> repository(String address) {
+        return Repositories.address(address.replaceFirst("^(github\\.com/[^#]+?)(\\.git)?(#|$)", "https://$1.git$3"));
+    }
+
+    /// @param lent the client's ssh agent and tokens, for private repositories
+    /// @param archive receives the files, uncompressed
+    public static void fetch(Wanted wanted, Build.Entrusted lent, Path archive)
+            throws IOException, InterruptedException {
+        Optional<Repositories.Address> repository = repository(wanted.address());
+        if (repository.isPresent()) {
+            Repositories.fetch(repository.get(), wanted.keepsHistory(), "", lent, archive);
+            return;
+        }
+        if (!Downloads.isAddress(wanted.address())) {
+            throw new BuildException("remoteURL (%s) could not be recognized as URL".formatted(wanted.address()));
+        }
+        Path download = archive.resolveSibling(archive.getFileName() + ".download");
+        try {
+            var _ = Downloads.fetch(wanted.address(), "", download);
+            convert(download, wanted.dockerfile(), archive);
+        } finally {
+            Files.deleteIfExists(download);
+        }
+    }
+
+    /// Decompresses an archive. A text is a Dockerfile, and becomes the only file of the context.
+    public static void convert(Path sent, String dockerfile, Path archive) throws IOException {
+        try (InputStream file = Files.newInputStream(sent);
+                InputStream plain = new BufferedInputStream(PlainArchive.of(file))) {
+            plain.mark(HEADER_BYTES);
+            boolean isArchive = new String(plain.readNBytes(HEADER_BYTES), StandardCharsets.ISO_8859_1).contains("\0");
+            plain.reset();
+            if (isArchive) {
+                // A small download may unpack to any size.
+                var _ = Downloads.write(plain, archive, DownloadLimit.of("the context"));
+                return;
+            }
+            byte[] text = plain.readNBytes(Builder.LARGEST_TEXT_BYTES + 1);
+            try (OutputStream out = Files.newOutputStream(archive)) {
+                TarWriter tar = new TarWriter(out);
+                tar.add(
+                        TarEntry.file(FileSet.clean(dockerfile), 0600, TarEntry.Owner.ROOT, Instant.EPOCH, text.length),
+                        new ByteArrayInputStream(text));
+                tar.finish();
+            }
+        }
+    }
+}

@@ -1,0 +1,235 @@
+package io.panal.builder.dockerfile;
+
+import io.panal.containers.lifecycle.FileArchive;
+import io.panal.images.archive.TarWriter;
+import io.panal.images.outside.Outside;
+import io.panal.images.outside.TlsFailures;
+import io.panal.kernel.system.FileTrees;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Downloads git repositories for `ADD` and as contexts, with this host's git.
+final class Repositories {
+    private static final Pattern ADDRESS =
+            Pattern.compile("((?:git|ssh)://[^#]+|git@[^#:]+:[^#]+|https?://[^#?]+\\.git)(?:#([^:]*)(?::(.*))?)?");
+    private static final Pattern SERVER = Pattern.compile("(https?://)(?:[^/@]*@)?([^/]+)/");
+    /// The words of curl with GnuTLS and with OpenSSL.
+    private static final Pattern UNVERIFIED = Pattern.compile("verification failed|SSL certificate problem");
+
+    private static final int LONGEST_TEXT = 2000;
+
+    private Repositories() {}
+
+    /// @param reference branch, tag or commit; empty for the server's default
+    /// @param directory the part to copy; empty for all files
+    record Address(String remote, String reference, String directory) {
+        boolean isSsh() {
+            return remote.startsWith("ssh:") || remote.startsWith("git@");
+        }
+
+        /// The address without the user and password of HTTP, for messages and for `.git`, which may enter
+        /// an image.
+        String withoutLogin() {
+            Matcher server = SERVER.matcher(remote);
+            return server.lookingAt() ? server.replaceFirst("$1$2/") : remote;
+        }
+    }
+
+    static Optional<Address> address(String word) {
+        Matcher parts = ADDRESS.matcher(word);
+        return parts.matches()
+                ? Optional.of(new Address(
+                        parts.group(1),
+                        Optional.ofNullable(parts.group(2)).orElse(""),
+                        Optional.ofNullable(parts.group(3)).orElse("")))
+                : Optional.empty();
+    }
+
+    /// Writes the files of a commit into an archive.
+    ///
+    /// @param keepsHistory whether to include `.git`
+    /// @param commit the expected commit; empty to accept any
+    /// @param lent provides the keys for ssh, or a token; the host's own keys are never used
+    static void fetch(Address address, boolean keepsHistory, String commit, Build.Entrusted lent, Path archive)
+            throws IOException, InterruptedException {
+        Path place = Files.createTempDirectory(archive.getParent(), "repository-");
+        try {
+            Path clone = Files.createDirectory(place.resolve("files"));
+            Git git = new Git(place, clone, credentials(address, lent), DownloadLimit.of(address.withoutLogin()));
+            String wanted = address.reference().isEmpty() ? "HEAD" : address.reference();
+            if (wanted.startsWith("-")) {
+                throw new BuildException("invalid reference of git: " + wanted);
+            }
+            git.run("init", "--quiet", "--template=", ".");
+            git.run("remote", "add", "origin", address.withoutLogin());
+            git.run("checkout", "--quiet", "--detach", fetch(git, wanted), "--");
+            git.run("submodule", "--quiet", "update", "--init", "--recursive", "--depth=1");
+            String head = git.run("rev-parse", "HEAD").strip();
+            if (!commit.isEmpty() && !head.startsWith(commit)) {
+                throw new BuildException("expected checksum to match %s, got %s".formatted(commit, head));
+            }
+            if (!keepsHistory) {
+                FileTrees.delete(clone.resolve(".git"));
+            }
+            write(clone, address.directory(), archive);
+        } finally {
+            FileTrees.delete(place);
+        }
+    }
+
+    /// @return git's name for the commit
+    private static String fetch(Git git, String wanted) throws IOException, InterruptedException {
+        try {
+            git.run("fetch", "--quiet", "--depth=1", "--", "origin", wanted);
+            return "FETCH_HEAD";
+        } catch (BuildException _) {
+            // A plain web server cannot cut the history, and no server finds a commit by the beginning of its id.
+            boolean isCommit = wanted.matches("[0-9a-f]{7,64}");
+            git.run("fetch", "--quiet", "--", "origin", isCommit ? "+refs/heads/*:refs/remotes/origin/*" : wanted);
+            return isCommit ? wanted : "FETCH_HEAD";
+        }
+    }
+
+    /// The variables that give git the client's agent, or its login or token for this server alone.
+    ///
+    /// Source: Docker's manual, "Git authentication for remote contexts".
+    private static Map<String, String> credentials(Address address, Build.Entrusted lent) throws IOException {
+        if (address.isSsh()) {
+            return lent.agent("default")
+                    .map(socket -> Map.of("SSH_AUTH_SOCK", socket.toString()))
+                    .orElse(Map.of());
+        }
+        Matcher server = SERVER.matcher(address.remote());
+        if (!server.lookingAt()) {
+            return Map.of();
+        }
+        String site = server.group(1) + server.group(2) + "/";
+        Map<String, String> variables = new HashMap<>(Map.of(
+                "GIT_CONFIG_COUNT",
+                "1",
+                "GIT_CONFIG_KEY_0",
+                "url.%s.insteadOf".formatted(server.group()),
+                "GIT_CONFIG_VALUE_0",
+                site));
+        for (String suffix : List.of("." + server.group(2), "")) {
+            Optional<String> header = text(lent, "GIT_AUTH_HEADER" + suffix);
+            if (header.isEmpty()) {
+                header = text(lent, "GIT_AUTH_TOKEN" + suffix)
+                        .map(token -> ("x-access-token:" + token).getBytes(StandardCharsets.UTF_8))
+                        .map(login -> "basic " + Base64.getEncoder().encodeToString(login));
+            }
+            if (header.isPresent()) {
+                variables.put("GIT_CONFIG_COUNT", "2");
+                variables.put("GIT_CONFIG_KEY_1", "http.%s.extraheader".formatted(site));
+                variables.put("GIT_CONFIG_VALUE_1", "Authorization: " + header.get());
+                break;
+            }
+        }
+        return variables;
+    }
+
+    private static Optional<String> text(Build.Entrusted lent, String secret) throws IOException {
+        return lent.secret(secret).map(bytes -> new String(bytes, StandardCharsets.UTF_8).replaceAll("\\p{Cntrl}", ""));
+    }
+
+    private static void write(Path clone, String directory, Path archive) throws IOException {
+        // Only directories inside the repository are accepted, because a link in it may lead anywhere.
+        Path wanted = clone.resolve(FileSet.clean(directory));
+        if (!Files.isDirectory(wanted) || !wanted.toRealPath().startsWith(clone.toRealPath())) {
+            throw new BuildException("the repository has no directory " + directory);
+        }
+        try (var out = new BufferedOutputStream(Files.newOutputStream(archive), 1 << 16)) {
+            TarWriter tar = new TarWriter(out);
+            FileArchive.write(tar, wanted.toRealPath(), ".");
+            tar.finish();
+        }
+    }
+
+    /// Runs git without any configuration of the host, user or repository, because it could name programs to run.
+    ///
+    /// @param place directory for git's own files
+    /// @param files the working directory
+    private record Git(Path place, Path files, Map<String, String> credentials, DownloadLimit allowance) {
+        private static final String SSH =
+                "ssh -F /dev/null -o BatchMode=yes -o IdentityFile=/dev/null -o StrictHostKeyChecking=yes";
+
+        /// @return the output
+        String run(String... words) throws IOException, InterruptedException {
+            List<String> command = new ArrayList<>(List.of(
+                    "git",
+                    "-c",
+                    "protocol.file.allow=never",
+                    "-c",
+                    "http.lowSpeedLimit=1",
+                    "-c",
+                    "http.lowSpeedTime=" + DownloadLimit.SILENCE.toSeconds()));
+            command.addAll(List.of(words));
+            Path printed = place.resolve("printed");
+            Path complaints = place.resolve("complaints");
+            ProcessBuilder builder = new ProcessBuilder(command)
+                    .directory(files.toFile())
+                    .redirectOutput(printed.toFile())
+                    .redirectError(complaints.toFile());
+            Map<String, String> environment = builder.environment();
+            environment.keySet().removeAll(Set.of("SSH_AUTH_SOCK", "XDG_CONFIG_HOME"));
+            environment.putAll(Outside.ofProcess().variables());
+            if (environment.containsKey("SSL_CERT_FILE")) {
+                // Debian's git does not read OpenSSL's variables.
+                environment.putIfAbsent("GIT_SSL_CAINFO", environment.get("SSL_CERT_FILE"));
+            }
+            environment.putAll(Map.of(
+                    "GIT_TERMINAL_PROMPT", "0",
+                    "GIT_CONFIG_NOSYSTEM", "1",
+                    "GIT_CONFIG_GLOBAL", "/dev/null",
+                    "GIT_ALLOW_PROTOCOL", "http:https:git:ssh",
+                    "GIT_SSH_COMMAND", SSH,
+                    "HOME", place.toString()));
+            environment.putAll(credentials);
+            Process process;
+            try {
+                process = builder.start();
+            } catch (IOException missing) {
+                throw new BuildException(
+                        "a build from a repository needs git, which this host lacks: install it (Debian: apt-get install git)");
+            }
+            try {
+                while (!process.waitFor(1, TimeUnit.SECONDS)) {
+                    allowance.check(0);
+                    allowance.checkRoom(files);
+                }
+                if (process.exitValue() != 0) {
+                    String said = beginning(complaints);
+                    String advice = UNVERIFIED.matcher(said).find()
+                            ? "; if the server has a private authority, put its PEM certificate " + TlsFailures.SYSTEM
+                            : "";
+                    throw new BuildException("git %s failed: %s%s".formatted(words[0], said, advice));
+                }
+                return beginning(printed);
+            } finally {
+                // git's child processes for the connection would otherwise continue.
+                process.descendants().forEach(ProcessHandle::destroyForcibly);
+                process.destroyForcibly();
+            }
+        }
+
+        private static String beginning(Path file) throws IOException {
+            try (InputStream in = Files.newInputStream(file)) {
+                return new String(in.readNBytes(LONGEST_TEXT), StandardCharsets.UTF_8).strip();
+            }
+        }
+    }
+}

@@ -1,0 +1,161 @@
+package io.panal.builder.dockerfile;
+
+import io.panal.core.text.Booleans;
+import io.panal.core.text.Suggestions;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// Reads and checks the flags `--mount`, `--network` and `--security` of `RUN`.
+///
+/// Source: the Dockerfile reference, "RUN --mount". The messages are those of Docker 28.5.
+final class RunMounts {
+    private static final Map<String, String> SHORT =
+            Map.of("src", "source", "dst", "target", "destination", "target", "ro", "readonly", "rw", "readwrite");
+    private static final Set<String> SWITCHES = Set.of("readonly", "readwrite", "required");
+    private static final Map<String, Set<String>> KNOWN = Map.of(
+            "bind", Set.of("type", "from", "source", "target", "readonly", "readwrite"),
+            "cache",
+                    Set.of(
+                            "type",
+                            "id",
+                            "from",
+                            "source",
+                            "target",
+                            "readonly",
+                            "readwrite",
+                            "sharing",
+                            "mode",
+                            "uid",
+                            "gid"),
+            "tmpfs", Set.of("type", "target", "size"),
+            "secret", Set.of("type", "id", "source", "target", "env", "required", "mode", "uid", "gid"),
+            "ssh", Set.of("type", "id", "target", "required", "mode", "uid", "gid"));
+
+    private RunMounts() {}
+
+    /// One `--mount`.
+    record Wish(String type, Map<String, String> fields) {
+        String field(String name) {
+            return fields.getOrDefault(name, "");
+        }
+
+        boolean isSet(String name) {
+            return Booleans.isTrue(field(name));
+        }
+
+        /// @param mode octal digits, for mounts without `mode`
+        Build.Access access(String mode) throws BuildException {
+            String digits = field("mode").isEmpty() ? mode : field("mode");
+            if (!digits.matches("0*[0-7]{1,4}")) {
+                throw new BuildException("invalid value %s for mode: it must be octal digits".formatted(digits));
+            }
+            return new Build.Access(number("uid"), number("gid"), Integer.parseInt(digits, 8));
+        }
+
+        private long number(String name) throws BuildException {
+            if (!field(name).matches("[0-9]{0,10}")) {
+                throw new BuildException("invalid value %s for %s".formatted(field(name), name));
+            }
+            return field(name).isEmpty() ? 0 : Long.parseLong(field(name));
+        }
+
+        /// The absolute path of the mount.
+        ///
+        /// @param directory the command's working directory
+        String target(String directory, String otherwise) throws BuildException {
+            String wanted = field("target").isEmpty() ? otherwise : field("target");
+            Path target = Path.of(directory.isEmpty() ? "/" : directory)
+                    .resolve(wanted)
+                    .normalize();
+            if (wanted.isEmpty() || target.equals(Path.of("/"))) {
+                throw new BuildException("invalid mount target \"/\"");
+            }
+            return target.toString();
+        }
+    }
+
+    /// Finds errors that do not depend on variables.
+    static void check(Instruction instruction) throws BuildException {
+        for (String text : instruction.flags().getOrDefault("mount", List.of())) {
+            Wish wish = parse(text);
+            if (wish.field("from").contains("$")) {
+                throw new BuildException(
+                        "variable expansion is not supported for --mount=from, define a new stage with FROM using ARG from global scope as a workaround");
+            }
+        }
+        String network = instruction.flag("network");
+        if (!Set.of("", "default", "none", "host").contains(network)) {
+            throw new BuildException("invalid network mode \"%s\"".formatted(network));
+        }
+        if (!instruction.flag("security").isEmpty()
+                && !instruction.flag("security").equals("sandbox")) {
+            throw new BuildException(
+                    "--security=%s is not supported: build commands are isolated like any other container"
+                            .formatted(instruction.flag("security")));
+        }
+    }
+
+    /// Names of the stages and images whose files the mounts use.
+    static List<String> sources(Instruction instruction) throws BuildException {
+        List<String> sources = new ArrayList<>();
+        for (String text : instruction.flags().getOrDefault("mount", List.of())) {
+            String from = parse(text).field("from");
+            if (!from.isEmpty()) {
+                sources.add(from);
+            }
+        }
+        return sources;
+    }
+
+    static List<Wish> wishes(Instruction instruction, Map<String, String> variables) throws BuildException {
+        List<Wish> wishes = new ArrayList<>();
+        for (String text : instruction.flags().getOrDefault("mount", List.of())) {
+            Map<String, String> filled = new LinkedHashMap<>();
+            Wish wish = parse(text);
+            for (Map.Entry<String, String> field : wish.fields().entrySet()) {
+                filled.put(field.getKey(), instruction.fill(field.getValue(), variables));
+            }
+            wishes.add(new Wish(wish.type(), filled));
+        }
+        return wishes;
+    }
+
+    private static Wish parse(String text) throws BuildException {
+        Map<String, String> fields = new LinkedHashMap<>();
+        for (String pair : text.split(",", -1)) {
+            String[] parts = pair.split("=", 2);
+            String name = SHORT.getOrDefault(parts[0], parts[0]);
+            boolean alone = parts.length == 1;
+            if (alone && !SWITCHES.contains(name)) {
+                throw new BuildException("invalid field '%s' must be a key=value pair".formatted(pair));
+            }
+            if (SWITCHES.contains(name) && !alone && Booleans.parse(parts[1]).isEmpty()) {
+                throw new BuildException("invalid value for %s: %s".formatted(name, parts[1]));
+            }
+            fields.put(name, alone ? "true" : parts[1]);
+        }
+        String type = fields.getOrDefault("type", "bind");
+        Set<String> known = KNOWN.get(type);
+        if (known == null) {
+            throw new BuildException("unsupported mount type \"%s\"".formatted(type));
+        }
+        for (Map.Entry<String, String> field : fields.entrySet()) {
+            if (!known.contains(field.getKey())) {
+                throw new BuildException("unexpected key '%s' in '%s=%s'%s"
+                        .formatted(
+                                field.getKey(),
+                                field.getKey(),
+                                field.getValue(),
+                                Suggestions.of(field.getKey(), known)));
+            }
+        }
+        if (!Set.of("", "shared", "private", "locked").contains(fields.getOrDefault("sharing", ""))) {
+            throw new BuildException("unsupported sharing value \"%s\"".formatted(fields.get("sharing")));
+        }
+        return new Wish(type, Map.copyOf(fields));
+    }
+}

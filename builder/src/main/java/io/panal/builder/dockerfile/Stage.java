@@ -1,0 +1,359 @@
+package io.panal.builder.dockerfile;
+
+import io.panal.containers.store.ImageStore;
+import io.panal.containers.store.StoredImage;
+import io.panal.core.text.Printable;
+import io.panal.images.archive.TarEntry;
+import io.panal.images.manifest.Platform;
+import java.io.IOException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.UUID;
+
+/// Builds one stage. Only one thread may use it. Start at [#run].
+///
+/// Instructions that change no files are collected. An image is created only for a step that changes files, and at
+/// the end.
+final class Stage {
+    private static final String USING_CACHE = " ---> Using cache";
+
+    /// The key of the image with a stage's last settings, which belongs to no step of its own.
+    private static final List<String> END = List.of("end");
+
+    private final Builder builder;
+    private final BuildPlan.Part part;
+    private final Numbers numbers;
+    private final FileSet context;
+    private final BuildVariables scope;
+    private final Metadata metadata = new Metadata();
+    private final StageCommands commands;
+    private Optional<StoredImage> image = Optional.empty();
+    private ImageDraft draft = ImageDraft.scratch();
+    private List<String> settings = new ArrayList<>();
+    private int number;
+    private int place;
+    private Optional<Build.Step> told = Optional.empty();
+    private boolean isCached;
+    private boolean isSetting;
+
+    /// Steps without files that have not been reported as ended: only the next image shows whether they were
+    /// cached.
+    private final List<Build.Step> undecided = new ArrayList<>();
+
+    /// @param first number of the stage's first step in the whole build
+    record Numbers(int first, int total) {}
+
+    /// The result of a stage.
+    ///
+    /// @param settings instructions that are in `draft`, but not yet in the image
+    record Made(Optional<StoredImage> image, ImageDraft draft, List<String> settings) {}
+
+    Stage(Builder builder, BuildPlan.Part part, Numbers numbers, FileSet context, MountedFiles mounted) {
+        this.builder = builder;
+        this.part = part;
+        this.numbers = numbers;
+        this.number = numbers.first();
+        this.context = context;
+        this.scope = new BuildVariables(
+                builder.build().options().arguments(), builder.plan().arguments());
+        this.commands = new StageCommands(builder, part.index(), mounted);
+    }
+
+    Made run() throws IOException, InterruptedException {
+        step(part.from(), this::begin);
+        for (Instruction each : part.steps()) {
+            step(each, () -> follow(each));
+        }
+        if (part.index() == builder.plan().target()) {
+            Map<String, String> labels = builder.build().options().labels();
+            if (!labels.isEmpty()) {
+                StringBuilder line = new StringBuilder("LABEL");
+                labels.forEach((name, value) -> line.append(" %s=%s".formatted(name, value)));
+                step(Dockerfile.instruction(line.toString().replace('\n', ' ')), () -> {
+                    labels.forEach(draft::label);
+                    configure(line.toString());
+                });
+            }
+            // As with BuildKit, the image is for the requested platform even if its last stage is not.
+            BuildPlatform.parse(builder.build().options().platform()).ifPresent(this::declare);
+        }
+        if (part.index() == builder.plan().target() || history() == BuildHistory.CLASSIC) {
+            finish();
+        }
+        decide(false);
+        return new Made(image, draft, List.copyOf(settings));
+    }
+
+    private interface Work {
+        void run() throws IOException, InterruptedException;
+    }
+
+    private void step(Instruction instruction, Work work) throws IOException, InterruptedException {
+        boolean makesFiles = instruction.word().equals("FROM") || BuildPlan.Part.makesFiles(instruction);
+        place += makesFiles ? 1 : 0;
+        Build.Step step = builder.telling()
+                .begins(new Build.Heading(
+                        part.name(),
+                        number++,
+                        numbers.total(),
+                        instruction.text(),
+                        new Build.Place(makesFiles ? place : 0, part.places())));
+        told = Optional.of(step);
+        isCached = false;
+        isSetting = false;
+        try {
+            work.run();
+            if (isSetting && !makesFiles) {
+                undecided.add(step);
+            } else {
+                decide(false);
+                step.ends(isCached);
+            }
+        } catch (BuildException failed) {
+            step.fails(String.valueOf(failed.getMessage()));
+            throw failed.at(instruction.place());
+        } catch (IOException failed) {
+            step.fails(String.valueOf(failed.getMessage()));
+            throw failed;
+        } catch (InterruptedException stopped) {
+            step.fails("canceled");
+            throw stopped;
+        }
+    }
+
+    private void decide(boolean cached) {
+        for (Build.Step step : undecided) {
+            if (cached) {
+                step.note(USING_CACHE);
+            }
+            step.ends(cached);
+        }
+        undecided.clear();
+    }
+
+    private void note(String line) {
+        told.ifPresent(step -> step.note(line));
+    }
+
+    /// Finds the image or stage that this one begins with, and runs its triggers.
+    private void begin() throws IOException, InterruptedException {
+        Optional<Build.Context> replaced = builder.context(part.base());
+        Optional<BuildPlan.Part> stage =
+                replaced.isPresent() ? Optional.empty() : builder.plan().base(part);
+        if (stage.isPresent()) {
+            Made made = builder.made(stage.get().index());
+            image = made.image();
+            draft = made.draft().copy();
+            settings = new ArrayList<>(made.settings());
+        } else if (replaced.isPresent() && replaced.get() instanceof Build.Context.Files) {
+            part.platform().ifPresent(this::declare);
+            copy(Dockerfile.instruction("COPY --from=%s / /".formatted(part.base())));
+        } else if (!part.base().equals("scratch")) {
+            String name = replaced.isPresent() && replaced.get() instanceof Build.Context.Image(String other)
+                    ? other
+                    : part.base();
+            image = Optional.of(builder.here().bases().image(name, part.platform()));
+            draft = ImageDraft.of(builder.here().containers().images(), image.orElseThrow());
+        } else {
+            part.platform().ifPresent(this::declare);
+        }
+        note(" ---> " + image.map(Builder::brief).orElse(""));
+        part.from().budget().spend(draft.document());
+        List<String> triggers = draft.takeTriggers();
+        if (!triggers.isEmpty()) {
+            // This text distinguishes the next step from the same step on the image with its triggers.
+            settings.add("triggers taken");
+            note("# Executing %d build trigger%s".formatted(triggers.size(), triggers.size() == 1 ? "" : "s"));
+        }
+        for (String trigger : triggers) {
+            follow(Dockerfile.instruction(trigger, part.from().budget()));
+        }
+    }
+
+    /// Says for which platform the image is. It keeps its variant if only the architecture is named.
+    private void declare(Platform wanted) {
+        Platform own = draft.platform();
+        if (!wanted.equals(own) && !wanted.equals(new Platform(own.os(), own.architecture(), ""))) {
+            draft.platform(wanted);
+            settings.add("platform " + wanted);
+        }
+    }
+
+    private void follow(Instruction instruction) throws IOException, InterruptedException {
+        switch (instruction.word()) {
+            case "RUN" -> run(instruction);
+            case "COPY", "ADD" -> copy(instruction);
+            case "ARG" -> {
+                scope.declare(instruction, draft.environment());
+                configure(instruction.text());
+            }
+            case "WORKDIR" -> directory(metadata.apply(instruction, draft, variables()));
+            case "ENV" -> {
+                Set<String> names = Metadata.names(instruction, variables());
+                String text = metadata.apply(instruction, draft, variables());
+                scope.hide(names);
+                configure(text);
+            }
+            default -> configure(metadata.apply(instruction, draft, variables()));
+        }
+    }
+
+    private BuildHistory history() {
+        return builder.build().options().history();
+    }
+
+    /// @param by the text that `docker history` shows
+    /// @param empty whether the step changed no files
+    private void note(String by, boolean empty) throws BuildException {
+        draft.step(part.from().budget().spend(by), history().comment(), empty, now());
+    }
+
+    private Map<String, String> variables() {
+        return scope.variables(draft.environment());
+    }
+
+    private Instant now() throws BuildException {
+        String epoch = builder.build().options().arguments().getOrDefault("SOURCE_DATE_EPOCH", "");
+        if (!epoch.matches("[0-9]{0,12}")) {
+            throw new BuildException("invalid SOURCE_DATE_EPOCH: " + epoch);
+        }
+        return epoch.isEmpty() ? Instant.now() : Instant.ofEpochSecond(Long.parseLong(epoch));
+    }
+
+    /// Records a step that changes no files.
+    private void configure(String text) throws IOException {
+        note(history().setting(text), true);
+        settings.add(text);
+        isSetting = true;
+    }
+
+    /// Creates an image with the collected instructions.
+    private void finish() throws IOException, InterruptedException {
+        if (!settings.isEmpty()) {
+            become(END, name -> builder.images().configured(image, draft, name));
+        }
+    }
+
+    /// Creates the working directory if it does not exist. It belongs to the image's user.
+    private void directory(String text) throws IOException, InterruptedException {
+        String directory = draft.text("WorkingDir");
+        if (builder.images().hasDirectory(image, directory)) {
+            configure(text);
+            return;
+        }
+        note(history().setting(text), false);
+        String user = draft.text("User");
+        Instant made = now();
+        become(
+                List.of(text),
+                name -> builder.images().written(image, draft, name, layer -> {
+                    ImagePaths places = new ImagePaths();
+                    layer.add(TarEntry.directory(
+                            places.directory(directory).substring(1), 0755, places.owner(user), made));
+                }));
+    }
+
+    /// Creates the image of a step.
+    private interface Making {
+        StoredImage image(String name) throws IOException, InterruptedException;
+    }
+
+    /// Uses the cached image of a step, or creates it.
+    ///
+    /// @param keys each identifies the step; the one that is computed fastest comes first
+    private void become(List<String> keys, Making making) throws IOException, InterruptedException {
+        List<String> names =
+                keys.stream().map(key -> StepImages.name(image, settings, key)).toList();
+        Optional<StoredImage> made = found(names);
+        decide(made.isPresent());
+        if (made.isEmpty()) {
+            builder.turns().acquire();
+            try {
+                made = Optional.of(making.image(ImageStore.BUILD_RESULT + UUID.randomUUID()));
+            } finally {
+                builder.turns().release();
+            }
+        } else {
+            isCached = true;
+            if (!keys.equals(END)) {
+                note(USING_CACHE);
+            }
+        }
+        for (String name : names) {
+            if (!made.get().names().contains(name)) {
+                builder.images().alsoCalled(made.get(), name);
+            }
+        }
+        image = made;
+        draft = ImageDraft.of(builder.here().containers().images(), image.orElseThrow());
+        settings = new ArrayList<>();
+        note(" ---> " + Builder.brief(made.get()));
+    }
+
+    private Optional<StoredImage> found(List<String> names) throws IOException {
+        Build.Options options = builder.build().options();
+        if (options.cached() && !options.fresh().contains(part.name())) {
+            for (String name : names) {
+                Optional<StoredImage> known = builder.images().find(name);
+                if (known.isPresent()) {
+                    return known;
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private void run(Instruction instruction) throws IOException, InterruptedException {
+        StoredImage base = image.orElseThrow(() -> new BuildException("RUN needs files: nothing is in the image yet"));
+        try (StageCommands.Prepared prepared = commands.prepare(instruction, draft, scope)) {
+            note(history().command(prepared.shown()), false);
+            become(List.of(prepared.key()), name -> {
+                Build.Command command = prepared.command(base.lastingName());
+                List<String> stubs = builder.images().missing(base, command.mounts());
+                return builder.here().runs().run(command, told.orElseThrow(), container -> {
+                    builder.images().clear(container, stubs);
+                    return builder.images().changed(image, draft, name, container);
+                });
+            });
+        } catch (BuildException failed) {
+            if (failed.code() == 0 || !BuildPlatform.lacksEmulator(draft.platform())) {
+                throw failed;
+            }
+            throw new BuildException(
+                    ("%s; this stage is for %s, and this host has no emulator: install one (Debian: apt-get install "
+                                    + "qemu-user-static), or run commands only in stages with FROM --platform=$BUILDPLATFORM")
+                            .formatted(
+                                    failed.getMessage(),
+                                    Printable.line(draft.platform().toString())),
+                    failed.code());
+        }
+    }
+
+    private void copy(Instruction instruction) throws IOException, InterruptedException {
+        var variables = variables();
+        try (StageCopies copies = new StageCopies(builder, part.index(), context, instruction, variables)) {
+            Optional<String> quick = copies.quickKey();
+            if (quick.isPresent()) {
+                Optional<StoredImage> known = found(List.of(StepImages.name(image, settings, quick.get())));
+                if (known.isPresent()) {
+                    become(List.of(quick.get()), _ -> known.get());
+                    return;
+                }
+            }
+            CopiedFiles all = copies.gathered(draft.text("WorkingDir"));
+            String what = copies.shown(all);
+            note(history().files(instruction.text(), what), false);
+            List<String> keys = new ArrayList<>(quick.stream().toList());
+            keys.add(what);
+            become(keys, name -> {
+                try (AddedArchives archives = all.archives()) {
+                    return builder.images().written(image, draft, name, layer -> all.write(layer, archives));
+                }
+            });
+        }
+    }
+}

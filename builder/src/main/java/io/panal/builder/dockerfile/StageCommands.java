@@ -1,0 +1,251 @@
+package io.panal.builder.dockerfile;
+
+import io.panal.containers.store.StoredImage;
+import io.panal.core.text.Sizes;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Creates the command for each `RUN` of a stage: arguments, variables and mounts.
+final class StageCommands {
+    private static final String SCRIPTS = "/dev/pipes/";
+    private static final String AGENT = "/run/buildkit/ssh_agent.";
+
+    private final Builder builder;
+    private final int stage;
+    private final MountedFiles mounted;
+
+    /// @param stage its index; it can only use earlier stages
+    StageCommands(Builder builder, int stage, MountedFiles mounted) {
+        this.builder = builder;
+        this.stage = stage;
+        this.mounted = mounted;
+    }
+
+    /// The parts of a command, before it is known whether it must run.
+    ///
+    /// @param words the program comes first
+    /// @param known the build's arguments, as `docker history` shows them before the command
+    /// @param script a file that the command runs; empty for none
+    /// @param mounts with the sources of their files
+    record WordSplitter(List<String> words, String known, Optional<Path> script, List<Wanted> mounts) {}
+
+    /// @param source empty for the context, and for mounts without files
+    private record Wanted(RunMounts.Wish wish, Optional<Builder.Source> source) {}
+
+    final class Prepared implements AutoCloseable {
+        private final Instruction instruction;
+        private final ImageDraft draft;
+        private final WordSplitter words;
+        private final List<String> environment;
+        private final List<String> proxies;
+
+        private Prepared(Instruction instruction, ImageDraft draft, WordSplitter words, BuildVariables scope) {
+            this.instruction = instruction;
+            this.draft = draft.copy();
+            this.words = words;
+            this.environment = scope.declared();
+            this.proxies = scope.proxies();
+        }
+
+        /// The text for `docker history`. It contains no mounts, and therefore no secrets.
+        String shown() {
+            return words.known() + String.join(" ", words.words());
+        }
+
+        /// Identifies the command for the cache. The content of secrets and cache mounts does not count.
+        String key() throws IOException {
+            StringBuilder key = new StringBuilder(shown());
+            instruction.documents().forEach(document -> key.append('\n').append(document.text()));
+            key.append("\n").append(instruction.flags());
+            for (Wanted mount : words.mounts()) {
+                if (mount.wish().type().equals("bind")) {
+                    key.append('\n').append(fingerprint(mount));
+                }
+            }
+            return key.toString();
+        }
+
+        private String fingerprint(Wanted mount) throws IOException {
+            String path = mount.wish().field("source");
+            return switch (mount.source()
+                    .orElse(new Builder.Source.Archive(builder.build().context()))) {
+                case Builder.Source.Image(StoredImage image) -> StageCopies.files(image);
+                case Builder.Source.Archive(Path archive) ->
+                    mount.source().isPresent() ? mounted.fingerprint(archive, path) : mounted.fingerprint(path);
+            };
+        }
+
+        /// @param image name of the image to run it in
+        Build.Command command(String image) throws IOException {
+            List<String> all = new ArrayList<>();
+            draft.environment().forEach((name, value) -> all.add(name + "=" + value));
+            all.addAll(environment);
+            all.addAll(proxies);
+            List<Build.Mount> mounts = new ArrayList<>();
+            for (Wanted mount : words.mounts()) {
+                mounts.addAll(mount(mount, draft.text("WorkingDir"), all));
+            }
+            words.script()
+                    .ifPresent(file ->
+                            mounts.add(new Build.Mount.Files(file, words.words().getLast(), true)));
+            return new Build.Command(
+                    image,
+                    words.words(),
+                    all,
+                    draft.text("WorkingDir"),
+                    draft.text("User"),
+                    instruction.flag("network").equals("default") ? "" : instruction.flag("network"),
+                    mounts);
+        }
+
+        @Override
+        public void close() throws IOException {
+            if (words.script().isPresent()) {
+                Files.deleteIfExists(words.script().get());
+            }
+        }
+    }
+
+    Prepared prepare(Instruction instruction, ImageDraft draft, BuildVariables scope)
+            throws IOException, InterruptedException {
+        Map<String, String> variables = scope.variables(draft.environment());
+        List<Wanted> mounts = new ArrayList<>();
+        for (RunMounts.Wish wish : RunMounts.wishes(instruction, variables)) {
+            String from = wish.field("from");
+            mounts.add(new Wanted(wish, from.isEmpty() ? Optional.empty() : Optional.of(builder.source(from, stage))));
+        }
+        List<String> declared = scope.declared();
+        String known = declared.isEmpty() ? "" : "|%d %s ".formatted(declared.size(), String.join(" ", declared));
+        List<String> words = new ArrayList<>(Metadata.words(instruction, draft));
+        Optional<Path> script = Optional.empty();
+        List<Instruction.Document> documents = instruction.documents();
+        if (!documents.isEmpty()) {
+            boolean alone = HereDocuments.named(instruction.rest()).isPresent();
+            Instruction.Document first = documents.getFirst();
+            if (alone && first.text().startsWith("#!")) {
+                script = Optional.of(script(first.text()));
+                words.set(words.size() - 1, SCRIPTS + first.name().replace('/', '_'));
+            } else if (alone) {
+                words.set(words.size() - 1, first.text());
+            } else {
+                StringBuilder all = new StringBuilder(instruction.rest());
+                documents.forEach(each -> all.append('\n').append(each.text()).append(each.name()));
+                words.set(words.size() - 1, all.toString());
+            }
+        }
+        return new Prepared(instruction, draft, new WordSplitter(words, known, script, mounts), scope);
+    }
+
+    private Path script(String text) throws IOException {
+        Path file = Files.createTempFile(builder.here().scratch(), "script-", "");
+        Files.writeString(file, text);
+        return Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+
+    /// @param environment receives the variables that the mount needs
+    private List<Build.Mount> mount(Wanted wanted, String directory, List<String> environment) throws IOException {
+        RunMounts.Wish wish = wanted.wish();
+        return switch (wish.type()) {
+            case "tmpfs" -> List.of(new Build.Mount.Memory(wish.target(directory, ""), size(wish.field("size"))));
+            case "cache" -> List.of(cache(wanted, directory));
+            case "secret" -> secret(wish, directory, environment);
+            case "ssh" -> agent(wish, directory, environment);
+            default -> {
+                boolean shared = !wish.isSet("readwrite");
+                String path = wish.field("source");
+                Path files = wanted.source().isEmpty()
+                        ? mounted.ofContext(path, shared)
+                        : switch (wanted.source().get()) {
+                            case Builder.Source.Image(StoredImage image) -> mounted.ofImage(image, path, shared);
+                            case Builder.Source.Archive(Path archive) -> mounted.ofArchive(archive, path, shared);
+                        };
+                yield List.of(new Build.Mount.Files(files, wish.target(directory, ""), shared));
+            }
+        };
+    }
+
+    private Build.Mount cache(Wanted wanted, String directory) throws BuildException {
+        RunMounts.Wish wish = wanted.wish();
+        String target = wish.target(directory, "");
+        Build.Fill fill = wanted.source().isEmpty()
+                ? _ -> {}
+                : place -> mounted.write(wanted.source().get(), wish.field("source"), place);
+        Build.Sharing sharing = switch (wish.field("sharing")) {
+            case "private" -> Build.Sharing.PRIVATE;
+            case "locked" -> Build.Sharing.LOCKED;
+            default -> Build.Sharing.SHARED;
+        };
+        String namespace = builder.build().options().arguments().getOrDefault("BUILDKIT_CACHE_MOUNT_NS", "");
+        return new Build.Mount.Cache(
+                namespace + "/" + (wish.field("id").isEmpty() ? target : wish.field("id")),
+                target,
+                wish.isSet("readonly"),
+                sharing,
+                wish.access("0755"),
+                fill);
+    }
+
+    private List<Build.Mount> secret(RunMounts.Wish wish, String directory, List<String> environment)
+            throws IOException {
+        String named = wish.field("id").isEmpty() ? wish.field("source") : wish.field("id");
+        Path target = Path.of("/", wish.field("target"));
+        String id = named.isEmpty() && target.getFileName() != null
+                ? target.getFileName().toString()
+                : named;
+        if (id.isEmpty()) {
+            throw new BuildException("one of source, target required");
+        }
+        Optional<byte[]> content = builder.build().entrusted().secret(id);
+        if (content.isEmpty()) {
+            if (wish.isSet("required")) {
+                throw new BuildException("secret %s: not found".formatted(id));
+            }
+            return List.of();
+        }
+        if (!wish.field("env").isEmpty()) {
+            environment.add(wish.field("env") + "=" + new String(content.get(), StandardCharsets.UTF_8));
+            if (wish.field("target").isEmpty()) {
+                return List.of();
+            }
+        }
+        return List.of(new Build.Mount.Secret(
+                ByteBuffer.wrap(content.get()), wish.target(directory, "/run/secrets/" + id), wish.access("0400")));
+    }
+
+    private List<Build.Mount> agent(RunMounts.Wish wish, String directory, List<String> environment)
+            throws IOException {
+        String id = wish.field("id").isEmpty() ? "default" : wish.field("id");
+        Optional<Path> socket = builder.build().entrusted().agent(id);
+        if (socket.isEmpty() && wish.isSet("required")) {
+            throw new BuildException("unset ssh forward key " + id);
+        }
+        long number = environment.stream().filter(each -> each.contains(AGENT)).count();
+        String target = wish.target(directory, AGENT + number);
+        if (number == 0) {
+            environment.add("SSH_AUTH_SOCK=" + target);
+        }
+        if (socket.isEmpty()) {
+            return List.of();
+        }
+        Build.Access access = wish.access("0600");
+        Files.setAttribute(socket.get(), "unix:uid", (int) access.user());
+        Files.setAttribute(socket.get(), "unix:gid", (int) access.group());
+        Files.setAttribute(socket.get(), "unix:mode", access.mode());
+        return List.of(new Build.Mount.Files(socket.get(), target, false));
+    }
+
+    /// @param text such as `10m`; empty for the kernel's default
+    private static long size(String text) throws BuildException {
+        return text.isEmpty()
+                ? 0
+                : Sizes.parse(text).orElseThrow(() -> new BuildException("invalid size: '%s'".formatted(text)));
+    }
+}

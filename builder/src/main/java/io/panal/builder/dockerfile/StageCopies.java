@@ -1,0 +1,143 @@
+package io.panal.builder.dockerfile;
+
+import io.panal.containers.store.StoredImage;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Prepares one `COPY` or `ADD` of a stage, and collects its files. Only one thread may use it.
+final class StageCopies implements AutoCloseable {
+    private final Builder builder;
+    private final FileSet context;
+    private final Instruction instruction;
+    private final Map<String, String> variables;
+    private final List<String> words;
+    private final Optional<Builder.Source> from;
+    private final CopySources gathering;
+
+    /// @param stage its index; it can only use earlier stages
+    StageCopies(Builder builder, int stage, FileSet context, Instruction instruction, Map<String, String> variables)
+            throws IOException, InterruptedException {
+        this.builder = builder;
+        this.context = context;
+        this.instruction = instruction;
+        this.variables = variables;
+        this.words = words(instruction, variables);
+        String source = instruction.flag("from");
+        this.from = source.isEmpty() ? Optional.empty() : Optional.of(builder.source(source, stage));
+        this.gathering = new CopySources(instruction, builder.here().scratch());
+    }
+
+    private static List<String> words(Instruction instruction, Map<String, String> variables) throws BuildException {
+        if (instruction.list().isEmpty()) {
+            return instruction.split(variables);
+        }
+        List<String> filled = new ArrayList<>();
+        for (String word : instruction.list().get()) {
+            filled.add(instruction.fill(word, variables));
+        }
+        return filled;
+    }
+
+    /// Identifies all files of an image.
+    static String files(StoredImage image) {
+        return image.layers().isEmpty() ? "" : image.layers().getLast().chain();
+    }
+
+    /// Identifies the step without reading any file; empty if files must be read.
+    Optional<String> quickKey() {
+        return from.isPresent() && from.get() instanceof Builder.Source.Image(StoredImage image)
+                ? Optional.of("%s %s %s %s".formatted(instruction.word(), instruction.flags(), words, files(image)))
+                : Optional.empty();
+    }
+
+    /// @param directory the stage's working directory
+    CopiedFiles gathered(String directory) throws IOException, InterruptedException {
+        List<String> named = words.subList(0, words.size() - 1);
+        String checksum = instruction.flag("checksum");
+        if (from.isPresent()) {
+            FileSet files = files(from.get(), named);
+            for (String word : named) {
+                gathering.add(files, word);
+            }
+        } else {
+            for (String word : named) {
+                add(word, !checksum.isEmpty());
+            }
+        }
+        return new CopiedFiles(
+                gathering.sources(),
+                new CopiedFiles.Manner(
+                        destination(directory, words.getLast()),
+                        filled("chown"),
+                        Permissions.of(filled("chmod")),
+                        Globs.Exclusions.of(instruction.flags().getOrDefault("exclude", List.of())),
+                        from.isPresent()));
+    }
+
+    private void add(String word, boolean isChecked) throws IOException, InterruptedException {
+        Optional<HereDocuments.Named> document = HereDocuments.named(word);
+        if (document.isPresent()) {
+            for (Instruction.Document each : instruction.documents()) {
+                if (each.name().equals(document.get().name())) {
+                    String text = each.fills()
+                            ? WordSplitter.document(
+                                    each.text(), variables, instruction.place().escape(), instruction.budget())
+                            : each.text();
+                    gathering.add(each.name(), text);
+                }
+            }
+        } else if (instruction.word().equals("ADD")
+                && (Downloads.isAddress(word) || Repositories.address(word).isPresent())) {
+            gathering.fetch(word, builder.build().entrusted());
+        } else if (isChecked) {
+            throw new BuildException("checksum requires HTTP(S) or Git sources");
+        } else {
+            gathering.add(context, word);
+        }
+    }
+
+    private FileSet files(Builder.Source source, List<String> wanted) throws IOException {
+        return switch (source) {
+            case Builder.Source.Archive(Path archive) -> gathering.open(archive);
+            case Builder.Source.Image(StoredImage image) -> {
+                Path archive = gathering.file();
+                builder.images().files(image, wanted, archive);
+                yield gathering.open(archive);
+            }
+        };
+    }
+
+    private String filled(String flag) throws BuildException {
+        return instruction.fill(instruction.flag(flag), variables);
+    }
+
+    private static String destination(String directory, String last) {
+        boolean inside = last.endsWith("/") || last.endsWith("/.") || last.equals(".");
+        Path target =
+                Path.of(directory.isEmpty() ? "/" : directory).resolve(last).normalize();
+        return target + (inside && !target.toString().equals("/") ? "/" : "");
+    }
+
+    /// The text for `docker history`. It also identifies the step for the cache, because it contains a hash of the
+    /// files.
+    String shown(CopiedFiles copies) throws IOException {
+        StringBuilder shown = new StringBuilder(instruction.word()).append(' ');
+        for (String flag : List.of("chown", "chmod")) {
+            if (!filled(flag).isEmpty()) {
+                shown.append("--%s=%s ".formatted(flag, filled(flag)));
+            }
+        }
+        return shown.append("multi:%s in %s "
+                        .formatted(copies.fingerprint(), copies.manner().destination()))
+                .toString();
+    }
+
+    @Override
+    public void close() throws IOException {
+        gathering.close();
+    }
+}

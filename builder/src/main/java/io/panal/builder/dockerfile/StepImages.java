@@ -1,0 +1,155 @@
+package io.panal.builder.dockerfile;
+
+import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.store.ImageLayer;
+import io.panal.containers.store.ImageStore;
+import io.panal.containers.store.StoredImage;
+import io.panal.core.Hashes;
+import io.panal.images.archive.TarWriter;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/// The build cache: stores the result of each step as an image, and finds it again. Safe for concurrent use.
+final class StepImages {
+    private final Containers containers;
+    private final boolean keepsContainers;
+
+    /// @param keepsContainers whether containers still need their files after [#changed]
+    StepImages(Containers containers, boolean keepsContainers) {
+        this.keepsContainers = keepsContainers;
+        this.containers = containers;
+    }
+
+    private ImageStore store() {
+        return containers.images();
+    }
+
+    /// The name for the result of a step.
+    ///
+    /// @param before the image that the step changes
+    /// @param settings instructions after that image that changed no files
+    static String name(Optional<StoredImage> before, List<String> settings, String what) {
+        String id = before.map(image -> image.configuration().id()).orElse("scratch");
+        return ImageStore.BUILD_STEP + Hashes.hex(id + "\n" + String.join("\n", settings) + "\n" + what);
+    }
+
+    Optional<StoredImage> find(String name) throws IOException {
+        return store().find(name);
+    }
+
+    /// Gives the result of a step another name.
+    void alsoCalled(StoredImage image, String name) throws IOException {
+        store().tag(image.lastingName(), name);
+    }
+
+    /// Creates an image that differs from another one only in its configuration.
+    StoredImage configured(Optional<StoredImage> before, ImageDraft draft, String name) throws IOException {
+        try (var making = store().begin()) {
+            return making.compose(layers(before), draft.document(), List.of(name));
+        }
+    }
+
+    private List<ImageLayer> layers(Optional<StoredImage> image) throws IOException {
+        return image.isEmpty() ? List.of() : store().layers(image.get());
+    }
+
+    /// Creates an image with a container's changes as an additional layer.
+    StoredImage changed(Optional<StoredImage> before, ImageDraft draft, String name, String container)
+            throws IOException {
+        try (var making = store().begin()) {
+            ImageLayer layer =
+                    keepsContainers ? containers.changes(container, making) : containers.takeChanges(container, making);
+            return making.compose(ImageLayer.appended(layers(before), layer), draft.document(), List.of(name));
+        }
+    }
+
+    /// Writes a layer. The calling thread's root is that of the previous image.
+    @FunctionalInterface
+    interface Layer {
+        void write(TarWriter layer) throws IOException;
+    }
+
+    /// Creates an image with written files as an additional layer.
+    StoredImage written(Optional<StoredImage> before, ImageDraft draft, String name, Layer files)
+            throws IOException, InterruptedException {
+        try (var making = store().begin()) {
+            ImageLayer layer = making.layer(out -> {
+                TarWriter tar = new TarWriter(out);
+                boolean _ = containers.filesOf(before, () -> {
+                    files.write(tar);
+                    return true;
+                });
+                tar.finish();
+            });
+            return making.compose(ImageLayer.appended(layers(before), layer), draft.document(), List.of(name));
+        }
+    }
+
+    boolean hasDirectory(Optional<StoredImage> image, String directory) throws IOException {
+        return containers.filesOf(image, () -> Files.isDirectory(Path.of(directory)));
+    }
+
+    /// The mount points, and directories above them, that an image does not contain; the longest paths come first.
+    List<String> missing(StoredImage image, List<Build.Mount> mounts) throws IOException {
+        List<String> missing = new ArrayList<>();
+        if (!mounts.isEmpty()) {
+            boolean _ = containers.filesOf(Optional.of(image), () -> {
+                for (Build.Mount mount : mounts) {
+                    Path place = Path.of(mount.target());
+                    while (place != null && !Files.exists(place)) {
+                        missing.add(place.toString());
+                        place = place.getParent();
+                    }
+                }
+                return true;
+            });
+            missing.sort(Comparator.comparingInt(String::length).reversed());
+        }
+        return missing;
+    }
+
+    /// Deletes empty mount points that the runtime has created.
+    void clear(String container, List<String> places) throws IOException {
+        if (!places.isEmpty()) {
+            boolean _ = containers.writtenFiles(container, () -> {
+                for (String place : places) {
+                    Path path = Path.of(place);
+                    boolean empty = Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)
+                            ? Files.size(path) == 0
+                            : Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS) && isEmpty(path);
+                    if (empty) {
+                        Files.delete(path);
+                    }
+                }
+                return true;
+            });
+        }
+    }
+
+    private static boolean isEmpty(Path directory) throws IOException {
+        try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
+            return !files.iterator().hasNext();
+        }
+    }
+
+    /// Writes an image's files into an archive: all that the paths or patterns may match.
+    void files(StoredImage image, List<String> wanted, Path archive) throws IOException {
+        try (OutputStream out = new BufferedOutputStream(Files.newOutputStream(archive), 1 << 16)) {
+            TarWriter tar = new TarWriter(out);
+            containers.filesOf(Optional.of(image), () -> {
+                ImageFiles.write(tar, wanted);
+                return true;
+            });
+            tar.finish();
+        }
+    }
+}

@@ -1,0 +1,54 @@
+package io.panal.builder.dockerfile;
+
+import io.panal.containers.lifecycle.FileArchive;
+import io.panal.images.archive.TarEntry;
+import io.panal.kernel.system.PrivateRoot;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Unpacks files into an empty directory of this host, for commands that mount them.
+final class UnpackedFiles {
+    private static final Path ROOT = Path.of("/");
+
+    private UnpackedFiles() {}
+
+    /// Unpacks the content of a directory into `target`, or a single file as `target`.
+    ///
+    /// @param keepsOwners whether files keep their owners; otherwise they belong to root
+    static void write(FileSet files, String path, Path target, boolean keepsOwners) throws IOException {
+        String real = files.resolve(path)
+                .orElseThrow(() -> new BuildException(
+                        "failed to compute cache key: \"/%s\": not found".formatted(FileSet.clean(path))));
+        Optional<FileSet.Placed> itself = files.find(real);
+        if (!files.isDirectory(real)) {
+            write(files, itself.orElseThrow(), target.toAbsolutePath().toString(), keepsOwners);
+            return;
+        }
+        FileArchive.rehearse();
+        boolean _ = PrivateRoot.in(Files.createDirectories(target), List.of(), () -> {
+            for (Map.Entry<String, FileSet.Placed> each : files.below(real).entrySet()) {
+                write(files, each.getValue(), each.getKey(), keepsOwners);
+            }
+            if (itself.isPresent()) {
+                write(files, itself.get(), "", keepsOwners);
+            }
+            return true;
+        });
+    }
+
+    /// Mounts contain no devices, because their meaning depends on the host.
+    private static void write(FileSet files, FileSet.Placed file, String name, boolean keepsOwners) throws IOException {
+        TarEntry entry = files.standalone(file).called(name);
+        if (List.of(TarEntry.Kind.DIRECTORY, TarEntry.Kind.FILE, TarEntry.Kind.SYMBOLIC_LINK)
+                .contains(entry.kind())) {
+            try (InputStream content = files.content(file)) {
+                FileArchive.unpack(keepsOwners ? entry : entry.ownedBy(TarEntry.Owner.ROOT), content, ROOT, false);
+            }
+        }
+    }
+}

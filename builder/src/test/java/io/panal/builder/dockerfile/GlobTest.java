@@ -1,0 +1,78 @@
+package io.panal.builder.dockerfile;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.panal.core.text.Glob;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class GlobTest {
+    @ParameterizedTest(name = "{0}: {1}")
+    @CsvSource(delimiter = '|', textBlock = """
+            a*c        | abbc    | true
+            a*c        | ab/c    | false
+            a**c       | ab/c    | true
+            **/c       | c       | true
+            **/c       | a/b/c   | true
+            **/c       | bc      | false
+            a/**/c     | a/c     | true
+            a/**/c     | a/b/b/c | true
+            a/**       | a/b/c   | true
+            ?          | /       | false
+            ?          | 🐝      | true
+            [a-c]      | b       | true
+            [^a-c]     | b       | false
+            a.c        | abc     | false
+            """)
+    void pathsFitAsGoSays(String pattern, String path, boolean fits) throws BuildException {
+        assertThat(Globs.path(pattern).matches(path)).isEqualTo(fits);
+    }
+
+    @Test
+    void aBackslashKeepsTheNextLetter() throws BuildException {
+        assertThat(Globs.path("\\*").matches("*")).isTrue();
+        assertThat(Globs.path("\\*").matches("a")).isFalse();
+        assertThat(Globs.path("[x\\]]").matches("]")).isTrue();
+        assertThat(Globs.text("\\*").replaced("a*", "X", true)).isEqualTo("aX");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"[", "[a", "[]a]", "[a-]", "[-a]", "[a\\"})
+    void anOpenBracketIsRefused(String pattern) {
+        assertThatThrownBy(() -> Globs.path(pattern)).hasMessage("syntax error in pattern: " + pattern);
+    }
+
+    @ParameterizedTest(name = "{0} in {1}")
+    @CsvSource(delimiter = '|', textBlock = """
+            a    | banana | bXnana | bXnXnX
+            a*n  | banana | bXa    | bXa
+            ?n   | banana | bXana  | bXXa
+            x    | banana | banana | banana
+            *    | banana | X      | X
+            """)
+    void placesInAValueAreReplaced(String pattern, String value, String first, String all) throws BuildException {
+        Glob glob = Globs.text(pattern);
+
+        assertThat(List.of(glob.replaced(value, "X", false), glob.replaced(value, "X", true)))
+                .containsExactly(first, all);
+    }
+
+    /// A regular expression would try all ways to divide the letters among the stars.
+    @Test
+    @Timeout(20)
+    void manyStarsTakeNoLongerThanTheirNumber() throws BuildException {
+        String path = "a/".repeat(1000) + "a";
+        String pattern = "**/*a*".repeat(30) + "b";
+        String value = "a".repeat(100_000);
+
+        assertThat(Globs.path(pattern).covers(path)).isFalse();
+        assertThat(Globs.Exclusions.of(List.of(pattern)).leavesOut(path)).isFalse();
+        assertThat(Globs.text("*a".repeat(30) + "b").replaced(value, "", true)).isEqualTo(value);
+        assertThat(Globs.text("*a".repeat(30) + "b").trimmed(value, true, true)).isEqualTo(value);
+    }
+}

@@ -1,0 +1,27 @@
+package io.panal.builder.dockerfile;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.node.ObjectNode;
+
+/// Docker 28.5 gave these results.
+class HealthchecksTest {
+    @ParameterizedTest
+    @CsvSource({"0, ''", ".5s, 500000000", "1m30s, 90000000000"})
+    void anIntervalIsADurationOfGo(String text, String nanos) throws BuildException {
+        assertThat(check(text).path("Interval").asString("")).isEqualTo(nanos);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"500us, cannot be less than 1ms", "-1s, cannot be less than 1ms", "5, missing unit in duration"})
+    void anUnusableIntervalIsRefused(String text, String why) {
+        assertThatThrownBy(() -> check(text)).hasMessageContaining(why);
+    }
+
+    private static ObjectNode check(String interval) throws BuildException {
+        return Healthchecks.of(Dockerfile.instruction("HEALTHCHECK --interval=" + interval + " CMD true"));
+    }
+}

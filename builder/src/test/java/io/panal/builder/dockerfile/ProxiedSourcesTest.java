@@ -1,0 +1,46 @@
+package io.panal.builder.dockerfile;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIOException;
+
+import com.sun.net.httpserver.HttpServer;
+import io.panal.images.outside.Outside;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+class ProxiedSourcesTest {
+    @ParameterizedTest
+    @ValueSource(strings = {"http://files.invalid/context.tar", "http://files.invalid/context.git"})
+    void downloadsAndGitUseTheDaemonsProxy(String address, @TempDir Path directory) throws IOException {
+        List<String> asked = new CopyOnWriteArrayList<>();
+        HttpServer proxy = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        proxy.createContext("/", exchange -> {
+            try (exchange) {
+                asked.add(exchange.getRequestURI().toString());
+                exchange.sendResponseHeaders(404, -1);
+            }
+        });
+        proxy.start();
+        Outside.override(Map.of(
+                "HTTP_PROXY", "ann:m@rker@127.0.0.1:" + proxy.getAddress().getPort()));
+        try {
+            var wanted = new RemoteContexts.Wanted(address, "Dockerfile", false);
+
+            assertThatIOException()
+                    .isThrownBy(() -> RemoteContexts.fetch(wanted, Build.Entrusted.NOTHING, directory.resolve("a")))
+                    .withMessageNotContaining("rker");
+            assertThat(asked).isNotEmpty().allMatch(url -> url.startsWith(address));
+        } finally {
+            Outside.override(Map.of());
+            proxy.stop(0);
+        }
+    }
+}

@@ -1,0 +1,124 @@
+package io.panal.containers.images;
+
+import io.panal.containers.store.ImageImport;
+import io.panal.containers.store.ImageLayer;
+import io.panal.containers.store.ImageStore;
+import io.panal.images.archive.FileNames;
+import io.panal.images.archive.ListBudget;
+import io.panal.images.archive.TarEntry;
+import io.panal.images.archive.TarReader;
+import io.panal.images.manifest.Manifest;
+import java.io.BufferedOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.channels.Channels;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/// The files of a client's archive, by name.
+///
+/// Files that are too large for a document can only be layers. They go into the store while they arrive, so that each
+/// byte is written once. The others wait in one file.
+record ArchiveFiles(ImageStore store, Path smallFiles, Map<String, Place> places) {
+    private static final int MOST_LINKS = 8;
+
+    /// Where a file is.
+    ///
+    /// @param start among the small files
+    /// @param link name of the target if this is a link, otherwise empty
+    /// @param stored a large file, as a blob in the store
+    record Place(long start, long sizeBytes, String link, Optional<ImageLayer> stored) {
+        static Place linkTo(String target) {
+            return new Place(0, 0, target, Optional.empty());
+        }
+    }
+
+    /// @param holder keeps the large files in the store until it is closed
+    /// @param smallFiles is created
+    /// @throws IOException if the stream is no archive
+    static ArchiveFiles receive(InputStream archive, ImageStore store, ImageImport holder, Path smallFiles)
+            throws IOException {
+        Map<String, Place> places = new HashMap<>();
+        try (OutputStream small = new BufferedOutputStream(Files.newOutputStream(smallFiles))) {
+            var budget = new ListBudget();
+            long smallBytes = 0;
+            TarReader reader = new TarReader(archive);
+            for (Optional<TarEntry> next = reader.next(); next.isPresent(); next = reader.next()) {
+                TarEntry entry = next.get();
+                long size = entry.sizeBytes();
+                budget.spend(entry.name(), entry.name(), entry.link());
+                switch (entry.kind()) {
+                    case FILE -> {
+                        Optional<ImageLayer> stored = size > Manifest.LARGEST_BYTES
+                                ? Optional.of(holder.layer(reader.content(), size, Optional.empty()))
+                                : Optional.empty();
+                        places.put(plain(entry.name()), new Place(smallBytes, size, "", stored));
+                        smallBytes += reader.content().transferTo(small);
+                    }
+                    case SYMBOLIC_LINK -> places.put(plain(entry.name()), Place.linkTo(beside(entry)));
+                    case HARD_LINK -> places.put(plain(entry.name()), Place.linkTo(plain(entry.link())));
+                    case DIRECTORY, CHARACTER_DEVICE, BLOCK_DEVICE, PIPE -> {
+                        // Images contain no other kinds of entries.
+                    }
+                }
+            }
+        }
+        return new ArchiveFiles(store, smallFiles, Map.copyOf(places));
+    }
+
+    private static String plain(String name) {
+        return FileNames.text(FileNames.path("/" + name).normalize()).substring(1);
+    }
+
+    private static String beside(TarEntry link) {
+        Path folder = FileNames.path("/" + link.name()).getParent();
+        return folder == null
+                ? ""
+                : FileNames.text(folder.resolve(FileNames.path(link.link())).normalize())
+                        .substring(1);
+    }
+
+    /// Follows links.
+    Optional<Place> find(String name) {
+        Place place = places.get(plain(name));
+        for (int i = 0; place != null && !place.link().isEmpty() && i < MOST_LINKS; i++) {
+            place = places.get(place.link());
+        }
+        return Optional.ofNullable(place).filter(file -> file.link().isEmpty());
+    }
+
+    /// @throws IOException if the file is missing
+    Place require(String name) throws IOException {
+        return find(name).orElseThrow(() -> new IOException("invalid archive: does not contain " + name));
+    }
+
+    /// The caller must stop at the file's size.
+    InputStream open(Place place) throws IOException {
+        if (place.stored().isPresent()) {
+            return store.open(place.stored().get().digest(), 0);
+        }
+        FileChannel channel = FileChannel.open(smallFiles);
+        try {
+            return Channels.newInputStream(channel.position(place.start()));
+        } catch (IOException failed) {
+            channel.close();
+            throw failed;
+        }
+    }
+
+    /// Reads a whole JSON document.
+    byte[] document(String name) throws IOException {
+        Place place = require(name);
+        if (place.sizeBytes() > Manifest.LARGEST_BYTES) {
+            throw new IOException("invalid archive: %s is larger than 4 MiB".formatted(name));
+        }
+        try (InputStream in = open(place)) {
+            return in.readNBytes((int) place.sizeBytes());
+        }
+    }
+}

@@ -1,0 +1,285 @@
+package io.panal.containers.images;
+
+import io.panal.containers.store.ContentWriter;
+import io.panal.containers.store.ImageImport;
+import io.panal.containers.store.ImageLayer;
+import io.panal.containers.store.ImageStore;
+import io.panal.containers.store.StoredImage;
+import io.panal.images.manifest.ConfigurationDocument;
+import io.panal.images.manifest.Descriptor;
+import io.panal.images.manifest.LimitedJson;
+import io.panal.images.manifest.Manifest;
+import io.panal.images.manifest.Platform;
+import io.panal.images.reference.Digest;
+import io.panal.images.reference.InvalidReferenceException;
+import io.panal.images.reference.Reference;
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.function.Predicate;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+
+/// Loads images from an archive into the store. Reads the old and new formats of `docker save` and OCI layouts.
+/// An image keeps its digest if the archive has its original manifest, as those of Docker's containerd store do.
+///
+/// Source: moby's `image/tarexport/load.go`; opencontainers/image-spec, `image-layout.md`.
+public final class ArchiveLoad {
+    private static final int PIECE_BYTES = 1 << 16;
+
+    private final ImageStore store;
+    private final ArchiveFiles files;
+    private final Platform platform;
+
+    private ArchiveLoad(ImageStore store, ArchiveFiles files, Platform platform) {
+        this.store = store;
+        this.files = files;
+        this.platform = platform;
+    }
+
+    /// A loaded image.
+    ///
+    /// @param tags its tags in the archive; may be empty
+    public record Loaded(StoredImage image, List<Reference> tags) {
+        public Loaded {
+            tags = List.copyOf(tags);
+        }
+    }
+
+    /// @param archive uncompressed; is read to its end
+    /// @param scratch a file that this method creates, and the caller deletes
+    /// @param platform selects one of several images
+    /// @throws IOException if the archive contains no images, with a message for the user
+    public static List<Loaded> load(ImageStore store, InputStream archive, Path scratch, Platform platform)
+            throws IOException {
+        try (ImageImport holder = store.begin()) {
+            ArchiveFiles files = ArchiveFiles.receive(archive, store, holder, scratch);
+            // A compressed archive's checksum comes after its last file.
+            archive.transferTo(OutputStream.nullOutputStream());
+            return load(store, files, platform);
+        }
+    }
+
+    private static List<Loaded> load(ImageStore store, ArchiveFiles files, Platform platform) throws IOException {
+        ArchiveLoad load = new ArchiveLoad(store, files, platform);
+        try {
+            boolean isForHere = platform.equals(Platform.here());
+            if (files.find("manifest.json").isPresent()
+                    && (isForHere || files.find("index.json").isEmpty())) {
+                return load.ofDocker(json(files.document("manifest.json")));
+            }
+            if (files.find("index.json").isPresent()) {
+                return load.ofLayout();
+            }
+            if (files.find("repositories").isPresent()) {
+                return load.ofLayerChains(json(files.document("repositories")));
+            }
+        } catch (JacksonException wrong) {
+            throw new IOException("invalid archive: " + wrong.getOriginalMessage(), wrong);
+        }
+        throw new IOException("invalid archive: does not contain a manifest.json");
+    }
+
+    private static JsonNode json(byte[] bytes) {
+        return LimitedJson.read("manifest.json", bytes, Manifest.LARGEST_BYTES);
+    }
+
+    private List<Loaded> ofDocker(JsonNode list) throws IOException {
+        List<Loaded> all = new ArrayList<>();
+        // Docker's classic store writes `LayerSources`, and new manifests whose digests no registry knows.
+        List<LayoutImage> layout = list.path(0).has("LayerSources") ? List.of() : LayoutImage.all(files, platform);
+        for (JsonNode one : list) {
+            String configuration = one.path("Config").asString("");
+            List<Reference> tags = tags(texts(one.path("RepoTags")));
+            List<String> paths = texts(one.path("Layers"));
+            List<LayoutImage> originals = layout.stream()
+                    .filter(image -> image.consistsOf(configuration, paths))
+                    .toList();
+            if (originals.isEmpty()) {
+                all.add(composed(files.document(configuration), paths, tags));
+            } else {
+                all.addAll(ofOriginals(originals, tags));
+            }
+        }
+        return all;
+    }
+
+    private static List<String> texts(JsonNode array) {
+        return array.valueStream().map(text -> text.asString("")).toList();
+    }
+
+    private Loaded composed(byte[] configuration, List<String> paths, List<Reference> tags) throws IOException {
+        JsonNode unpacked =
+                ConfigurationDocument.read(configuration).path("rootfs").path("diff_ids");
+        if (unpacked.size() != paths.size()) {
+            throw new IOException("invalid manifest, layers length mismatch: expected %d, got %d"
+                    .formatted(paths.size(), unpacked.size()));
+        }
+        try (ImageImport making = store.begin()) {
+            List<ImageLayer> layers = new ArrayList<>();
+            for (int i = 0; i < paths.size(); i++) {
+                layers.add(
+                        layer(making, paths.get(i), Optional.of(unpacked.path(i).asString(""))));
+            }
+            return new Loaded(making.compose(layers, configuration, names(configuration, tags)), tags);
+        }
+    }
+
+    /// Several indexes can list one image, and `manifest.json` then has one entry with the tags of all.
+    private List<Loaded> ofOriginals(List<LayoutImage> originals, List<Reference> tags) throws IOException {
+        Map<Digest, List<Reference>> tagsByDigest = new HashMap<>();
+        for (Reference tag : tags) {
+            LayoutImage owner = originals.stream()
+                    .filter(image -> image.name().equals(Optional.of(tag.toString())))
+                    .findFirst()
+                    .orElse(originals.getFirst());
+            tagsByDigest.computeIfAbsent(owner.digest(), _ -> new ArrayList<>()).add(tag);
+        }
+        Map<Digest, Loaded> all = new LinkedHashMap<>();
+        for (LayoutImage image : originals) {
+            if (!all.containsKey(image.digest())) {
+                all.put(image.digest(), unchanged(image, tagsByDigest.getOrDefault(image.digest(), List.of())));
+            }
+        }
+        return List.copyOf(all.values());
+    }
+
+    /// @param repositories the id of each image's top layer, by name and tag
+    private List<Loaded> ofLayerChains(JsonNode repositories) throws IOException {
+        List<Loaded> all = new ArrayList<>();
+        for (Map.Entry<String, JsonNode> repository : repositories.properties()) {
+            for (Map.Entry<String, JsonNode> tag : repository.getValue().properties()) {
+                List<Reference> tags = tags(List.of(repository.getKey() + ":" + tag.getKey()));
+                LayerChain chain = LayerChain.read(files, tag.getValue().asString(""));
+                try (ImageImport making = store.begin()) {
+                    List<ImageLayer> layers = new ArrayList<>();
+                    for (String path : chain.paths()) {
+                        layers.add(layer(making, path, Optional.empty()));
+                    }
+                    byte[] configuration = chain.configuration(layers);
+                    List<String> names = names(configuration, tags);
+                    all.add(new Loaded(making.compose(layers, configuration, names), tags));
+                }
+            }
+        }
+        return all;
+    }
+
+    private static List<Reference> tags(List<String> texts) throws IOException {
+        List<Reference> tags = new ArrayList<>();
+        for (String text : texts) {
+            try {
+                tags.add(Reference.parse(text).taggedByDefault());
+            } catch (InvalidReferenceException wrong) {
+                throw new IOException("invalid tag %s: %s".formatted(text, wrong.getMessage()), wrong);
+            }
+        }
+        return tags;
+    }
+
+    /// The names to add for an image that gets a new manifest, and so has no digest that anybody could know.
+    private List<String> names(byte[] configuration, List<Reference> tags) throws IOException {
+        String id = Digest.of(configuration).toString();
+        return names(tags, Optional.empty(), image -> image.configuration().id().equals(id));
+    }
+
+    /// Returns the names to add: the tags that the image does not have yet, or a generated one for a new image.
+    ///
+    /// @param digest the only one that a name may contain, because containers trust the names in the store
+    private List<String> names(List<Reference> tags, Optional<Digest> digest, Predicate<StoredImage> isSame)
+            throws IOException {
+        List<String> names = new ArrayList<>();
+        for (Reference tag : tags) {
+            if (tag.digest().isPresent() && !tag.digest().equals(digest)) {
+                throw new IOException(
+                        "invalid tag %s: the image in the archive does not have this digest; save it by a tag"
+                                .formatted(tag.familiar()));
+            }
+            if (store.find(tag.storeName()).filter(isSame).isEmpty()) {
+                names.add(tag.storeName());
+            }
+        }
+        if (names.isEmpty() && store.list().stream().noneMatch(isSame)) {
+            names.add(ImageStore.UNNAMED + UUID.randomUUID());
+        }
+        return names;
+    }
+
+    private ImageLayer layer(ImageImport making, String path, Optional<String> unpacked) throws IOException {
+        ArchiveFiles.Place place = files.require(path);
+        if (place.stored().isPresent()) {
+            ImageLayer stored = place.stored().get();
+            return new ImageLayer(
+                    stored.mediaType(), stored.digest(), unpacked.orElse(stored.digest()), stored.sizeBytes());
+        }
+        try (InputStream in = files.open(place)) {
+            return making.layer(in, place.sizeBytes(), unpacked);
+        }
+    }
+
+    private static int read(InputStream in, byte[] piece, long left) throws IOException {
+        int count = in.readNBytes(piece, 0, (int) Math.min(piece.length, left));
+        if (count == 0) {
+            throw new EOFException("unexpected EOF");
+        }
+        return count;
+    }
+
+    private void blob(ImageImport making, ArchiveFiles.Place place, String digest) throws IOException {
+        byte[] piece = new byte[PIECE_BYTES];
+        try (ContentWriter writer = making.write(digest, place.sizeBytes());
+                InputStream in = files.open(place)) {
+            if (!writer.isFinished()) {
+                in.skipNBytes(writer.offset());
+                for (long left = place.sizeBytes() - writer.offset(); left > 0; ) {
+                    int count = read(in, piece, left);
+                    writer.write(piece, 0, count);
+                    left -= count;
+                }
+                writer.commit();
+            }
+        }
+    }
+
+    private List<Loaded> ofLayout() throws IOException {
+        List<Loaded> all = new ArrayList<>();
+        for (Descriptor entry : LayoutImage.entries(files)) {
+            LayoutImage image = LayoutImage.find(files, entry, platform)
+                    .orElseThrow(() -> new IOException("no image for %s in %s".formatted(platform, entry.digest())));
+            all.add(unchanged(image, tags(image.name().stream().toList())));
+        }
+        return all;
+    }
+
+    /// Stores the image's own documents, so that it keeps its digest. The store checks each blob against its
+    /// digest.
+    private Loaded unchanged(LayoutImage image, List<Reference> tags) throws IOException {
+        String root = image.digest().toString();
+        String manifest = image.manifest().descriptor().digest().toString();
+        List<String> names = names(
+                tags, Optional.of(image.digest()), stored -> stored.digest().equals(root));
+        try (ImageImport making = store.begin()) {
+            for (Descriptor layer : image.manifest().layers()) {
+                blob(
+                        making,
+                        files.require(LayoutImage.path(layer.digest())),
+                        layer.digest().toString());
+            }
+            Digest configuration = image.manifest().config().digest();
+            making.write(configuration.toString(), files.document(LayoutImage.path(configuration)));
+            making.write(manifest, image.manifest().bytes().toArray());
+            making.write(root, image.root().bytes().toArray());
+            return new Loaded(
+                    making.complete(names, root, image.root().descriptor().mediaType(), manifest), tags);
+        }
+    }
+}

@@ -1,0 +1,94 @@
+package io.panal.containers.images;
+
+import io.panal.images.manifest.Descriptor;
+import io.panal.images.manifest.Manifest;
+import io.panal.images.manifest.MediaType;
+import io.panal.images.manifest.Platform;
+import io.panal.images.reference.Digest;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// An image in an archive's OCI layout, with the documents that a registry had for it.
+///
+/// @param name its full name in the layout, if it has one
+/// @param root what its digest names: the manifest, or the index that lists it
+record LayoutImage(Optional<String> name, Manifest root, Manifest.Image manifest) {
+    /// The entries of `index.json`; empty without that file.
+    static List<Descriptor> entries(ArchiveFiles files) throws IOException {
+        return files.find("index.json").isPresent()
+                        && Manifest.parse(files.document("index.json"), MediaType.OCI_INDEX)
+                                instanceof Manifest.Index index
+                ? index.manifests()
+                : List.of();
+    }
+
+    /// All images that the archive has for a platform.
+    static List<LayoutImage> all(ArchiveFiles files, Platform platform) throws IOException {
+        List<LayoutImage> all = new ArrayList<>();
+        for (Descriptor entry : entries(files)) {
+            find(files, entry, platform).ifPresent(all::add);
+        }
+        return all;
+    }
+
+    /// @return empty if the archive lacks the platform's manifest; Docker saves only the platforms that it has
+    static Optional<LayoutImage> find(ArchiveFiles files, Descriptor entry, Platform platform) throws IOException {
+        Optional<Manifest> parent = Optional.empty();
+        Optional<Descriptor> next = Optional.of(entry).filter(one -> isIn(files, one));
+        while (next.isPresent()) {
+            switch (read(files, next.get())) {
+                case Manifest.Image image -> {
+                    // As after a pull, an index stands only for its image for this host.
+                    Manifest root = platform.equals(Platform.here()) ? parent.orElse(image) : image;
+                    return Optional.of(new LayoutImage(name(entry), root, image));
+                }
+                case Manifest.Index index -> {
+                    parent = Optional.of(index);
+                    List<Descriptor> present = index.manifests().stream()
+                            .filter(one -> isIn(files, one))
+                            .toList();
+                    next = platform.best(present, Descriptor::platform);
+                }
+            }
+        }
+        return Optional.empty();
+    }
+
+    private static boolean isIn(ArchiveFiles files, Descriptor blob) {
+        return files.find(path(blob.digest())).isPresent();
+    }
+
+    private static Manifest read(ArchiveFiles files, Descriptor one) throws IOException {
+        byte[] bytes = files.document(path(one.digest()));
+        if (!one.digest().matches(one.digest().hasher().digest(bytes))) {
+            throw new IOException("invalid archive: %s does not match its digest; save the image again"
+                    .formatted(path(one.digest())));
+        }
+        return Manifest.parse(bytes, one.mediaType());
+    }
+
+    private static Optional<String> name(Descriptor entry) {
+        return Optional.ofNullable(entry.annotations().get("io.containerd.image.name"))
+                .or(() -> Optional.ofNullable(entry.annotations().get("org.opencontainers.image.ref.name"))
+                        .filter(reference -> reference.contains("/") || reference.contains(":")))
+                .filter(name -> !name.isEmpty());
+    }
+
+    static String path(Digest digest) {
+        return "blobs/%s/%s".formatted(digest.algorithm(), digest.hex());
+    }
+
+    Digest digest() {
+        return root.descriptor().digest();
+    }
+
+    /// Whether an entry of `manifest.json` with these files means this image.
+    boolean consistsOf(String configuration, List<String> layers) {
+        return configuration.equals(path(manifest.config().digest()))
+                && layers.equals(manifest.layers().stream()
+                        .map(layer -> path(layer.digest()))
+                        .toList());
+    }
+}

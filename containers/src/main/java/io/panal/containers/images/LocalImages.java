@@ -1,0 +1,194 @@
+package io.panal.containers.images;
+
+import static java.lang.System.Logger.Level.INFO;
+
+import io.panal.containers.store.Compression;
+import io.panal.containers.store.ImageImport;
+import io.panal.containers.store.ImageLayer;
+import io.panal.containers.store.ImageStore;
+import io.panal.containers.store.StoredImage;
+import io.panal.core.codec.Codec;
+import io.panal.images.client.RegistryClient;
+import io.panal.images.client.RegistryCredentials;
+import io.panal.images.client.RegistryException;
+import io.panal.images.manifest.Descriptor;
+import io.panal.images.manifest.MediaType;
+import io.panal.images.reference.Digest;
+import io.panal.images.reference.InvalidReferenceException;
+import io.panal.images.reference.Reference;
+import io.panal.images.transfer.Origin;
+import io.panal.images.transfer.PullProgress;
+import io.panal.images.transfer.PulledImage;
+import io.panal.images.transfer.Puller;
+import io.panal.images.transfer.Pusher;
+import io.panal.images.transfer.Substitutes;
+import io.panal.kernel.time.Stopwatch;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
+
+/// Pulls images into this host's store, and pushes them from it.
+///
+/// Names in the store are complete: `docker.io/library/nginx:1.27`, `docker.io/library/nginx@sha256:...`.
+public final class LocalImages {
+    private static final System.Logger LOG = System.getLogger(LocalImages.class.getName());
+    private static final String LOADED = "if you have loaded this image, its archive did not contain that digest, as "
+            + "those of Docker's classic store never do: give the image a tag, and name it without the digest";
+
+    private final ImageStore store;
+    private final StoreSink sink;
+    private final Puller puller;
+    private final Pusher pusher;
+    private final ReentrantLock pullingAside = new ReentrantLock();
+
+    /// @param substitutes builds well-known images if no registry answers
+    public LocalImages(ImageStore store, RegistryClient client, Substitutes substitutes) {
+        this.store = store;
+        this.sink = new StoreSink(store);
+        this.puller = new Puller(client, sink, substitutes);
+        this.pusher = new Pusher(client, new StoreSource(store));
+    }
+
+    public ImageStore store() {
+        return store;
+    }
+
+    /// Returns all tags of a name's repository.
+    public List<String> tags(Puller.Order order) throws IOException {
+        return puller.tags(order);
+    }
+
+    public PulledImage pull(Reference name, RegistryCredentials credentials, Consumer<PullProgress> progress)
+            throws IOException {
+        return pull(new Puller.Order(name, credentials), progress);
+    }
+
+    /// Also pulls images for other platforms.
+    public PulledImage pull(Puller.Order order, Consumer<PullProgress> progress) throws IOException {
+        PulledImage pulled = pull(order, puller.registry(order, progress), progress);
+        // What a user has asked for stays until a user removes it.
+        store.cached().release(pulled.target().digest().toString());
+        return pulled;
+    }
+
+    /// An image's registry and its mirrors. Nothing is requested yet.
+    public Origin registry(Puller.Order order) {
+        return puller.registry(order);
+    }
+
+    /// Pulls from any origin, such as other nodes. The image may be removed again once nothing uses it.
+    public PulledImage pull(Puller.Order order, Origin origin, Consumer<PullProgress> progress) throws IOException {
+        Stopwatch begin = Stopwatch.started();
+        Reference name = order.name();
+        PulledImage pulled;
+        try (StoreSink.Hold _ = sink.hold()) {
+            pulled = puller.pull(order, origin, progress);
+        } catch (RegistryException failure) {
+            throw mayBeLoaded(name) ? failure.withAdvice(LOADED) : failure;
+        }
+        LOG.log(
+                INFO,
+                () -> "image pulled reference=%s digest=%s took=%s"
+                        .formatted(name, pulled.target().digest(), begin.elapsed()));
+        return pulled;
+    }
+
+    /// Whether an image here that no registry has delivered could be the one that a digest was meant to name.
+    private boolean mayBeLoaded(Reference name) throws IOException {
+        return name.digest().isPresent()
+                && store.nameOf(name.digest().get().toString()).isEmpty()
+                && store.list().stream()
+                        .anyMatch(image -> image.mayBelongTo(name.name())
+                                && image.names().stream().noneMatch(own -> own.contains("@")));
+    }
+
+    /// The descriptor of a stored image for a registry: its manifest, or the index that contains it.
+    public Descriptor descriptor(StoredImage image) throws IOException {
+        byte[] document = store.readAll(image.digest());
+        String said = Codec.JSON.parse(document).path("mediaType").asString("");
+        boolean index = new String(document, StandardCharsets.UTF_8).contains("\"manifests\"");
+        String fallback = index ? MediaType.OCI_INDEX : MediaType.OCI_MANIFEST;
+        try {
+            return new Descriptor(said.isEmpty() ? fallback : said, Digest.parse(image.digest()), document.length);
+        } catch (InvalidReferenceException broken) {
+            throw new IOException("the image's digest is unreadable: " + image.digest(), broken);
+        }
+    }
+
+    /// Pushes an image to its registry; compresses its layers if necessary.
+    public Descriptor push(
+            Reference name, StoredImage image, RegistryCredentials credentials, Consumer<PullProgress> progress)
+            throws IOException {
+        StoredImage packed = packed(name, image);
+        Descriptor pushed = pusher.push(new Pusher.Order(name, descriptor(packed), credentials), progress);
+        // If the registry has the same manifest, the image also gets the registry's digest as a name.
+        if (pushed.digest().toString().equals(packed.digest())) {
+            store.tag(packed.names().getFirst(), name.name() + "@" + pushed.digest());
+        }
+        return pushed;
+    }
+
+    /// Returns the image in the form that registries expect. It takes over the name, because services are pinned
+    /// to the digest in the registry. The former image stays available by its digest.
+    private StoredImage packed(Reference name, StoredImage image) throws IOException {
+        try (ImageImport making = store.begin()) {
+            List<ImageLayer> packed = packed(making, image);
+            if (packed.equals(store.layers(image))) {
+                return image;
+            }
+            String former = image.digest().substring(image.digest().indexOf(':') + 1);
+            store.tag(image.names().getFirst(), ImageStore.UNNAMED + former);
+            byte[] configuration = store.source(image);
+            return making.compose(packed, configuration, List.of(name.storeName()));
+        }
+    }
+
+    private List<ImageLayer> packed(ImageImport making, StoredImage image) throws IOException {
+        List<ImageLayer> packed = new ArrayList<>();
+        for (ImageLayer layer : store.layers(image)) {
+            packed.add(
+                    store.compression(layer.digest()) == Compression.NONE
+                            ? making.compressed(store.open(layer.digest(), 0), layer.unpacked())
+                            : layer);
+        }
+        return packed;
+    }
+
+    /// Joins the images of several platforms under one name, in the form that registries expect.
+    ///
+    /// @param images the first is the one that runs here
+    public StoredImage joined(List<StoredImage> images, String name) throws IOException {
+        try (ImageImport making = store.begin()) {
+            List<StoredImage> members = new ArrayList<>();
+            for (StoredImage image : images) {
+                members.add(making.compose(packed(making, image), store.source(image), List.of()));
+            }
+            return making.index(members, List.of(name));
+        }
+    }
+
+    /// Pulls the image of a platform under another name, so that its tag stays with the image that runs here.
+    public void pullAs(String name, Puller.Order order, Consumer<PullProgress> progress)
+            throws IOException, InterruptedException {
+        Reference exact;
+        try {
+            exact = Reference.parse(order.name().name() + "@" + puller.choose(order));
+        } catch (InvalidReferenceException invalid) {
+            throw new IOException(invalid.getMessage(), invalid);
+        }
+        pullingAside.lockInterruptibly();
+        try {
+            boolean isNew = !store.has(exact.storeName());
+            PulledImage _ = pull(new Puller.Order(exact, order.credentials(), order.platform()), progress);
+            store.tag(exact.storeName(), name);
+            if (isNew) {
+                store.remove(exact.storeName());
+            }
+        } finally {
+            pullingAside.unlock();
+        }
+    }
+}

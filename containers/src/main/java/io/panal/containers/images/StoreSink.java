@@ -1,0 +1,164 @@
+package io.panal.containers.images;
+
+import io.panal.containers.plan.ContainersException;
+import io.panal.containers.store.BlobFile;
+import io.panal.containers.store.ImageImport;
+import io.panal.containers.store.ImageStore;
+import io.panal.containers.store.StoredImage;
+import io.panal.images.manifest.Descriptor;
+import io.panal.images.reference.Digest;
+import io.panal.images.reference.InvalidReferenceException;
+import io.panal.images.reference.Reference;
+import io.panal.images.transfer.ContentSink;
+import io.panal.images.transfer.PullProgress;
+import io.panal.images.transfer.PulledImage;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/// Writes pulled content to containerd's store.
+///
+/// All present pulls share one lease, which protects blobs that no image refers to yet.
+final class StoreSink implements ContentSink {
+    private final ImageStore store;
+    private @Nullable ImageImport shared;
+    private int users;
+
+    StoreSink(ImageStore store) {
+        this.store = store;
+    }
+
+    /// Protects everything written until it is closed; hold it during each pull.
+    Hold hold() throws ContainersException {
+        ImageImport _ = enter();
+        return this::leave;
+    }
+
+    /// A pull in progress.
+    interface Hold extends AutoCloseable {
+        @Override
+        void close() throws ContainersException;
+    }
+
+    private synchronized ImageImport enter() throws ContainersException {
+        ImageImport lease = shared;
+        if (lease == null) {
+            lease = store.begin();
+            shared = lease;
+        }
+        users++;
+        return lease;
+    }
+
+    private synchronized void leave() throws ContainersException {
+        users--;
+        if (users == 0 && shared != null) {
+            shared.close();
+            shared = null;
+        }
+    }
+
+    @Override
+    public boolean has(Digest digest) throws IOException {
+        return store.size(digest.toString()).isPresent();
+    }
+
+    @Override
+    public Optional<Digest> current(Reference name) throws IOException {
+        Optional<StoredImage> stored = store.find(name.storeName());
+        return stored.isEmpty()
+                ? Optional.empty()
+                : Optional.of(digest(stored.get().digest()));
+    }
+
+    private static Digest digest(String text) throws IOException {
+        try {
+            return Digest.parse(text);
+        } catch (InvalidReferenceException invalid) {
+            throw new IOException(invalid.getMessage(), invalid);
+        }
+    }
+
+    @Override
+    public Writer open(Descriptor blob) throws IOException {
+        ImageImport lease = enter();
+        try {
+            String digest = blob.digest().toString();
+            return new BlobWriter(lease.take(digest), digest);
+        } catch (IOException | RuntimeException failed) {
+            leave();
+            throw failed;
+        }
+    }
+
+    @Override
+    public void complete(PulledImage image, Consumer<PullProgress> progress) throws IOException {
+        ImageImport lease = enter();
+        try {
+            Reference name = image.name();
+            List<String> names = new ArrayList<>();
+            names.add(name.storeName());
+            String pinned = name.name() + "@" + image.target().digest();
+            if (!names.contains(pinned)) {
+                names.add(pinned);
+            }
+            StoredImage _ = lease.completePulled(
+                    names,
+                    image.target().digest().toString(),
+                    image.target().mediaType(),
+                    image.manifest().descriptor().digest().toString());
+        } finally {
+            leave();
+        }
+    }
+
+    private final class BlobWriter implements Writer {
+        private final BlobFile file;
+        private final String digest;
+
+        BlobWriter(BlobFile file, String digest) {
+            this.file = file;
+            this.digest = digest;
+        }
+
+        @Override
+        public long offset() {
+            return file.offset();
+        }
+
+        @Override
+        public void write(ByteBuffer bytes) throws IOException {
+            file.write(bytes);
+        }
+
+        @Override
+        public void commit() throws IOException {
+            try {
+                file.commit(digest);
+            } catch (ContainersException refused) {
+                if (refused.reason() == ContainersException.Reason.INVALID) {
+                    throw new WrongBytes(refused.text());
+                }
+                throw refused;
+            }
+        }
+
+        @Override
+        public void reset() throws IOException {
+            file.reset();
+        }
+
+        @Override
+        public void close() throws IOException {
+            try {
+                file.close();
+            } finally {
+                leave();
+            }
+        }
+    }
+}

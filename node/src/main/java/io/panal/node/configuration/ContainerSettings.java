@@ -1,0 +1,144 @@
+package io.panal.node.configuration;
+
+import io.panal.containers.plan.ContainerDefaults;
+import io.panal.containers.plan.ContainerLimits;
+import io.panal.containers.plan.ContainersException;
+import io.panal.containers.plan.LogDriverOptions;
+import io.panal.containers.plan.NamesPlan;
+import io.panal.containers.plan.Runtimes;
+import io.panal.network.plan.Cidr;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import tools.jackson.databind.JsonNode;
+
+/// Defaults for containers, from the daemon's settings.
+final class ContainerSettings {
+    /// Name resolution like the host's.
+    static final NamesPlan OF_HOST = NamesPlan.of("");
+
+    private static final LogDriverOptions.Subject SAMPLE =
+            new LogDriverOptions.Subject("0".repeat(64), "name", "image", "id", Map.of(), List.of());
+
+    private static final String PATH = "path";
+    private static final String SHIM = "runtimeType";
+
+    private ContainerSettings() {}
+
+    /// @param resolvers file that lists the DNS servers of containers
+    static ContainerDefaults defaults(Configuration configuration, Path resolvers) throws IOException {
+        long sharedMemory = configuration.bytes("default-shm-size");
+        return new ContainerDefaults(
+                log(configuration),
+                ulimits(configuration.value("default-ulimits")),
+                sharedMemory > 0 ? sharedMemory : ContainerDefaults.USUAL.sharedMemoryBytes(),
+                new ContainerDefaults.Flags(
+                        configuration.isOn("init", false), configuration.isOn("no-new-privileges", false)),
+                resolvers,
+                deviceDirectories(configuration),
+                runtimes(configuration));
+    }
+
+    /// An empty text means "no directories", as in dockerd.
+    private static List<Path> deviceDirectories(Configuration configuration) {
+        List<String> named = configuration.list("cdi-spec-dirs");
+        return named.isEmpty()
+                ? ContainerDefaults.USUAL.deviceDirectories()
+                : named.stream().filter(each -> !each.isBlank()).map(Path::of).toList();
+    }
+
+    private static Runtimes runtimes(Configuration configuration) throws IOException {
+        Map<String, String> programs = new TreeMap<>();
+        for (Map.Entry<String, JsonNode> runtime :
+                configuration.value("runtimes").properties()) {
+            programs.put(runtime.getKey(), program(runtime.getKey(), runtime.getValue()));
+        }
+        var runtimes =
+                new Runtimes(programs, configuration.text("default-runtime").orElse(Runtimes.RUNC));
+        if (!runtimes.knows(runtimes.usual())) {
+            throw new IOException("default-runtime: this host has no runtime %s; name its program with runtimes"
+                    .formatted(runtimes.usual()));
+        }
+        return runtimes;
+    }
+
+    /// A runtime is the path of a program or the name of a containerd shim.
+    private static String program(String name, JsonNode runtime) throws IOException {
+        String path = runtime.path(PATH).asString("");
+        String shim = runtime.path(SHIM).asString("");
+        if (name.equals(Runtimes.RUNC)) {
+            throw new IOException("runtimes: the name runc is reserved; give %s another name".formatted(runtime));
+        }
+        if (path.isEmpty() == shim.isEmpty() || !(shim.isEmpty() || Runtimes.isShim(shim))) {
+            throw new IOException(
+                    "runtimes: %s needs either the path of a program, or a runtimeType such as io.containerd.runsc.v1"
+                            .formatted(name));
+        }
+        for (Map.Entry<String, JsonNode> more : runtime.properties()) {
+            boolean asksNothing =
+                    more.getValue().isContainer() && more.getValue().isEmpty();
+            if (!List.of(PATH, SHIM).contains(more.getKey()) && !asksNothing) {
+                throw new IOException(
+                        "runtimes: %s: %s is not supported: name a script that calls the program with what it needs"
+                                .formatted(name, more.getKey()));
+            }
+        }
+        return path + shim;
+    }
+
+    /// Checks the log options at the start, so that a mistake does not first appear when a user creates a
+    /// container.
+    private static LogDriverOptions log(Configuration configuration) throws IOException {
+        var wish = new LogDriverOptions(configuration.text("log-driver").orElse(""), configuration.map("log-opts"));
+        try {
+            var _ = wish.plan(SAMPLE);
+        } catch (ContainersException wrong) {
+            throw new IOException("log-driver and log-opts: " + wrong.getMessage(), wrong);
+        }
+        return wish;
+    }
+
+    private static List<ContainerLimits.Ulimit> ulimits(JsonNode named) throws IOException {
+        List<ContainerLimits.Ulimit> ulimits = new ArrayList<>();
+        for (Map.Entry<String, JsonNode> limit : named.properties()) {
+            long soft = limit.getValue().path("Soft").asLong();
+            long hard = limit.getValue().path("Hard").asLong();
+            if (hard >= 0 && (soft > hard || soft < 0)) {
+                throw new IOException("default-ulimits: %s: the soft limit, %d, is above the hard one, %d"
+                        .formatted(limit.getKey(), soft, hard));
+            }
+            ulimits.add(new ContainerLimits.Ulimit(limit.getKey(), soft, hard));
+        }
+        return ulimits;
+    }
+
+    static NamesPlan names(Configuration configuration) throws IOException {
+        for (String server : configuration.list("dns")) {
+            try {
+                var _ = Cidr.literal(server);
+            } catch (IllegalArgumentException wrong) {
+                throw new IOException("dns: %s is not an IP address".formatted(server), wrong);
+            }
+        }
+        for (String domain : configuration.list("dns-search")) {
+            if (!domain.matches("\\.|[A-Za-z0-9_][A-Za-z0-9_.-]*")) {
+                throw new IOException("dns-search: %s is not a valid domain".formatted(domain));
+            }
+        }
+        return OF_HOST.asking(
+                configuration.list("dns"), configuration.list("dns-search"), configuration.list("dns-opts"));
+    }
+
+    /// Returns the path below the root of the control groups.
+    static Optional<String> controlGroup(Configuration configuration) throws IOException {
+        Optional<String> group = configuration.text("cgroup-parent").map(text -> "/" + text.replaceAll("^/+|/+$", ""));
+        if (group.isPresent() && List.of(group.get().split("/")).contains("..")) {
+            throw new IOException("cgroup-parent: %s must be a path without ..".formatted(group.get()));
+        }
+        return group.filter(path -> !path.equals("/"));
+    }
+}

@@ -1,0 +1,129 @@
+package io.panal.node.configuration;
+
+import java.io.IOException;
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.temporal.ChronoUnit;
+import java.util.logging.ConsoleHandler;
+import java.util.logging.Formatter;
+import java.util.logging.Handler;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.ObjectNode;
+
+/// The daemon's own log on standard error, one line for each event.
+///
+/// @param level least level that is written
+/// @param isJson whether a line is an object with `time`, `level` and `msg`, like dockerd's `--log-format json`
+public record DaemonLog(Level level, boolean isJson) {
+    private static final Logger ALL = Logger.getLogger("");
+    /// Kept in a field, because the logging system drops loggers without references.
+    private static final Logger OWN = Logger.getLogger("io.panal");
+
+    private static final Path ERROR_OUTPUT = Path.of("/proc/self/fd/2");
+
+    /// @throws IOException if the level or the format is unknown
+    static DaemonLog of(Configuration configuration) throws IOException {
+        String named = configuration.text("log-level").orElse("info");
+        Level level = switch (named) {
+            case "debug", "trace" -> Level.FINE;
+            case "info" -> Level.INFO;
+            case "warn" -> Level.WARNING;
+            case "error", "fatal" -> Level.SEVERE;
+            default ->
+                throw new IOException(
+                        "invalid logging level: %s: use debug, info, warn, error and fatal".formatted(named));
+        };
+        String format = configuration.text("log-format").orElse("text");
+        if (!format.equals("text") && !format.equals("json")) {
+            throw new IOException("invalid log format: %s: use text or json".formatted(format));
+        }
+        return new DaemonLog(configuration.isOn("debug", false) ? Level.FINE : level, format.equals("json"));
+    }
+
+    /// Applies this to the whole process. Libraries log at INFO and above at most.
+    public void apply() {
+        for (Handler handler : ALL.getHandlers()) {
+            ALL.removeHandler(handler);
+        }
+        Handler handler = new ConsoleHandler();
+        handler.setLevel(Level.ALL);
+        handler.setFormatter(isJson ? new Objects() : isJournal() ? new JournalLines() : new Lines());
+        ALL.addHandler(handler);
+        ALL.setLevel(level.intValue() < Level.INFO.intValue() ? Level.INFO : level);
+        OWN.setLevel(level);
+    }
+
+    /// Whether standard error leads to systemd's journal, which adds its own time. Source: systemd.exec(5).
+    private static boolean isJournal() {
+        String named = System.getenv().getOrDefault("JOURNAL_STREAM", "");
+        try {
+            return !named.isEmpty()
+                    && named.equals("%s:%s"
+                            .formatted(
+                                    Files.getAttribute(ERROR_OUTPUT, "unix:dev"),
+                                    Files.getAttribute(ERROR_OUTPUT, "unix:ino")));
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    private static String word(Level level) {
+        int value = level.intValue();
+        return value >= Level.SEVERE.intValue()
+                ? "error"
+                : value >= Level.WARNING.intValue() ? "warn" : value >= Level.INFO.intValue() ? "info" : "debug";
+    }
+
+    private static String text(LogRecord record, Formatter formatter) {
+        String message = formatter.formatMessage(record);
+        if (record.getThrown() == null) {
+            return message;
+        }
+        var trace = new StringWriter();
+        record.getThrown().printStackTrace(new PrintWriter(trace, true));
+        return message + "\n" + trace.toString().stripTrailing();
+    }
+
+    /// `2026-01-31T12:00:00.123Z info  daemon ready took=PT0.9S`
+    private static final class Lines extends Formatter {
+        @Override
+        public String format(LogRecord record) {
+            return "%-24s %-5s %s%n"
+                    .formatted(
+                            record.getInstant().truncatedTo(ChronoUnit.MILLIS),
+                            word(record.getLevel()),
+                            text(record, this));
+        }
+    }
+
+    /// Begins each line with its priority, for `journalctl -p`. Source: sd-daemon(3).
+    private static final class JournalLines extends Formatter {
+        @Override
+        public String format(LogRecord record) {
+            int priority = switch (word(record.getLevel())) {
+                case "error" -> 3;
+                case "warn" -> 4;
+                case "info" -> 6;
+                default -> 7;
+            };
+            String begin = "<" + priority + ">";
+            return begin + text(record, this).replace("\n", "\n" + begin) + "\n";
+        }
+    }
+
+    private static final class Objects extends Formatter {
+        @Override
+        public String format(LogRecord record) {
+            ObjectNode line = JsonMapper.shared().createObjectNode();
+            line.put("level", word(record.getLevel()));
+            line.put("msg", text(record, this));
+            line.put("time", record.getInstant().toString());
+            return line + "\n";
+        }
+    }
+}

@@ -1,0 +1,93 @@
+package io.panal.node.configuration;
+
+import io.panal.containers.plan.ContainerDefaults;
+import io.panal.containers.plan.ContainersSettings;
+import io.panal.containers.plan.NamesPlan;
+import io.panal.core.sharing.ImageBudget;
+import io.panal.network.local.NetworkDefaults;
+import io.panal.node.swarm.NodeOptions;
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// The daemon's options, read from its [Configuration] and grouped by the part that uses them.
+///
+/// @param names DNS servers, search domains and options for containers, instead of the host's
+/// @param containers defaults for containers
+/// @param networks defaults for this host's networks
+/// @param mayRoute whether the host may forward strangers' packets
+/// @param swarm this node's options in a swarm
+public record DaemonOptions(
+        Directories directories,
+        Sockets sockets,
+        Registries registries,
+        NamesPlan names,
+        ContainerDefaults containers,
+        NetworkDefaults networks,
+        boolean mayRoute,
+        NodeOptions swarm) {
+    /// @throws IOException naming the invalid setting, with a message for the user
+    static DaemonOptions of(Configuration configuration) throws IOException {
+        Path run = Path.of(configuration.text("exec-root").orElse("/run/panal"));
+        NamesPlan names = ContainerSettings.names(configuration);
+        return new DaemonOptions(
+                new Directories(
+                        Path.of(configuration.text("data-root").orElse("/var/lib/panal")),
+                        run,
+                        configuration.text("pidfile").map(Path::of),
+                        ContainerSettings.controlGroup(configuration).orElse(ContainersSettings.CGROUP)),
+                ListenerSettings.sockets(configuration, run),
+                RegistrySettings.registries(configuration),
+                names,
+                ContainerSettings.defaults(
+                        configuration,
+                        names.equals(ContainerSettings.OF_HOST)
+                                ? ContainerDefaults.USUAL.resolvers()
+                                : run.resolve("resolv.conf")),
+                NetworkSettings.defaults(configuration),
+                configuration.isOn("ip-forward-no-drop", false),
+                NodeSettings.options(configuration));
+    }
+
+    /// @param data directory that must survive a reboot; not on an overlay file system
+    /// @param run directory for sockets and files that need not survive a reboot
+    /// @param pidFile file for the process id, if wanted
+    /// @param controlGroup parent of the containers' control groups
+    public record Directories(Path data, Path run, Optional<Path> pidFile, String controlGroup) {}
+
+    /// @param hosts addresses of the API: `unix:///run/panal/docker.sock`, `tcp://0.0.0.0:2376`, `fd://`
+    /// @param tls for the TCP sockets; without it they are unencrypted, as with dockerd
+    /// @param group name of the group that may use the unix socket
+    /// @param metrics an extra address for metrics; the API's own sockets always serve them
+    public record Sockets(List<String> hosts, Optional<TlsFiles> tls, String group, Optional<InetSocketAddress> metrics) {
+        public Sockets {
+            hosts = List.copyOf(hosts);
+        }
+    }
+
+    /// PEM files: the authority that signs clients' certificates, this server's certificate, and its key.
+    public record TlsFiles(Path authority, Path certificate, Path key) {}
+
+    /// How images are pulled.
+    ///
+    /// @param insecure registries that need no valid certificate: hosts and address ranges
+    /// @param mirrors URLs of mirrors of Docker Hub
+    /// @param makesImages whether to build well-known images from Debian's packages if no registry answers
+    /// @param proxies by the names of their variables, such as `HTTP_PROXY`
+    /// @param budget for pulled images that nothing needs any more
+    public record Registries(
+            List<String> insecure,
+            List<String> mirrors,
+            boolean makesImages,
+            Map<String, String> proxies,
+            ImageBudget budget) {
+        public Registries {
+            insecure = List.copyOf(insecure);
+            mirrors = List.copyOf(mirrors);
+            proxies = Map.copyOf(proxies);
+        }
+    }
+}

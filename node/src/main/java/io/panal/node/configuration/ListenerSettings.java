@@ -1,0 +1,83 @@
+package io.panal.node.configuration;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Reads the settings of the API's sockets.
+final class ListenerSettings {
+    private static final Pattern ADDRESS = Pattern.compile("(unix|tcp|fd)://(.*)");
+    private static final Pattern SOCKET = Pattern.compile("\\[?([^\\[\\]]*?)]?:([0-9]{1,5})");
+    private static final List<String> TLS_FILES = List.of("tlscacert", "tlscert", "tlskey");
+
+    private ListenerSettings() {}
+
+    static DaemonOptions.Sockets sockets(Configuration configuration, Path run) throws IOException {
+        Optional<DaemonOptions.TlsFiles> tls = tls(configuration);
+        List<String> hosts = new ArrayList<>();
+        for (String host : configuration.list("hosts")) {
+            hosts.add(host(host, run, tls.isPresent()));
+        }
+        return new DaemonOptions.Sockets(
+                hosts.isEmpty() ? List.of(usual(run)) : hosts,
+                tls,
+                configuration.text("group").orElse("docker"),
+                metrics(configuration));
+    }
+
+    private static Optional<InetSocketAddress> metrics(Configuration configuration) throws IOException {
+        Optional<String> text = configuration.text("metrics-addr");
+        if (text.isEmpty()) {
+            return Optional.empty();
+        }
+        Matcher address = SOCKET.matcher(text.get());
+        if (!address.matches()) {
+            throw new IOException(
+                    "metrics-addr: %s is not an address with a port, such as 127.0.0.1:9323".formatted(text.get()));
+        }
+        String name = address.group(1).isEmpty() ? "0.0.0.0" : address.group(1);
+        return Optional.of(new InetSocketAddress(name, Integer.parseInt(address.group(2))));
+    }
+
+    private static String usual(Path run) {
+        return "unix://" + run.resolve("docker.sock");
+    }
+
+    /// Completes an address like dockerd: with the default socket, and with port 2376, or 2375 without TLS.
+    private static String host(String text, Path run, boolean isSafe) throws IOException {
+        Matcher address = ADDRESS.matcher(text);
+        if (!address.matches()) {
+            throw new IOException(
+                    "invalid bind address (%s): it must begin with unix://, tcp:// or fd://".formatted(text));
+        }
+        String where = address.group(2);
+        return switch (address.group(1)) {
+            case "unix" -> where.isEmpty() ? usual(run) : text;
+            case "tcp" -> {
+                String complete = where.matches(".*:[0-9]{1,5}") ? where : where + ":" + (isSafe ? 2376 : 2375);
+                yield "tcp://" + (complete.startsWith(":") ? "0.0.0.0" + complete : complete);
+            }
+            default -> text;
+        };
+    }
+
+    private static Optional<DaemonOptions.TlsFiles> tls(Configuration configuration) throws IOException {
+        if (!configuration.isOn("tls", false) && !configuration.isOn("tlsverify", false)) {
+            return Optional.empty();
+        }
+        List<Path> files = new ArrayList<>();
+        for (String file : TLS_FILES) {
+            files.add(configuration
+                    .text(file)
+                    .map(Path::of)
+                    .orElseThrow(() -> new IOException(
+                            "TLS needs --tlscacert, --tlscert and --tlskey; --%s is missing".formatted(file))));
+        }
+        return Optional.of(new DaemonOptions.TlsFiles(files.getFirst(), files.get(1), files.getLast()));
+    }
+}

@@ -1,0 +1,74 @@
+package io.panal.node.configuration;
+
+import io.panal.core.model.Node;
+import io.panal.core.model.TaskSpec.GenericResource;
+import io.panal.node.swarm.NodeOptions;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// Reads this node's options in a swarm.
+final class NodeSettings {
+    private NodeSettings() {}
+
+    static NodeOptions options(Configuration configuration) throws IOException {
+        return new NodeOptions(
+                labels(configuration.list("labels")),
+                resources(configuration.list("node-generic-resources")),
+                configuration.text("swarm-default-advertise-addr").orElse(""),
+                transferPort(configuration));
+    }
+
+    private static int transferPort(Configuration configuration) throws IOException {
+        long port = configuration.value("swarm-transfer-port").asLong(Node.TRANSFER_PORT);
+        if (port < 1 || port > 65_535) {
+            throw new IOException("swarm-transfer-port: %d is not between 1 and 65535".formatted(port));
+        }
+        return (int) port;
+    }
+
+    private static Map<String, String> labels(List<String> texts) throws IOException {
+        Map<String, String> labels = new TreeMap<>();
+        for (String text : texts) {
+            String[] pair = pair("labels", text);
+            String before = labels.put(pair[0], pair[1]);
+            if (before != null && !before.equals(pair[1])) {
+                throw new IOException(
+                        "conflict labels for %s=%s and %s=%s".formatted(pair[0], pair[1], pair[0], before));
+            }
+        }
+        return labels;
+    }
+
+    private static String[] pair(String key, String text) throws IOException {
+        String[] pair = text.split("=", 2);
+        if (pair.length < 2 || pair[0].isEmpty()) {
+            throw new IOException("%s: bad attribute format: %s: use name=value".formatted(key, text));
+        }
+        return pair;
+    }
+
+    /// A single number is a count; anything else names a single resource, as in dockerd.
+    private static List<GenericResource> resources(List<String> texts) throws IOException {
+        Map<String, List<String>> kinds = new LinkedHashMap<>();
+        for (String text : texts) {
+            String[] pair = pair("node-generic-resources", text);
+            kinds.computeIfAbsent(pair[0], _ -> new ArrayList<>()).add(pair[1]);
+        }
+        List<GenericResource> resources = new ArrayList<>();
+        kinds.forEach((kind, values) -> {
+            if (values.size() == 1 && values.getFirst().matches("[0-9]{1,18}")) {
+                var count = new GenericResource.Discrete(kind, Long.parseLong(values.getFirst()));
+                resources.add(new GenericResource(Optional.empty(), Optional.of(count)));
+            } else {
+                values.forEach(value -> resources.add(
+                        new GenericResource(Optional.of(new GenericResource.Named(kind, value)), Optional.empty())));
+            }
+        });
+        return resources;
+    }
+}

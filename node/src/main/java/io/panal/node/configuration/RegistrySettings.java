@@ -1,0 +1,90 @@
+package io.panal.node.configuration;
+
+import io.panal.core.sharing.ImageBudget;
+import io.panal.core.text.Durations;
+import io.panal.images.outside.Proxies;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/// Reads the settings for pulling images.
+final class RegistrySettings {
+    private static final Pattern RANGE = Pattern.compile(
+            "((25[0-5]|2[0-4][0-9]|1?[0-9]?[0-9])(\\.(?!/)|(?=/))){4}/(3[0-2]|[12]?[0-9])|[0-9a-fA-F]*:[0-9a-fA-F:]*:[0-9a-fA-F]*/(12[0-8]|1[01][0-9]|[1-9]?[0-9])");
+
+    private RegistrySettings() {}
+
+    static DaemonOptions.Registries registries(Configuration configuration) throws IOException {
+        return new DaemonOptions.Registries(
+                insecure(configuration),
+                mirrors(configuration),
+                configuration.isOn("made-images", true),
+                proxies(configuration),
+                budget(configuration));
+    }
+
+    private static ImageBudget budget(Configuration configuration) throws IOException {
+        ImageBudget usual = ImageBudget.DEFAULT;
+        long percent = configuration.value("image-gc-disk-percent").asLong(usual.diskPercent());
+        if (percent < 1 || percent > 100) {
+            throw new IOException("image-gc-disk-percent: %d is not between 1 and 100".formatted(percent));
+        }
+        Optional<String> age = configuration.text("image-gc-min-age");
+        Optional<Duration> minimumAge = age.isEmpty() ? Optional.of(usual.minimumAge()) : Durations.parse(age.get());
+        if (minimumAge.filter(Duration::isPositive).isEmpty()) {
+            throw new IOException(
+                    "image-gc-min-age: \"%s\" is not a positive duration, such as 5m".formatted(age.orElse("")));
+        }
+        return new ImageBudget(
+                configuration.has("image-gc-max-unused")
+                        ? configuration.bytes("image-gc-max-unused")
+                        : usual.unusedBytes(),
+                (int) percent,
+                minimumAge.orElseThrow());
+    }
+
+    private static List<String> insecure(Configuration configuration) throws IOException {
+        List<String> named = new ArrayList<>();
+        for (String text : configuration.list("insecure-registries")) {
+            String name = text.replaceFirst("^https?://", "");
+            if (name.contains("/") && !RANGE.matcher(name).matches()) {
+                throw new IOException(
+                        "--insecure-registry %s: write a host (registry.example.com:5000) or a range (10.0.0.0/8)"
+                                .formatted(text));
+            }
+            named.add(name);
+        }
+        return named;
+    }
+
+    private static List<String> mirrors(Configuration configuration) throws IOException {
+        for (String mirror : configuration.list("registry-mirrors")) {
+            if (!mirror.matches("https?://[^/?#@]+/?")) {
+                throw new IOException("--registry-mirror %s: write http://HOST:PORT or https://HOST, without a path"
+                        .formatted(mirror));
+            }
+        }
+        return configuration.list("registry-mirrors");
+    }
+
+    /// These override the environment's proxies, as in dockerd.
+    private static Map<String, String> proxies(Configuration configuration) {
+        Map<String, String> proxies = new HashMap<>();
+        for (String name : List.of("http-proxy", "https-proxy", "no-proxy")) {
+            String variable = name.replace('-', '_').toUpperCase(Locale.ROOT);
+            proxies.put(
+                    variable,
+                    configuration
+                            .text(name)
+                            .filter(text -> !text.isEmpty())
+                            .orElse(Proxies.variable(System.getenv(), variable)));
+        }
+        return proxies;
+    }
+}

@@ -1,8 +1,0 @@
-/// Runs HAProxy for the swarm's routes on this node. `docs/decisions/https.md` says why and how.
-///
-/// **Invariant:** a text reaches HAProxy only if it is a checked `Route`, an IP address, base64url or PEM; and the
-/// stored [io.panal.node.https.Layout] exists only while it is what the running HAProxy has.
-@NullMarked
-package io.panal.node.https;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,168 @@
+package io.panal.node.images;
+
+import static java.lang.System.Logger.Level.INFO;
+
+import io.panal.containers.images.LocalImages;
+import io.panal.containers.store.ImageStore;
+import io.panal.containers.store.StoredImage;
+import io.panal.core.agent.TaskImage;
+import io.panal.images.reference.Digest;
+import io.panal.images.reference.InvalidReferenceException;
+import io.panal.images.reference.Reference;
+import io.panal.images.transfer.Origin;
+import io.panal.images.transfer.PulledImage;
+import io.panal.images.transfer.Puller;
+import io.panal.kernel.time.Stopwatch;
+import io.panal.node.sharing.SharedImages;
+import io.panal.node.sharing.SharedOrigin;
+import io.panal.node.work.TaskWork;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+
+/// Provides the images of tasks: from this host's store, from other nodes, or from a registry.
+public final class TaskImages implements TaskWork.ImageSource {
+    private static final System.Logger LOG = System.getLogger(TaskImages.class.getName());
+    /// Tasks of one service start together, so a registry's answer for one of them is reused for the others.
+    private static final Duration SAME_ANSWER = Duration.ofSeconds(5);
+
+    private final LocalImages local;
+    private final ImageStore store;
+    private final SharedImages sharing;
+    private final Map<String, ReentrantLock> pulling = new ConcurrentHashMap<>();
+    private final Map<String, Answer> answers = new ConcurrentHashMap<>();
+
+    private record Answer(Stopwatch age, Optional<String> refusal) {
+        boolean isFresh() {
+            return !age.hasReached(SAME_ANSWER);
+        }
+    }
+
+    /// @param sharing fetches images from other nodes
+    public TaskImages(LocalImages local, SharedImages sharing) {
+        this.local = local;
+        this.store = local.store();
+        this.sharing = sharing;
+    }
+
+    /// A tag that no registry has means the image that the manager had under it, if it had one.
+    @Override
+    public String ensure(TaskImage wanted) throws IOException, InterruptedException {
+        if (wanted.managerDigest().isEmpty()) {
+            return ensure(wanted.reference(), wanted.registryAuth());
+        }
+        Reference tag = reference(wanted.reference());
+        if (obtain(tag, wanted.registryAuth()).isEmpty()) {
+            return tag.storeName();
+        }
+        String pinned = tag.name() + "@" + wanted.managerDigest();
+        Optional<StoredImage> own = store.findWhole(tag.storeName());
+        if (own.isEmpty()) {
+            return ensure(pinned, wanted.registryAuth());
+        }
+        // A registry that is down must not replace what it gave this node by the manager's older copy.
+        boolean isPulled = store.has(tag.name() + "@" + own.get().digest());
+        if (isPulled || own.get().digest().equals(wanted.managerDigest())) {
+            return tag.storeName();
+        }
+        Reference managers = reference(pinned);
+        boolean isUsable = obtain(managers, wanted.registryAuth()).isEmpty()
+                && store.find(managers.storeName())
+                        .filter(other -> architecture(other).equals(architecture(own.get())))
+                        .isPresent();
+        return (isUsable ? managers : tag).storeName();
+    }
+
+    private static String architecture(StoredImage image) {
+        return image.configuration().architecture();
+    }
+
+    /// Provides an image like dockerd: a stored digest is not requested again; a tag is, and the stored
+    /// image is used if no registry has it. Images with a digest also come from other nodes of the swarm.
+    /// An image's id means that image on this node, and no registry is asked for it.
+    public String ensure(String text, String registryAuth) throws IOException, InterruptedException {
+        if (text.matches("sha256:[0-9a-f]{64}")) {
+            return store.list().stream()
+                    .filter(image -> image.configuration().id().equals(text))
+                    .findFirst()
+                    .orElseThrow(() -> new IOException("No such image: " + text))
+                    .lastingName();
+        }
+        Reference name = reference(text);
+        Optional<String> refusal = obtain(name, registryAuth);
+        if (refusal.isPresent() && !store.has(name.storeName())) {
+            throw new IOException("No such image: %s (%s)".formatted(name.familiar(), refusal.get()));
+        }
+        return name.storeName();
+    }
+
+    private static Reference reference(String text) throws IOException {
+        try {
+            return Reference.parse(text).taggedByDefault();
+        } catch (InvalidReferenceException invalid) {
+            throw new IOException(invalid.getMessage(), invalid);
+        }
+    }
+
+    /// Pulls an image, unless its digest is here.
+    ///
+    /// @return why that failed; empty if it did not
+    private Optional<String> obtain(Reference name, String registryAuth) throws IOException, InterruptedException {
+        String key = name.storeName();
+        if (name.digest().isPresent() && isHere(name.digest().get(), key)) {
+            return Optional.empty();
+        }
+        ReentrantLock lock = pulling.computeIfAbsent(key, _ -> new ReentrantLock());
+        lock.lockInterruptibly();
+        try {
+            Answer answer = answers.get(key);
+            if (answer == null || !answer.isFresh()) {
+                Stopwatch asked = Stopwatch.started();
+                Optional<String> refusal = refusal(name, registryAuth);
+                // A slow failure counts from its end, or each task that has waited for it would wait for its own.
+                answer = new Answer(refusal.isPresent() ? Stopwatch.started() : asked, refusal);
+                answers.put(key, answer);
+            }
+            return answer.refusal();
+        } finally {
+            lock.unlock();
+            answers.values().removeIf(old -> !old.isFresh());
+        }
+    }
+
+    /// An image that was built here has no name with its digest. It gets one, so that a later build with the same
+    /// tag does not remove it.
+    private boolean isHere(Digest digest, String key) throws IOException {
+        if (store.has(key)) {
+            return true;
+        }
+        Optional<String> other = store.nameOf(digest.toString());
+        if (other.isPresent()) {
+            store.alias(other.get(), key);
+        }
+        return other.isPresent();
+    }
+
+    private Optional<String> refusal(Reference name, String registryAuth) {
+        try {
+            Puller.Order order = new Puller.Order(name, RegistryAuth.read(registryAuth));
+            Origin registry = local.registry(order);
+            if (name.digest().isEmpty()) {
+                PulledImage _ = local.pull(order, registry, _ -> {});
+                return Optional.empty();
+            }
+            try (SharedOrigin nodes = sharing.origin(name.digest().get(), registry)) {
+                PulledImage _ = local.pull(order, nodes, _ -> {});
+            }
+            return Optional.empty();
+        } catch (IOException refused) {
+            LOG.log(
+                    INFO,
+                    () -> "could not pull the image reference=%s reason=%s".formatted(name, refused.getMessage()));
+            return Optional.of(String.valueOf(refused.getMessage()));
+        }
+    }
+}

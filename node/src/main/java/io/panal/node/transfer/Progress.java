@@ -1,7 +1,0 @@
-package io.panal.node.transfer;
-
-/// Hears how much of a volume has arrived. It is called often, from any thread, and must not block.
-@FunctionalInterface
-public interface Progress {
-    void at(long doneBytes, long totalBytes);
-}

@@ -1,0 +1,302 @@
+package io.panal.proxy.certificates;
+
+import io.panal.consensus.identity.SigningRequest;
+import io.panal.core.model.Certificate;
+import io.panal.core.model.HttpsSettings;
+import io.panal.core.model.Issuer;
+import io.panal.images.outside.Outside;
+import io.panal.images.outside.TlsFailures;
+import io.panal.images.outside.WebClient;
+import io.panal.kernel.crypto.Pem;
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.security.KeyPair;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.shredzone.acme4j.AccountBuilder;
+import org.shredzone.acme4j.Authorization;
+import org.shredzone.acme4j.Login;
+import org.shredzone.acme4j.Order;
+import org.shredzone.acme4j.Problem;
+import org.shredzone.acme4j.RenewalInfo;
+import org.shredzone.acme4j.Session;
+import org.shredzone.acme4j.Status;
+import org.shredzone.acme4j.challenge.Http01Challenge;
+import org.shredzone.acme4j.connector.Connection;
+import org.shredzone.acme4j.connector.NetworkSettings;
+import org.shredzone.acme4j.connector.Resource;
+import org.shredzone.acme4j.exception.AcmeException;
+import org.shredzone.acme4j.exception.AcmeLazyLoadingException;
+import org.shredzone.acme4j.exception.AcmeNetworkException;
+import org.shredzone.acme4j.exception.AcmeRateLimitedException;
+import org.shredzone.acme4j.exception.AcmeServerException;
+import org.shredzone.acme4j.provider.GenericAcmeProvider;
+
+/// The swarm's account at one ACME directory (RFC 8555), through acme4j. Only one thread may use it.
+final class AcmeClient implements AutoCloseable {
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration STEP_PATIENCE = Duration.ofSeconds(45);
+
+    /// For all requests of a call together, because acme4j does not limit the wait for an answer's body.
+    private static final Duration CALL_PATIENCE = Duration.ofSeconds(60);
+
+    /// RFC 9773, 4.3.2: a client asks at most each minute and at least each day, and after 6 hours by default.
+    private static final Duration USUAL_INQUIRY = Duration.ofHours(6);
+
+    private static final Duration SHORTEST_INQUIRY = Duration.ofMinutes(1);
+    private static final Duration LONGEST_INQUIRY = Duration.ofDays(1);
+
+    private final HttpsSettings settings;
+    private final KeyPair account;
+    private final WebClient web = new WebClient(Outside.ofProcess(), PATIENCE);
+    private final HttpClient http;
+    private final Session session;
+    private Optional<Login> login = Optional.empty();
+    private volatile boolean isAborted;
+
+    /// An attempt has failed at the authority.
+    static final class RefusedException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        /// Whether the order can never succeed.
+        final boolean endsOrder;
+
+        /// The time that the authority names for the next attempt.
+        final transient Optional<Instant> retryAt;
+
+        RefusedException(String why, boolean endsOrder, Optional<Instant> retryAt) {
+            super(why);
+            this.endsOrder = endsOrder;
+            this.retryAt = retryAt;
+        }
+    }
+
+    /// Sends nothing yet.
+    AcmeClient(HttpsSettings settings, Issuer issuer) throws IOException {
+        this.settings = settings;
+        this.account = Chains.keys(issuer.accountKeys());
+        URI directory = URI.create(settings.directory());
+        HttpClient client = web.clientFor(directory, Pem.certificates(settings.directoryCa()));
+        this.http = client;
+        this.session = new Session(directory, new GenericAcmeProvider() {
+            @Override
+            public HttpClient createHttpClient(NetworkSettings network) {
+                return client;
+            }
+
+            @Override
+            public Connection connect(URI server, NetworkSettings network, HttpClient own) {
+                return new LimitedConnection(createHttpConnector(network, own));
+            }
+        });
+        session.networkSettings().setTimeout(PATIENCE);
+    }
+
+    private interface Step<T> {
+        T run() throws AcmeException, IOException, InterruptedException;
+    }
+
+    /// @throws RefusedException if the authority says no; any other IOException if it is down or slow
+    private <T> T call(Step<T> step) throws IOException, InterruptedException {
+        Thread watch = Thread.ofVirtual().name("acme-watch").start(this::abortLater);
+        try {
+            return step.run();
+        } catch (AcmeException failed) {
+            throw explained(failed);
+        } catch (AcmeLazyLoadingException failed) {
+            throw explained(Objects.requireNonNullElse(failed.getCause(), failed));
+        } catch (RuntimeException failed) {
+            // A stranger's answer can make the library fail in any way.
+            throw explained(failed);
+        } finally {
+            watch.interrupt();
+        }
+    }
+
+    private void abortLater() {
+        try {
+            Thread.sleep(CALL_PATIENCE);
+            isAborted = true;
+            http.shutdownNow();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private IOException explained(Throwable failure) {
+        String authority = URI.create(settings.directory()).getHost();
+        if (isAborted) {
+            return new IOException(
+                    "%s has not finished its answer within %d s".formatted(authority, CALL_PATIENCE.toSeconds()),
+                    failure);
+        }
+        return switch (failure) {
+            case AcmeRateLimitedException limit ->
+                new RefusedException(
+                        "%s limits the rate: %s".formatted(authority, limit.getMessage()),
+                        false,
+                        limit.getRetryAfter());
+            case AcmeServerException refusal
+            when !isType(refusal, "serverInternal") && !isType(refusal, "badNonce") ->
+                new RefusedException(
+                        "%s refuses: %s".formatted(authority, refusal.getMessage()), true, Optional.empty());
+            case AcmeNetworkException _
+            when TlsFailures.isUnknownAuthority(failure) ->
+                new IOException(
+                        "the certificate of %s has an unknown root: name it with panal route settings --directory-ca FILE"
+                                .formatted(authority),
+                        failure);
+            case AcmeNetworkException _ -> {
+                Throwable cause = Objects.requireNonNullElse(failure.getCause(), failure);
+                yield new IOException(
+                        "%s does not answer: %s"
+                                .formatted(authority, Objects.requireNonNullElse(cause.getMessage(), "no connection")),
+                        failure);
+            }
+            default -> new IOException("%s has failed: %s".formatted(authority, failure.getMessage()), failure);
+        };
+    }
+
+    private static boolean isType(AcmeServerException refusal, String type) {
+        return refusal.getType().toString().equals("urn:ietf:params:acme:error:" + type);
+    }
+
+    /// A directory returns the existing account for a key that it knows, so the account's address is not stored.
+    private Login login() throws AcmeException {
+        if (login.isEmpty()) {
+            var builder = new AccountBuilder().useKeyPair(account).agreeToTermsOfService();
+            if (!settings.email().isEmpty()) {
+                builder.addEmail(settings.email());
+            }
+            login = Optional.of(builder.createLogin(session));
+        }
+        return login.get();
+    }
+
+    /// Opens an order, which issues nothing yet.
+    ///
+    /// @param former the certificate of this authority that the new one replaces, which spares its rate limits
+    Certificate.Order order(String host, Optional<Certificate.Issued> former) throws IOException, InterruptedException {
+        Order order = call(() -> {
+            if (former.isPresent() && hasRenewalInformation()) {
+                try {
+                    return login().newOrder()
+                            .domain(host)
+                            .replaces(first(former.get()))
+                            .create();
+                } catch (AcmeServerException refused) {
+                    // An order that was given up may have replaced it already, or the authority has forgotten it.
+                    if (refused instanceof AcmeRateLimitedException) {
+                        throw refused;
+                    }
+                }
+            }
+            return login().newOrder().domain(host).create();
+        });
+        return new Certificate.Order(
+                settings.directory(), order.getLocation().toString(), Chains.text(SigningRequest.newKey()));
+    }
+
+    private boolean hasRenewalInformation() throws AcmeException {
+        return session.resourceUrlOptional(Resource.RENEWAL_INFO).isPresent();
+    }
+
+    private static X509Certificate first(Certificate.Issued issued) throws IOException {
+        return Pem.certificates(issued.pem()).getFirst();
+    }
+
+    /// Brings an order from any state to its certificate.
+    Certificate.Issued complete(String host, Certificate.Order stored) throws IOException, InterruptedException {
+        KeyPair keys = Chains.keys(stored.keys());
+        List<X509Certificate> chain = call(() -> {
+            Order order = login().bindOrder(URI.create(stored.url()).toURL());
+            if (order.getStatus() == Status.PENDING) {
+                for (Authorization authorization : order.getAuthorizations()) {
+                    authorize(authorization);
+                }
+                order.fetch();
+                order.waitUntilReady(STEP_PATIENCE);
+            }
+            if (order.getStatus() == Status.READY) {
+                order.execute(keys);
+            }
+            if (order.waitForCompletion(STEP_PATIENCE) != Status.VALID) {
+                throw invalid(order.getError());
+            }
+            return order.getCertificate().getCertificateChain();
+        });
+        try {
+            return Chains.issued(stored.source(), host, chain, keys.getPrivate())
+                    .renewing(Chains.usualRenewal(chain.getFirst()));
+        } catch (IOException useless) {
+            throw new RefusedException(
+                    "the authority's certificate is useless: " + useless.getMessage(), true, Optional.empty());
+        }
+    }
+
+    private static void authorize(Authorization authorization) throws AcmeException, IOException, InterruptedException {
+        if (authorization.getStatus() != Status.VALID) {
+            Http01Challenge challenge = authorization
+                    .findChallenge(Http01Challenge.class)
+                    .orElseThrow(() ->
+                            new RefusedException("the authority offers no HTTP-01 challenge", true, Optional.empty()));
+            if (challenge.getStatus() == Status.PENDING) {
+                challenge.trigger();
+            }
+            if (challenge.waitForCompletion(STEP_PATIENCE) != Status.VALID) {
+                throw invalid(challenge.getError());
+            }
+        }
+    }
+
+    private static RefusedException invalid(Optional<Problem> problem) {
+        return new RefusedException(
+                "the authority could not validate the name: "
+                        + problem.map(Problem::toString).orElse("it gives no reason"),
+                true,
+                Optional.empty());
+    }
+
+    /// Asks the authority when to renew a certificate (ARI, RFC 9773).
+    ///
+    /// @param random from 0 to 1; chooses the time in the authority's window
+    /// @return the present plan without further inquiries, if the authority does not tell
+    Certificate.Renewal renewal(Certificate.Issued issued, Instant now, double random)
+            throws IOException, InterruptedException {
+        return call(() -> {
+            if (!hasRenewalInformation()) {
+                return new Certificate.Renewal(issued.renewal().at(), Optional.empty());
+            }
+            RenewalInfo information = login().bindRenewalInfo(first(issued));
+            Duration pause =
+                    information.fetch().map(at -> Duration.between(now, at)).orElse(USUAL_INQUIRY);
+            Instant start = information.getSuggestedWindowStart();
+            Instant end = information.getSuggestedWindowEnd();
+            // Drawing again at each inquiry would move the time towards the window's start.
+            Instant at = issued.renewal()
+                    .at()
+                    .filter(known ->
+                            issued.renewal().askAt().isPresent() && !known.isBefore(start) && !known.isAfter(end))
+                    .orElse(start.plusSeconds(
+                            (long) (random * Duration.between(start, end).toSeconds())));
+            long seconds = Math.clamp(pause.toSeconds(), SHORTEST_INQUIRY.toSeconds(), LONGEST_INQUIRY.toSeconds());
+            return new Certificate.Renewal(
+                    Optional.of(
+                            at.isAfter(issued.end())
+                                    ? Chains.usualRenewal(first(issued)).at().orElseThrow()
+                                    : at),
+                    Optional.of(now.plusSeconds(seconds)));
+        });
+    }
+
+    @Override
+    public void close() {
+        http.shutdownNow();
+        web.close();
+    }
+}

@@ -1,0 +1,122 @@
+package io.panal.proxy.certificates;
+
+import static java.lang.System.Logger.Level.INFO;
+import static java.lang.System.Logger.Level.WARNING;
+
+import io.panal.core.manager.control.Answer;
+import io.panal.core.manager.control.Command;
+import io.panal.core.model.Certificate;
+import io.panal.core.route.CertificatePlan;
+import io.panal.core.store.View;
+import io.panal.core.text.Printable;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+
+/// Carries out one job of a [CertificatePlan] at an ACME directory, and stores each step.
+///
+/// @param view the state from which the plan was made; it has an [Issuer]
+record AcmeJobs(View view, CertificateIssuer.Log log) {
+    private static final System.Logger LOG = System.getLogger(AcmeJobs.class.getName());
+    private static final Duration AFTER_FAILED_INQUIRY = Duration.ofHours(1);
+
+    /// An authority that wants each new certificate renewed at once must not get orders in a loop.
+    private static final Duration YOUNGEST_RENEWAL = Duration.ofMinutes(10);
+
+    private AcmeClient client() throws IOException {
+        return new AcmeClient(view.httpsSettings(), view.issuer().orElseThrow());
+    }
+
+    /// @throws IOException if the log has refused a step; failures of the attempt are stored
+    void obtain(CertificatePlan.Job job) throws IOException, InterruptedException {
+        Certificate present = job.present();
+        String host = present.host();
+        try (AcmeClient client = client()) {
+            if (present.order()
+                    .filter(own -> own.source().equals(job.source().key()))
+                    .isEmpty()) {
+                if (view.httpsSettings().checksNames()) {
+                    NameCheck.require(host, view.issuer().orElseThrow().thumbprint(), view);
+                }
+                present = store(present.ordered(Optional.of(client.order(host, job.issued()))));
+            }
+            Certificate.Issued issued = client.complete(host, present.order().orElseThrow());
+            Certificate.Renewal renewal = renewal(client, issued);
+            Instant earliest = Instant.now().plus(YOUNGEST_RENEWAL);
+            boolean isEarly = renewal.at().filter(earliest::isAfter).isPresent()
+                    && issued.renewal().at().filter(earliest::isBefore).isPresent();
+            var _ = store(present.received(issued.renewing(
+                    isEarly ? new Certificate.Renewal(Optional.of(earliest), renewal.askAt()) : renewal)));
+            LOG.log(
+                    INFO,
+                    () -> "certificate received host=%s issuer=%s end=%s"
+                            .formatted(host, issued.issuer(), issued.end()));
+        } catch (NotStoredException lost) {
+            throw lost;
+        } catch (AcmeClient.RefusedException refused) {
+            fail(
+                    new CertificatePlan.Job(
+                            refused.endsOrder ? present.ordered(Optional.empty()) : present, job.source()),
+                    refused,
+                    true,
+                    refused.retryAt);
+        } catch (IOException unreached) {
+            fail(new CertificatePlan.Job(present, job.source()), unreached, false, Optional.empty());
+        }
+    }
+
+    private void fail(CertificatePlan.Job job, IOException failure, boolean isCounted, Optional<Instant> earliest)
+            throws IOException, InterruptedException {
+        if (Thread.interrupted()) {
+            throw new InterruptedException();
+        }
+        LOG.log(
+                WARNING,
+                () -> "no certificate host=%s reason=%s"
+                        .formatted(job.present().host(), Printable.line(String.valueOf(failure.getMessage()))));
+        var _ = store(job.failed(String.valueOf(failure.getMessage()), isCounted, Instant.now(), earliest));
+    }
+
+    void inquire(CertificatePlan.Job job) throws IOException, InterruptedException {
+        try (AcmeClient client = client()) {
+            var _ = store(job.present().renewing(renewal(client, job.issued().orElseThrow())));
+        }
+    }
+
+    private static Certificate.Renewal renewal(AcmeClient client, Certificate.Issued issued)
+            throws InterruptedException {
+        try {
+            return client.renewal(
+                    issued, Instant.now(), ThreadLocalRandom.current().nextDouble());
+        } catch (IOException failed) {
+            LOG.log(
+                    INFO,
+                    () -> "the authority did not say when to renew reason="
+                            + Printable.line(String.valueOf(failed.getMessage())));
+            return new Certificate.Renewal(
+                    issued.renewal().at(), Optional.of(Instant.now().plus(AFTER_FAILED_INQUIRY)));
+        }
+    }
+
+    private static final class NotStoredException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        NotStoredException(String why) {
+            super(why);
+        }
+    }
+
+    /// @return the record with its new version
+    private Certificate store(Certificate next) throws NotStoredException, InterruptedException {
+        Answer answer = log.submit(new Command.StoreCertificates(List.of(next), List.of()));
+        return log.view()
+                .certificates()
+                .find(next.id())
+                .filter(stored ->
+                        answer instanceof Answer.Done && stored.order().equals(next.order()))
+                .orElseThrow(() -> new NotStoredException(answer.toString()));
+    }
+}

@@ -1,0 +1,203 @@
+package io.panal.proxy.certificates;
+
+import static java.lang.System.Logger.Level.WARNING;
+
+import io.panal.core.manager.control.Answer;
+import io.panal.core.manager.control.Command;
+import io.panal.core.model.Certificate;
+import io.panal.core.model.HttpsSettings;
+import io.panal.core.model.Secret;
+import io.panal.core.route.CertificatePlan;
+import io.panal.core.route.CertificateSource;
+import io.panal.core.route.Routes;
+import io.panal.core.store.View;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/// Follows the [CertificatePlan] while this manager leads. Safe for concurrent use.
+public final class CertificateIssuer implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(CertificateIssuer.class.getName());
+
+    /// The plan has times of day, and the clock may be set.
+    private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
+
+    private static final Duration AFTER_FAILURE = Duration.ofSeconds(3);
+
+    private static final int ORDERS_AT_ONCE = 8;
+
+    /// So many of the largest certificates fit into an entry of the log.
+    private static final int STORED_AT_ONCE = 50;
+
+    private final Log log;
+    private final Semaphore changes = new Semaphore(0);
+    private final Map<String, Thread> running = new ConcurrentHashMap<>();
+    private final Thread thread = Thread.ofVirtual().name("certificates").unstarted(this::run);
+
+    /// Of the running jobs; used only on the thread.
+    private HttpsSettings settings = new HttpsSettings(Map.of());
+
+    /// What the issuer needs of its manager.
+    public interface Log {
+        boolean isLeading();
+
+        View view();
+
+        /// Returns when [#view] has the result.
+        Answer submit(Command command) throws InterruptedException;
+    }
+
+    public CertificateIssuer(Log log) {
+        this.log = log;
+        thread.start();
+    }
+
+    /// Call this when the leader may have changed; never blocks.
+    public void wake() {
+        changes.release();
+    }
+
+    /// Call this after each change of the state; never blocks.
+    @SuppressWarnings("ReferenceEquality") // an unchanged table is the same object
+    public void changed(View before, View after) {
+        if (isConcerned(after)
+                && (before.services() != after.services()
+                        || before.certificates() != after.certificates()
+                        || !before.cluster().equals(after.cluster()))) {
+            wake();
+        }
+    }
+
+    private static boolean isConcerned(View view) {
+        return view.certificates().size() > 0 || !view.servicesClaimingRoutes().isEmpty();
+    }
+
+    private void run() {
+        try {
+            Duration pause = Duration.ZERO;
+            while (true) {
+                boolean _ = changes.tryAcquire(pause.toNanos(), TimeUnit.NANOSECONDS);
+                changes.drainPermits();
+                pause = round();
+            }
+        } catch (InterruptedException _) {
+            running.values().forEach(Thread::interrupt);
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// @return the time until the next round, if nothing changes
+    private Duration round() throws InterruptedException {
+        boolean isLeading = log.isLeading();
+
+        // Before the view: a job that ends in between has stored what the view would lack.
+        Set<String> busy = Set.copyOf(running.keySet());
+        View view = log.view();
+        // A job would go on with the former directory, and keep its name from the new one.
+        if (!isLeading || !view.httpsSettings().equals(settings)) {
+            running.values().forEach(Thread::interrupt);
+            settings = view.httpsSettings();
+        }
+        if (!isLeading || !isConcerned(view)) {
+            return LONGEST_PAUSE;
+        }
+        Instant now = Instant.now();
+        try {
+            if (view.issuer().isEmpty() && !Routes.hosts(view).isEmpty()) {
+                submit(new Command.CreateIssuer(LocalAuthority.create(now)));
+                return Duration.ZERO;
+            }
+            CertificatePlan plan = CertificatePlan.of(view, now);
+            storeOwn(plan, view, now);
+            var jobs = new AcmeJobs(view, log);
+            plan.obtain().forEach(job -> begin(job, busy, () -> jobs.obtain(job)));
+            plan.inquire().forEach(job -> begin(job, busy, () -> jobs.inquire(job)));
+            return plan.askAgain()
+                    .map(at -> Duration.between(now, at))
+                    .filter(wait -> wait.compareTo(LONGEST_PAUSE) < 0)
+                    .orElse(LONGEST_PAUSE);
+        } catch (IOException failed) {
+            LOG.log(WARNING, () -> "could not store certificates, trying again reason=" + failed.getMessage());
+            Thread.sleep(AFTER_FAILURE);
+            return Duration.ZERO;
+        }
+    }
+
+    /// Does a part of what needs no other server. Storing it causes the next round.
+    private void storeOwn(CertificatePlan plan, View view, Instant now) throws IOException, InterruptedException {
+        List<Certificate> put = new ArrayList<>();
+        for (CertificatePlan.Job job : plan.obtain()) {
+            if (put.size() < STORED_AT_ONCE && !(job.source() instanceof CertificateSource.Acme)) {
+                put.add(own(job, view, now));
+            }
+        }
+        List<Certificate> gone = plan.forget().stream().limit(STORED_AT_ONCE).toList();
+        if (!put.isEmpty() || !gone.isEmpty()) {
+            submit(new Command.StoreCertificates(put, gone));
+        }
+    }
+
+    private static Certificate own(CertificatePlan.Job job, View view, Instant now) {
+        String host = job.present().host();
+        try {
+            return job.present()
+                    .received(
+                            job.source() instanceof CertificateSource.Own(Secret secret)
+                                    ? OwnCertificates.read(secret, host)
+                                    : new LocalAuthority(view.issuer().orElseThrow()).issue(host, now));
+        } catch (IOException wrong) {
+            return job.failed(String.valueOf(wrong.getMessage()), false, now, Optional.empty());
+        }
+    }
+
+    private void submit(Command command) throws IOException, InterruptedException {
+        Answer answer = log.submit(command);
+        if (!(answer instanceof Answer.Done)) {
+            throw new IOException(answer.toString());
+        }
+    }
+
+    private interface Work {
+        void run() throws IOException, InterruptedException;
+    }
+
+    private void begin(CertificatePlan.Job job, Set<String> busy, Work work) {
+        String host = job.present().host();
+        if (job.source() instanceof CertificateSource.Acme && !busy.contains(host) && running.size() < ORDERS_AT_ONCE) {
+            Thread worker = Thread.ofVirtual().name("acme " + host).unstarted(() -> perform(host, work));
+            running.put(host, worker);
+            worker.start();
+        }
+    }
+
+    private void perform(String host, Work work) {
+        try {
+            try {
+                work.run();
+            } catch (IOException failed) {
+                LOG.log(
+                        WARNING,
+                        () -> "an order was interrupted, trying again host=%s reason=%s".formatted(host, failed));
+                Thread.sleep(AFTER_FAILURE);
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        } finally {
+            running.remove(host);
+            wake();
+        }
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}

@@ -1,0 +1,67 @@
+package io.panal.proxy.haproxy;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
+
+/// The file to which HAProxy appends a line for each request, also while no daemon runs.
+record AccessLog(Path file) {
+    private static final long BYTES_MAX = 20 << 20;
+
+    /// A thousand usual lines.
+    private static final int TAIL_BYTES = 256 << 10;
+
+    /// HAProxy writes its own notices there too.
+    private static final Pattern OF_REQUEST = Pattern.compile("^[0-9-]{10}T[0-9:]{8}Z ");
+
+    Path create() throws IOException {
+        Path directory = Files.createDirectories(Objects.requireNonNull(file.getParent()));
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
+        return file;
+    }
+
+    private Path former() {
+        return file.resolveSibling(file.getFileName() + ".1");
+    }
+
+    /// The writer keeps the file open, so it is copied and emptied. The lines of that moment are lost.
+    void rotate() throws IOException {
+        if (Files.exists(file) && Files.size(file) > BYTES_MAX) {
+            try (var channel = FileChannel.open(file, StandardOpenOption.WRITE)) {
+                try {
+                    Files.copy(file, former(), StandardCopyOption.REPLACE_EXISTING);
+                } finally {
+                    channel.truncate(0);
+                }
+            }
+        }
+    }
+
+    /// The last lines, oldest first.
+    List<String> tail(int count) throws IOException {
+        List<String> lines = new ArrayList<>();
+        for (Path part : List.of(former(), file)) {
+            if (count > 0 && Files.exists(part)) {
+                try (InputStream in = Files.newInputStream(part)) {
+                    long skipped = in.skip(Math.max(0, Files.size(part) - TAIL_BYTES));
+                    new String(in.readNBytes(TAIL_BYTES), StandardCharsets.UTF_8)
+                            .lines()
+                            .skip(skipped > 0 ? 1 : 0)
+                            .filter(OF_REQUEST.asPredicate())
+                            .forEach(lines::add);
+                }
+            }
+        }
+        return List.copyOf(lines.subList(Math.max(0, lines.size() - count), lines.size()));
+    }
+}

@@ -1,0 +1,226 @@
+package io.panal.proxy.haproxy;
+
+import static java.lang.System.Logger.Level.INFO;
+import static java.lang.System.Logger.Level.WARNING;
+
+import io.panal.core.Hashes;
+import io.panal.core.model.Route;
+import io.panal.kernel.netlink.TcpSockets;
+import io.panal.kernel.system.FileTrees;
+import io.panal.kernel.system.NetworkNamespace;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+
+/// Makes one host's HAProxy match [Sites]. Only one thread may use it.
+final class Haproxy {
+    private static final System.Logger LOG = System.getLogger(Haproxy.class.getName());
+
+    /// A blank line or a semicolon would end a certificate at HAProxy's socket, and begin a command.
+    private static final Pattern PEM = Pattern.compile("(?:[A-Za-z0-9+/= -]++\n)++");
+
+    private final HaproxyFiles files;
+    private final HaproxySocket socket;
+    private final HaproxyProcess process;
+
+    /// What the process has, or had when it ended; empty if that is unknown.
+    private Optional<Layout> layout;
+
+    /// The certificates whose files are written, by host name.
+    private final Map<String, Written> written = new HashMap<>();
+
+    /// Those that this HAProxy cannot load. One of them must not close the other routes.
+    private final Map<String, String> refused = new TreeMap<>();
+
+    /// Disabled servers that still have connections.
+    private final Set<Layout.Server> retired = new LinkedHashSet<>();
+
+    private record Written(String pem, String digest) {}
+
+    /// Adopts the process of an earlier daemon.
+    Haproxy(HaproxyFiles files, AccessLog log) {
+        this.files = files;
+        this.socket = new HaproxySocket(files);
+        this.process = new HaproxyProcess(files, log);
+        this.layout = files.readLayout();
+        process.adopt();
+    }
+
+    boolean isRunning() {
+        return process.isRunning();
+    }
+
+    Layout layout() {
+        return layout.orElse(Layout.NONE);
+    }
+
+    List<String> refusedHosts() {
+        return List.copyOf(refused.keySet());
+    }
+
+    /// Without orders, as after a restart without a leader, starts HAProxy again with what it had.
+    void revive() throws IOException, InterruptedException {
+        if (layout.isPresent() && !process.isRunning()) {
+            start(layout.get());
+        }
+    }
+
+    /// @return the servers that get no more requests from now on
+    /// @throws IOException with the reason for the user
+    Set<Layout.Server> match(Sites wanted) throws IOException, InterruptedException {
+        if (wanted.targets().isEmpty()) {
+            remove();
+            return Set.of();
+        }
+        files.create();
+        refused.entrySet()
+                .removeIf(own -> !own.getValue().equals(wanted.certificates().get(own.getKey())));
+        while (true) {
+            try {
+                return matchAll(wanted.withoutCertificates(refused.keySet()));
+            } catch (HaproxyProcess.CertificateRefusedException failed) {
+                var certificate = wanted.certificates().entrySet().stream()
+                        .filter(own -> files.certificate(own.getKey()).endsWith(failed.file)
+                                && Files.exists(files.certificate(own.getKey()))
+                                && !refused.containsKey(own.getKey()))
+                        .findFirst()
+                        .orElseThrow(() -> failed);
+                LOG.log(
+                        WARNING,
+                        () -> "certificate left out host=%s reason=%s"
+                                .formatted(certificate.getKey(), failed.getMessage()));
+                refused.put(certificate.getKey(), certificate.getValue());
+            }
+        }
+    }
+
+    private Set<Layout.Server> matchAll(Sites wanted) throws IOException, InterruptedException {
+        Optional<Layout> former = layout.filter(_ -> process.isRunning());
+        Layout next = layout().next(wanted, writeCertificates(wanted.certificates()), Instant.now());
+        if (former.equals(Optional.of(next))) {
+            return Set.of();
+        }
+        layout = Optional.empty();
+        files.forgetLayout();
+        Set<Layout.Server> present = next.servers();
+        Set<Layout.Server> gone = former.orElse(Layout.NONE).servers();
+        gone.removeAll(present);
+        if (former.isPresent()
+                && former.get().backends().size() == next.backends().size()
+                && isChanged(former.get(), next, wanted)) {
+            retired.removeAll(present);
+            retired.addAll(gone);
+        } else {
+            start(next);
+        }
+        layout = Optional.of(next);
+        files.writeLayout(next);
+        return gone;
+    }
+
+    /// @return false if HAProxy has refused a step; a reload does them all
+    private boolean isChanged(Layout former, Layout next, Sites wanted) throws InterruptedException {
+        try {
+            socket.change(former, next, wanted.certificates());
+            return true;
+        } catch (IOException failed) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            LOG.log(INFO, () -> "reloading HAProxy reason=" + failed.getMessage());
+            return false;
+        }
+    }
+
+    private void start(Layout next) throws IOException, InterruptedException {
+        files.write(next);
+        process.start();
+        retired.clear();
+        LOG.log(INFO, () -> "HAProxy started routes=" + next.routes().size());
+    }
+
+    /// @return a digest for each host
+    private Map<String, String> writeCertificates(Map<String, String> wanted) throws IOException {
+        Set<String> gone = new HashSet<>(written.keySet());
+        layout.ifPresent(known -> gone.addAll(known.certificates().keySet()));
+        gone.removeAll(wanted.keySet());
+        for (String host : gone) {
+            Files.deleteIfExists(files.certificate(host));
+            written.remove(host);
+        }
+        Map<String, String> digests = new TreeMap<>();
+        for (var certificate : wanted.entrySet()) {
+            String host = certificate.getKey();
+            String pem = certificate.getValue();
+            Written known = written.get(host);
+            if (known == null || !known.pem().equals(pem) || !Files.exists(files.certificate(host))) {
+                Route.requireHost(host);
+                if (!PEM.matcher(pem).matches()) {
+                    throw new IllegalArgumentException("the certificate of %s is not PEM".formatted(host));
+                }
+                Files.writeString(files.certificate(host), pem);
+                known = new Written(pem, Hashes.hex(pem));
+                written.put(host, known);
+            }
+            digests.put(host, known.digest());
+        }
+        return digests;
+    }
+
+    /// Whether a server that gets no more requests is still answering one.
+    boolean isBusy(Layout.Server server) {
+        try {
+            return (retired.contains(server) && socket.isBusy(server))
+                    || (process.hasPredecessors()
+                            && isConnected(server)
+                            && !layout().servers().contains(server));
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    /// Only the kernel knows the requests of former processes. An idle connection counts too, until it is closed.
+    private static boolean isConnected(Layout.Server server) {
+        try (TcpSockets sockets = TcpSockets.open(NetworkNamespace.own())) {
+            return sockets.isConnectedTo(server.socketAddress());
+        } catch (IOException _) {
+            // The drain then takes its whole time.
+            return true;
+        }
+    }
+
+    /// Notices a process that hangs, and deletes the disabled servers whose connections have ended.
+    void tidy() throws IOException {
+        if (!process.check()) {
+            throw new IOException("HAProxy does not answer, and will be replaced");
+        }
+        process.keepAppender();
+        for (Layout.Server server : List.copyOf(retired)) {
+            if (socket.delete(server)) {
+                retired.remove(server);
+            }
+        }
+    }
+
+    /// Ends HAProxy with all its connections, and deletes the keys.
+    void remove() throws IOException, InterruptedException {
+        if (Files.exists(files.directory())) {
+            process.stop();
+            FileTrees.delete(files.directory());
+            LOG.log(INFO, "HAProxy stopped, because there are no routes");
+        }
+        layout = Optional.empty();
+        written.clear();
+        refused.clear();
+        retired.clear();
+    }
+}

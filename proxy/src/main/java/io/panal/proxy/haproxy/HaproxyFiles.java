@@ -1,0 +1,181 @@
+package io.panal.proxy.haproxy;
+
+import io.panal.core.Hashes;
+import io.panal.core.codec.Codec;
+import io.panal.kernel.system.CgroupLimits;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/// The files from which HAProxy starts. Only root can read them; HAProxy does so before it gives root up.
+///
+/// @param directory below the daemon's exec-root, which is in memory: the keys never reach this node's disk
+record HaproxyFiles(Path directory) {
+    /// gRPC needs HTTP/2 to the task, and all else gets HTTP/1.1. So each target has two backends.
+    static final List<Protocol> PROTOCOLS = List.of(new Protocol("b", ""), new Protocol("grpc_b", " proto h2"));
+
+    /// Without these, HAProxy 2.6 keeps no idle connection to a server that was added while it runs.
+    private static final String SERVER_OPTIONS = " pool-max-conn -1 pool-purge-delay 5s";
+
+    /// A busy connection has four buffers of 16 KB and the state of TLS, and may take a quarter of the host's memory.
+    private static final long MEMORY_BYTES_FOR_A_CONNECTION = 4 * 100_000;
+
+    /// They all connect to one new task at the same moment.
+    private static final int WAITING_MAX = 4000;
+
+    private static final int THREADS_MAX = 8;
+    private static final int NOBODY = 65_534;
+
+    record Protocol(String prefix, String options) {
+        String backend(int number) {
+            return prefix + number;
+        }
+
+        /// `NAME ADDRESS OPTIONS`, the same in the file and at the socket.
+        String server(String address) {
+            return serverName(address) + " " + address + options + SERVER_OPTIONS;
+        }
+    }
+
+    static String serverName(String address) {
+        return address.replace(':', '_');
+    }
+
+    /// The slash at the end makes `/api` cover `/api/x` and not `/apiary`.
+    static String routeKey(String name) {
+        return name + "/";
+    }
+
+    Path configuration() {
+        return directory.resolve("haproxy.cfg");
+    }
+
+    Path socket() {
+        return directory.resolve("haproxy.sock");
+    }
+
+    Path messages() {
+        return directory.resolve("haproxy.log");
+    }
+
+    Path routes() {
+        return directory.resolve("routes.map");
+    }
+
+    Path account() {
+        return directory.resolve("account.map");
+    }
+
+    Path certificateList() {
+        return directory.resolve("certificates.list");
+    }
+
+    /// A host name may be longer than a file's name.
+    Path certificate(String host) {
+        return directory.resolve(Hashes.hex(host).substring(0, 32) + ".pem");
+    }
+
+    private Path layout() {
+        return directory.resolve("layout");
+    }
+
+    void create() throws IOException {
+        Files.createDirectories(directory);
+        Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
+        Files.setPosixFilePermissions(
+                Files.createDirectories(directory.resolve("empty")), PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+
+    /// @param template a digest of the configuration, which another release of Panal may write differently
+    private record Stored(String template, Layout layout) {}
+
+    /// What an earlier daemon has given to HAProxy; empty if that is unknown.
+    Optional<Layout> readLayout() {
+        try {
+            return Optional.of(Codec.BINARY.read(Files.readAllBytes(layout()), Stored.class))
+                    .filter(stored -> stored.template().equals(Template.DIGEST))
+                    .map(Stored::layout);
+        } catch (IOException | Codec.Malformed _) {
+            return Optional.empty();
+        }
+    }
+
+    void writeLayout(Layout applied) throws IOException {
+        Files.write(layout(), Codec.BINARY.write(new Stored(Template.DIGEST, applied)));
+    }
+
+    void forgetLayout() throws IOException {
+        Files.deleteIfExists(layout());
+    }
+
+    /// Writes all but the certificates.
+    void write(Layout wanted) throws IOException {
+        long connections = Math.clamp(CgroupLimits.memoryBytes() / MEMORY_BYTES_FOR_A_CONNECTION, 256, 50_000);
+        boolean hasIpv6 = Files.exists(Path.of("/proc/net/if_inet6"));
+        boolean hasUser = Files.readAllLines(Path.of("/etc/passwd"), StandardCharsets.ISO_8859_1).stream()
+                .anyMatch(line -> line.startsWith("haproxy:"));
+        String head = Template.TEXT
+                .replace(
+                        "@USER@",
+                        hasUser ? "user haproxy\n    group haproxy" : "uid %d\n    gid %d".formatted(NOBODY, NOBODY))
+                .replace(
+                        "@THREADS@",
+                        Integer.toString(
+                                Math.min(THREADS_MAX, Runtime.getRuntime().availableProcessors())))
+                .replace("@CONNECTIONS@", Long.toString(connections))
+                .replace("@CONNECTIONS_OF_ONE@", Long.toString(connections / 2))
+                .replace("@WAITING@", Long.toString(Math.min(WAITING_MAX, connections / 4)))
+                .replace("@IPV6@", hasIpv6 ? "" : "#");
+        var text = new StringBuilder(head);
+        for (int number = 0; number < wanted.backends().size(); number++) {
+            for (Protocol protocol : PROTOCOLS) {
+                text.append("\nbackend ").append(protocol.backend(number)).append('\n');
+                for (String address : wanted.backends().get(number).servers()) {
+                    text.append("    server ").append(protocol.server(address)).append('\n');
+                }
+            }
+        }
+        Files.writeString(configuration(), text);
+        Files.writeString(directory.resolve(Template.SCRIPT_NAME), Template.SCRIPT);
+        Files.write(
+                directory.resolve("awaited.map"),
+                wanted.waits().entrySet().stream()
+                        .map(wait -> wait.getKey() + " " + wait.getValue())
+                        .toList());
+        Files.write(
+                routes(),
+                wanted.routes().entrySet().stream()
+                        .map(route -> routeKey(route.getKey()) + " b" + route.getValue())
+                        .toList());
+        Files.writeString(account(), wanted.thumbprint().isEmpty() ? "" : "thumbprint " + wanted.thumbprint() + "\n");
+        Files.write(
+                certificateList(),
+                wanted.certificates().keySet().stream().map(this::listed).toList());
+    }
+
+    /// The line that serves a certificate for exactly one name, whatever other names it has.
+    String listed(String host) {
+        return certificate(host).getFileName() + " " + host;
+    }
+
+    private static final class Template {
+        static final String SCRIPT_NAME = "await-task.lua";
+        static final String TEXT = read("haproxy.cfg");
+        static final String SCRIPT = read(SCRIPT_NAME);
+        static final String DIGEST = Hashes.hex(TEXT + SCRIPT);
+
+        private static String read(String name) {
+            try (InputStream text = Objects.requireNonNull(HaproxyFiles.class.getResourceAsStream(name))) {
+                return new String(text.readAllBytes(), StandardCharsets.UTF_8);
+            } catch (IOException impossible) {
+                throw new IllegalStateException("the program lacks HAProxy's configuration", impossible);
+            }
+        }
+    }
+}

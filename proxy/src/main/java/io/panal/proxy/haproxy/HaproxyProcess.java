@@ -1,0 +1,219 @@
+package io.panal.proxy.haproxy;
+
+import io.panal.core.text.Printable;
+import io.panal.kernel.system.CommandLines;
+import io.panal.kernel.system.PortOwners;
+import io.panal.kernel.system.Priority;
+import io.panal.kernel.time.Deadline;
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetSocketAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+/// Starts and stops HAProxy. It runs in a session of its own, so it outlives the daemon, as containers do.
+final class HaproxyProcess {
+    static final List<Integer> PORTS = List.of(80, 443);
+
+    private static final Duration START_PATIENCE = Duration.ofSeconds(60);
+    private static final Duration STOP_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration LOOK_AGAIN = Duration.ofMillis(10);
+    private static final Pattern CERTIFICATE_FILE = Pattern.compile("[0-9a-f]{32}\\.pem");
+
+    private final HaproxyFiles files;
+    private final AccessLog log;
+    private final HaproxyProgram program = new HaproxyProgram();
+    private Optional<ProcessHandle> current = Optional.empty();
+    private Optional<ProcessHandle> appender = Optional.empty();
+    private boolean isSilent;
+
+    /// Processes from before a reload. They serve their remaining connections, and have no socket for questions.
+    private final List<ProcessHandle> predecessors = new ArrayList<>();
+
+    /// HAProxy did not start because of one certificate.
+    static final class CertificateRefusedException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        /// The name of the certificate's file.
+        final String file;
+
+        CertificateRefusedException(String file, String why) {
+            super(why);
+            this.file = file;
+        }
+    }
+
+    HaproxyProcess(HaproxyFiles files, AccessLog log) {
+        this.files = files;
+        this.log = log;
+    }
+
+    /// Finds the process that an earlier daemon has started.
+    void adopt() {
+        current = new HaproxySocket(files).process();
+        appender = current.flatMap(haproxy -> ProcessHandle.allProcesses()
+                .filter(other -> CommandLines.of(other).equals("cat\0" + output(haproxy) + "\0"))
+                .findFirst());
+        current.ifPresent(
+                newest -> ours().stream().filter(own -> !own.equals(newest)).forEach(predecessors::add));
+    }
+
+    boolean hasPredecessors() {
+        predecessors.removeIf(own -> !isOurs(own));
+        return !predecessors.isEmpty();
+    }
+
+    boolean isRunning() {
+        return !isSilent && current.filter(this::isOurs).isPresent();
+    }
+
+    /// A process that does not answer on its socket no longer counts as running.
+    ///
+    /// @return whether it has answered
+    boolean check() {
+        isSilent = new HaproxySocket(files).process().isEmpty();
+        return !isSilent;
+    }
+
+    /// A process that has ended has no command line, even before its parent has noticed.
+    private boolean isOurs(ProcessHandle process) {
+        return CommandLines.of(process).contains("-db\0-f\0" + files.configuration() + "\0");
+    }
+
+    /// Starts a process from the files. It takes the listening sockets from the present one, which serves its
+    /// connections to their ends. After a failure the present one goes on.
+    ///
+    /// @throws IOException with the reason for the user
+    void start() throws IOException, InterruptedException {
+        var command = new ArrayList<>(Priority.normalPriorityCommand());
+        command.addAll(List.of(
+                "setsid",
+                program.find().toString(),
+                "-db",
+                "-f",
+                files.configuration().toString()));
+        Optional<ProcessHandle> former = new HaproxySocket(files).process();
+        if (former.isPresent()) {
+            command.addAll(List.of(
+                    "-x",
+                    files.socket().toString(),
+                    "-sf",
+                    Long.toString(former.get().pid())));
+        } else {
+            // One that hangs has the ports, and cannot hand them over. An earlier daemon may have started it.
+            end(isListening() ? ours() : List.of());
+            requirePorts();
+        }
+        var builder = new ProcessBuilder(command)
+                .directory(files.directory().toFile())
+                .redirectInput(Path.of("/dev/null").toFile())
+                .redirectError(files.messages().toFile());
+        builder.environment().keySet().retainAll(List.of("PATH"));
+        Process started = builder.start();
+        startAppender(started.toHandle());
+        started.getInputStream().close();
+        awaitAnswer(started);
+        former.ifPresent(predecessors::add);
+        current = Optional.of(started.toHandle());
+        isSilent = false;
+    }
+
+    private static String output(ProcessHandle haproxy) {
+        return "/proc/%d/fd/1".formatted(haproxy.pid());
+    }
+
+    /// HAProxy takes the flag for appending off its log's descriptor, and would overwrite a file; so it writes into a
+    /// pipe. As a batch process, cat does not interrupt HAProxy for each line.
+    private void startAppender(ProcessHandle haproxy) throws IOException {
+        appender = Optional.of(new ProcessBuilder("setsid", "chrt", "--batch", "0", "cat", output(haproxy))
+                .redirectInput(Path.of("/dev/null").toFile())
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(log.create().toFile()))
+                .redirectError(ProcessBuilder.Redirect.DISCARD)
+                .start()
+                .toHandle());
+    }
+
+    /// The log's writer ends when the disk is full.
+    void keepAppender() throws IOException {
+        if (current.isPresent() && appender.map(CommandLines::of).orElse("").isEmpty()) {
+            startAppender(current.get());
+        }
+    }
+
+    private List<ProcessHandle> ours() {
+        return ProcessHandle.allProcesses().filter(this::isOurs).toList();
+    }
+
+    private boolean isListening() {
+        return PortOwners.HERE
+                .find("tcp", PORTS.getLast())
+                .filter(owner -> owner instanceof PortOwners.Owner.Program(String _, long id)
+                        && ProcessHandle.of(id).filter(this::isOurs).isPresent())
+                .isPresent();
+    }
+
+    private static void requirePorts() throws IOException {
+        for (int port : PORTS) {
+            try (var probe = new ServerSocket()) {
+                probe.bind(new InetSocketAddress(port));
+            } catch (BindException taken) {
+                String owner = PortOwners.HERE
+                        .find("tcp", port)
+                        .map(found -> found.isSelf()
+                                ? "a container's published port (`docker ps --filter publish=%d`)".formatted(port)
+                                : found.shown())
+                        .orElse("another program");
+                throw new IOException(
+                        "port %d/tcp is in use by %s; the routes open as soon as it is free".formatted(port, owner),
+                        taken);
+            }
+        }
+    }
+
+    private void awaitAnswer(Process started) throws IOException, InterruptedException {
+        Deadline end = Deadline.after(START_PATIENCE);
+        while (new HaproxySocket(files)
+                .process()
+                .filter(own -> own.pid() == started.pid())
+                .isEmpty()) {
+            if (started.waitFor(LOOK_AGAIN)) {
+                String alerts = Files.readAllLines(files.messages(), StandardCharsets.ISO_8859_1).stream()
+                        .filter(line -> !line.startsWith("[NOTICE]") && !line.startsWith("[WARNING]"))
+                        .collect(Collectors.joining(" "));
+                String why = "HAProxy does not start: " + Printable.line(alerts, 500);
+                Matcher certificate = CERTIFICATE_FILE.matcher(alerts);
+                throw certificate.find()
+                        ? new CertificateRefusedException(certificate.group(), why)
+                        : new IOException(why);
+            }
+            if (end.isOver()) {
+                started.destroyForcibly();
+                throw new IOException("HAProxy has not started within %d s; see %s"
+                        .formatted(START_PATIENCE.toSeconds(), files.messages()));
+            }
+        }
+    }
+
+    /// Also ends former processes that still have connections.
+    void stop() throws InterruptedException {
+        end(ours());
+        current = Optional.empty();
+    }
+
+    private void end(List<ProcessHandle> processes) throws InterruptedException {
+        processes.forEach(ProcessHandle::destroyForcibly);
+        Deadline end = Deadline.after(STOP_PATIENCE);
+        while (processes.stream().anyMatch(this::isOurs) && !end.isOver()) {
+            Thread.sleep(LOOK_AGAIN);
+        }
+    }
+}

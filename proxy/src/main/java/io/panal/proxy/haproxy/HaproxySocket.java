@@ -1,0 +1,197 @@
+package io.panal.proxy.haproxy;
+
+import io.panal.core.text.Printable;
+import io.panal.kernel.time.Deadline;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.SocketChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/// Changes a running HAProxy through its runtime API (management guide 2.6, section 9.3).
+///
+/// HAProxy has no status codes, so each command names the answer that means success.
+record HaproxySocket(HaproxyFiles files) {
+    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Pattern PROCESS = Pattern.compile("(?m)^Pid: ([0-9]{1,9})$");
+
+    /// The column `scur` of `show stat`.
+    private static final int REQUESTS_COLUMN = 4;
+
+    private String ask(String command) throws IOException {
+        Deadline end = Deadline.after(PATIENCE);
+        try (var channel = SocketChannel.open(StandardProtocolFamily.UNIX);
+                var selector = Selector.open()) {
+            channel.configureBlocking(false);
+            channel.connect(UnixDomainSocketAddress.of(files.socket()));
+            var question = ByteBuffer.wrap((command + "\n").getBytes(StandardCharsets.UTF_8));
+            var answer = new ByteArrayOutputStream();
+            var piece = ByteBuffer.allocate(4096);
+            while (!end.isOver() && !Thread.currentThread().isInterrupted()) {
+                channel.write(question);
+                int count = channel.read(piece.clear());
+                if (count < 0) {
+                    return answer.toString(StandardCharsets.UTF_8).strip();
+                }
+                answer.write(piece.array(), 0, count);
+                if (count == 0) {
+                    channel.register(
+                            selector, SelectionKey.OP_READ | (question.hasRemaining() ? SelectionKey.OP_WRITE : 0));
+                    selector.select(_ -> {}, Math.max(1, end.left().toMillis()));
+                }
+            }
+            throw new IOException("HAProxy does not answer");
+        }
+    }
+
+    /// @param successes any of them is a part of a good answer; without any, a good answer is empty
+    private void run(String command, String... successes) throws IOException {
+        String answer = ask(command);
+        if (successes.length == 0 ? !answer.isEmpty() : Stream.of(successes).noneMatch(answer::contains)) {
+            throw new IOException("HAProxy refused \"%s\": %s"
+                    .formatted(command.lines().findFirst().orElse(""), Printable.line(answer, 300)));
+        }
+    }
+
+    /// The process that listens on the socket; empty if none answers.
+    Optional<ProcessHandle> process() {
+        try {
+            return PROCESS.matcher(ask("show info"))
+                    .results()
+                    .findFirst()
+                    .flatMap(found -> ProcessHandle.of(Long.parseLong(found.group(1))));
+        } catch (IOException _) {
+            return Optional.empty();
+        }
+    }
+
+    /// Adds before it removes, so that no request finds a route without its certificate or its tasks.
+    ///
+    /// @param next has as many backends as `former`
+    /// @param pems the certificates by host name
+    void change(Layout former, Layout next, Map<String, String> pems) throws IOException {
+        for (var certificate : next.certificates().entrySet()) {
+            String known = former.certificates().get(certificate.getKey());
+            if (!certificate.getValue().equals(known)) {
+                serve(certificate.getKey(), Objects.requireNonNull(pems.get(certificate.getKey())), known == null);
+            }
+        }
+        if (!next.thumbprint().equals(former.thumbprint())) {
+            run("clear map account.map");
+            run("add map account.map thumbprint " + next.thumbprint());
+        }
+        Set<Layout.Server> had = former.servers();
+        Set<Layout.Server> has = next.servers();
+        for (Layout.Server server : has) {
+            if (!had.remove(server)) {
+                add(server);
+            }
+        }
+        for (var wait : next.waits().entrySet()) {
+            if (!former.waits().containsKey(wait.getKey())) {
+                run("add map awaited.map %s %d".formatted(wait.getKey(), wait.getValue()));
+            }
+        }
+        changeRoutes(former.routes(), next.routes());
+        for (String backend : former.waits().keySet()) {
+            if (!next.waits().containsKey(backend)) {
+                run("del map awaited.map " + backend);
+            }
+        }
+        for (Layout.Server server : had) {
+            for (var protocol : HaproxyFiles.PROTOCOLS) {
+                run("disable server " + name(protocol, server));
+            }
+        }
+        for (String host : former.certificates().keySet()) {
+            if (!next.certificates().containsKey(host)) {
+                run(
+                        "del ssl crt-list certificates.list "
+                                + files.certificate(host).getFileName(),
+                        "deleted");
+                run("del ssl cert " + files.certificate(host).getFileName(), "deleted");
+            }
+        }
+    }
+
+    private void changeRoutes(Map<String, Integer> former, Map<String, Integer> next) throws IOException {
+        for (var route : next.entrySet()) {
+            Integer known = former.get(route.getKey());
+            if (!route.getValue().equals(known)) {
+                run("%s map routes.map %s b%d"
+                        .formatted(
+                                known == null ? "add" : "set",
+                                HaproxyFiles.routeKey(route.getKey()),
+                                route.getValue()));
+            }
+        }
+        for (String name : former.keySet()) {
+            if (!next.containsKey(name)) {
+                run("del map routes.map " + HaproxyFiles.routeKey(name));
+            }
+        }
+    }
+
+    private void serve(String host, String pem, boolean isNew) throws IOException {
+        Path file = files.certificate(host).getFileName();
+        if (isNew) {
+            run("new ssl cert " + file, "New empty");
+        }
+        run("set ssl cert %s <<\n%s\n".formatted(file, pem.strip()), "Transaction");
+        run("commit ssl cert " + file, "Success!");
+        if (isNew) {
+            run("add ssl crt-list certificates.list <<\n%s\n".formatted(files.listed(host)), "Success!");
+        }
+    }
+
+    private void add(Layout.Server server) throws IOException {
+        for (var protocol : HaproxyFiles.PROTOCOLS) {
+            // A former task with this address may still be there, disabled.
+            run(
+                    "add server %s/%s".formatted(protocol.backend(server.backend()), protocol.server(server.address())),
+                    "New server registered",
+                    "Already exists");
+            run("enable server " + name(protocol, server));
+        }
+    }
+
+    private static String name(HaproxyFiles.Protocol protocol, Layout.Server server) {
+        return protocol.backend(server.backend()) + "/" + HaproxyFiles.serverName(server.address());
+    }
+
+    /// Whether a server is answering a request, or has a WebSocket.
+    boolean isBusy(Layout.Server server) throws IOException {
+        for (var protocol : HaproxyFiles.PROTOCOLS) {
+            String backend = protocol.backend(server.backend());
+            String own = backend + "," + HaproxyFiles.serverName(server.address()) + ",";
+            if (ask("show stat %s 4 -1".formatted(backend))
+                    .lines()
+                    .anyMatch(line -> line.startsWith(own) && !line.split(",", -1)[REQUESTS_COLUMN].equals("0"))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /// @return false while the disabled server still has connections, even idle ones
+    boolean delete(Layout.Server server) throws IOException {
+        boolean isGone = true;
+        for (var protocol : HaproxyFiles.PROTOCOLS) {
+            String answer = ask("del server " + name(protocol, server));
+            isGone &= answer.contains("Server deleted") || answer.contains("No such server");
+        }
+        return isGone;
+    }
+}

@@ -1,0 +1,254 @@
+package io.panal.proxy.haproxy;
+
+import static java.lang.System.Logger.Level.WARNING;
+
+import io.panal.core.agent.NetworkOrders;
+import io.panal.core.model.Id;
+import io.panal.core.model.Service;
+import io.panal.kernel.time.Deadline;
+import io.panal.network.dataplane.Dataplane;
+import io.panal.network.dataplane.NodeListeners;
+import java.io.IOException;
+import java.io.InterruptedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Condition;
+import java.util.concurrent.locks.ReentrantLock;
+
+/// This node's proxy for routes. It follows the orders, and starts HAProxy again if it ends. Safe for concurrent use.
+///
+/// On a node that has never had a route it has no thread, and no files.
+public final class HttpsProxy implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(HttpsProxy.class.getName());
+    private static final Duration LOOK_AGAIN = Duration.ofMillis(500);
+    private static final Duration LOOK_AGAIN_WHILE_DRAINING = Duration.ofMillis(25);
+    private static final Duration RETRY = Duration.ofSeconds(2);
+
+    /// How long a task may finish its requests before it gets its stop signal. The leader waits 15 s for a node.
+    private static final Duration DRAIN = Duration.ofSeconds(10);
+
+    private final HaproxyFiles files;
+    private final AccessLog log;
+    private final NodeListeners listeners;
+    private final TaskPorts ports;
+    private final ReentrantLock lock = new ReentrantLock();
+    private final Condition changed = lock.newCondition();
+    private Optional<Order> pending = Optional.empty();
+    private Optional<Thread> thread = Optional.empty();
+    private boolean isClosed;
+    private volatile String problem = "";
+    private volatile NetworkOrders ordered = NetworkOrders.NONE;
+    private volatile Layout applied = Layout.NONE;
+
+    private record Order(Sites sites, Runnable done) {}
+
+    /// An order that is applied, and whose former servers may still be answering.
+    private record Drain(Set<Layout.Server> servers, Deadline end, Runnable done) {}
+
+    /// Goes on with the HAProxy that an earlier daemon has left.
+    ///
+    /// @param run the daemon's exec-root
+    /// @param data its data root, for the access log
+    public HttpsProxy(Path run, Path data, Dataplane dataplane) {
+        this.files = new HaproxyFiles(run.resolve("https").toAbsolutePath());
+        this.log = new AccessLog(data.resolve("https").resolve("access.log").toAbsolutePath());
+        this.listeners = dataplane.listeners();
+        this.ports = new TaskPorts(dataplane);
+        if (Files.exists(files.directory())) {
+            thread = Optional.of(start());
+        }
+    }
+
+    private Thread start() {
+        return Thread.ofPlatform().daemon().name("https-proxy").start(this::run);
+    }
+
+    /// Does not wait. If several orders arrive while another is being applied, only the last is.
+    ///
+    /// @param done called when the tasks that these orders, or later ones, take out have finished their requests;
+    ///     also if HAProxy cannot run, because it sends no requests then
+    public void order(NetworkOrders orders, Runnable done) {
+        Sites sites = Sites.of(orders);
+        ordered = orders;
+        lock.lock();
+        try {
+            if (thread.isEmpty() && sites.targets().isEmpty()) {
+                done.run();
+            } else if (!isClosed) {
+                pending = Optional.of(new Order(sites, done));
+                thread = thread.or(() -> Optional.of(start()));
+                changed.signal();
+            }
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /// Ends HAProxy, because this node has left its swarm. Waits for that.
+    public void clear() throws InterruptedIOException {
+        var done = new CountDownLatch(1);
+        order(NetworkOrders.NONE, done::countDown);
+        try {
+            boolean _ = done.await(2 * DRAIN.toSeconds(), TimeUnit.SECONDS);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted while HAProxy stopped");
+        }
+    }
+
+    /// Why this node does not serve all routes, for an operator; empty if it does.
+    public Optional<String> problem() {
+        return Optional.of(problem).filter(text -> !text.isEmpty());
+    }
+
+    /// By the name of a route, a sentence about a ready task of this node that does not listen on the route's port.
+    public Map<String, String> closedPorts() {
+        return ports.closed(ordered);
+    }
+
+    /// Whether requests wait for a task of a service, because its last one is being replaced.
+    public boolean awaits(Id<Service> service, int port) {
+        return applied.awaited(Instant.now()).contains(Sites.target(service, port));
+    }
+
+    /// The last lines of the access log, oldest first.
+    public List<String> requests(int count) throws IOException {
+        return log.tail(count);
+    }
+
+    private Optional<Order> take(Duration patience) throws InterruptedException {
+        lock.lockInterruptibly();
+        try {
+            long left = patience.toNanos();
+            while (pending.isEmpty() && left > 0) {
+                left = changed.awaitNanos(left);
+            }
+            Optional<Order> taken = pending;
+            pending = Optional.empty();
+            return taken;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private void run() {
+        try {
+            new Loop().run();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private final class Loop {
+        private final Haproxy haproxy = new Haproxy(files, log);
+        private final Deque<Drain> drains = new ArrayDeque<>();
+        private Optional<Sites> wanted = Optional.empty();
+        private Optional<Deadline> retry = Optional.empty();
+        private Deadline tidying = Deadline.after(RETRY);
+        private boolean isOpen;
+
+        void run() throws InterruptedException {
+            while (true) {
+                openFirewall();
+                Optional<Order> order = take(drains.isEmpty() ? LOOK_AGAIN : LOOK_AGAIN_WHILE_DRAINING);
+                boolean isNew = order.isPresent() && !order.map(Order::sites).equals(wanted);
+                wanted = order.map(Order::sites).or(() -> wanted);
+                boolean isDue = retry.map(Deadline::isOver).orElseGet(() -> isWanted() && !haproxy.isRunning());
+                Set<Layout.Server> gone = isNew || isDue ? match() : Set.of();
+                order.ifPresent(own -> drains.add(new Drain(new HashSet<>(gone), Deadline.after(DRAIN), own.done())));
+                acknowledge();
+                tidy();
+            }
+        }
+
+        private boolean isWanted() {
+            return wanted.filter(sites -> sites.targets().isEmpty()).isEmpty();
+        }
+
+        private Set<Layout.Server> match() throws InterruptedException {
+            Set<Layout.Server> gone = Set.of();
+            try {
+                if (wanted.isPresent()) {
+                    gone = haproxy.match(wanted.get());
+                } else {
+                    haproxy.revive();
+                }
+                applied = haproxy.layout();
+                // Without orders and without a known layout, nothing can start.
+                retry = Optional.of(Deadline.after(RETRY)).filter(_ -> isWanted() && !haproxy.isRunning());
+                report(
+                        haproxy.refusedHosts().isEmpty()
+                                ? ""
+                                : "HAProxy cannot load the certificate of %s: the daemon's log says why"
+                                        .formatted(String.join(", ", haproxy.refusedHosts())));
+            } catch (IOException | IllegalArgumentException failed) {
+                retry = Optional.of(Deadline.after(RETRY));
+                report("this node does not serve its routes: " + failed.getMessage());
+            }
+            return gone;
+        }
+
+        private void report(String next) {
+            if (!next.isEmpty() && !next.equals(problem)) {
+                LOG.log(WARNING, next);
+            }
+            problem = next;
+        }
+
+        private void openFirewall() {
+            // Another program's ports must not be opened for it.
+            boolean isServing = isWanted() && haproxy.isRunning();
+            if (isServing != isOpen) {
+                isOpen = isServing;
+                listeners.listens(NodeListeners.Purpose.HTTP, Optional.of(80).filter(_ -> isServing));
+                listeners.listens(NodeListeners.Purpose.HTTPS, Optional.of(443).filter(_ -> isServing));
+            }
+        }
+
+        private void acknowledge() {
+            while (!drains.isEmpty()) {
+                Drain first = drains.getFirst();
+                first.servers().removeIf(server -> first.end().isOver() || !haproxy.isBusy(server));
+                if (!first.servers().isEmpty()) {
+                    return;
+                }
+                drains.removeFirst().done().run();
+            }
+        }
+
+        private void tidy() {
+            if (isOpen && tidying.isOver()) {
+                tidying = Deadline.after(RETRY);
+                try {
+                    haproxy.tidy();
+                    log.rotate();
+                } catch (IOException failed) {
+                    LOG.log(WARNING, () -> "could not look after HAProxy reason=" + failed.getMessage());
+                }
+            }
+        }
+    }
+
+    /// HAProxy goes on.
+    @Override
+    public void close() {
+        lock.lock();
+        try {
+            isClosed = true;
+            thread.ifPresent(Thread::interrupt);
+        } finally {
+            lock.unlock();
+        }
+    }
+}

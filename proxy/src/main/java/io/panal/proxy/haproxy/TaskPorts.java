@@ -1,0 +1,98 @@
+package io.panal.proxy.haproxy;
+
+import io.panal.core.agent.NetworkOrders;
+import io.panal.core.model.Route;
+import io.panal.kernel.netlink.TcpSockets;
+import io.panal.kernel.system.NetworkNamespace;
+import io.panal.network.dataplane.Dataplane;
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.InetSocketAddress;
+import java.net.Socket;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/// Finds this node's ready tasks that do not listen on their routes' ports. Safe for concurrent use.
+///
+/// Without a health check such a task counts as ready, so only its clients would notice a wrong port in the label.
+final class TaskPorts {
+    private static final int ANSWER_MILLIS = 200;
+    private static final int PORTS_SHOWN_MAX = 5;
+
+    /// The daemon's relay for IPv6 clients listens in each task too, on one of the highest ports.
+    private static final int LAST_PORT_SHOWN = 65_000;
+
+    private final Dataplane dataplane;
+
+    /// A dashboard asks every few seconds, so a task that has listened once is not looked at again.
+    private Set<TaskPort> listening = Set.of();
+
+    private record TaskPort(String task, int port) {}
+
+    TaskPorts(Dataplane dataplane) {
+        this.dataplane = dataplane;
+    }
+
+    /// @return by the name of a route, a sentence about one of its tasks
+    synchronized Map<String, String> closed(NetworkOrders orders) {
+        Map<String, String> closed = new TreeMap<>();
+        Map<TaskPort, Optional<String>> reasons = new HashMap<>();
+        for (NetworkOrders.Balanced service : Sites.routed(orders)) {
+            for (NetworkOrders.Backend task : service.backends()) {
+                if (dataplane.attached(id(task)).isEmpty()) {
+                    continue;
+                }
+                for (Route route : service.routes()) {
+                    reasons.computeIfAbsent(
+                                    new TaskPort(id(task), task.port(route)),
+                                    own -> listening.contains(own) ? Optional.empty() : why(task, own.port()))
+                            .ifPresent(why -> closed.putIfAbsent(route.name(), why));
+                }
+            }
+        }
+        reasons.values().removeIf(Optional::isPresent);
+        listening = reasons.keySet();
+        return closed;
+    }
+
+    private static String id(NetworkOrders.Backend task) {
+        return task.name().substring(task.name().lastIndexOf('.') + 1);
+    }
+
+    private Optional<String> why(NetworkOrders.Backend task, int port) {
+        try (TcpSockets sockets = TcpSockets.open(new NetworkNamespace(dataplane.namespace(id(task))))) {
+            Set<Integer> ports = sockets.listeningPorts();
+            if (ports.contains(port) || !refuses(task.ip(), port)) {
+                return Optional.empty();
+            }
+            String name = task.name().substring(0, task.name().lastIndexOf('.'));
+            String shown = ports.stream()
+                    .filter(own -> own <= LAST_PORT_SHOWN)
+                    .sorted()
+                    .limit(PORTS_SHOWN_MAX)
+                    .map(String::valueOf)
+                    .collect(Collectors.joining(","));
+            return Optional.of(
+                    shown.isEmpty()
+                            ? "task %s does not listen on port %d yet, or only on 127.0.0.1".formatted(name, port)
+                            : "task %s listens on %s, not on the label's port %d".formatted(name, shown, port));
+        } catch (IOException _) {
+            // The task has just ended.
+            return Optional.empty();
+        }
+    }
+
+    /// A task may get a port's connections without a socket on it, by its own rules of nf_tables.
+    private static boolean refuses(String address, int port) throws IOException {
+        try (var socket = new Socket()) {
+            socket.connect(new InetSocketAddress(address, port), ANSWER_MILLIS);
+            return false;
+        } catch (ConnectException _) {
+            return true;
+        }
+    }
+}

@@ -1,0 +1,185 @@
+package io.panal.volumes.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.lifecycle.ExecPlan;
+import io.panal.containers.lifecycle.Execution;
+import io.panal.containers.logs.LogStream;
+import io.panal.containers.plan.Container;
+import io.panal.containers.plan.ContainerState;
+import io.panal.containers.plan.Health;
+import io.panal.containers.plan.MountPlan;
+import io.panal.core.text.Printable;
+import io.panal.kernel.disk.DurableFile;
+import io.panal.kernel.time.Deadline;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/// Runs a volume's commands `dump` and `load` in a container that mounts it.
+///
+/// A dump goes to a file before restic sees it, because restic 0.14 would store the half output of one that fails.
+final class Dumps {
+    private static final int NOT_FOUND = 127;
+    private static final int KEPT_CHARACTERS = 300;
+    private static final Duration START_PATIENCE = Duration.ofSeconds(30);
+    private static final Duration LOOK = Duration.ofMillis(200);
+
+    private final Containers containers;
+    private final VolumeUsers users;
+
+    Dumps(Containers containers, VolumeUsers users) {
+        this.containers = containers;
+        this.users = users;
+    }
+
+    /// A command with its streams.
+    ///
+    /// @param kind `dump` or `load`
+    /// @param note a file that names its process while it runs
+    private record Run(String kind, String command, Optional<Path> input, Output output, DurableFile note) {}
+
+    private interface Output {
+        void write(byte[] bytes) throws IOException;
+    }
+
+    /// @param note a file for [#endLeftover]
+    void dump(Path data, String command, Path file, DurableFile note) throws IOException, InterruptedException {
+        try (OutputStream to = Files.newOutputStream(file)) {
+            FileStore disk = Files.getFileStore(file);
+            Output guarded = bytes -> {
+                if (disk.getUsableSpace() < Restic.RESERVE_BYTES) {
+                    throw new IOException("this node's disk has no room for the dump: free some space, and try again");
+                }
+                to.write(bytes);
+            };
+            run(data, new Run("dump", command, Optional.empty(), guarded, note));
+        }
+        if (Files.size(file) == 0) {
+            throw new IOException("the dump command printed nothing: make it write to its standard output");
+        }
+    }
+
+    void load(Path data, String command, Path file, DurableFile note) throws IOException, InterruptedException {
+        Deadline started = Deadline.after(START_PATIENCE);
+        while (candidates(data).isEmpty() && !started.isOver()) {
+            Thread.sleep(LOOK);
+        }
+        run(data, new Run("load", command, Optional.of(file), _ -> {}, note));
+    }
+
+    /// The first container that has the program runs it: tasks first, and of those the ones that can write.
+    private void run(Path data, Run run) throws IOException, InterruptedException {
+        String failure =
+                "the %s command needs a running and healthy task that mounts the volume: see `panal service why`"
+                        .formatted(run.kind());
+        for (Container container : candidates(data)) {
+            var errors = new StringBuilder();
+            int status = status(container, run, errors);
+            if (status == 0) {
+                return;
+            }
+            String said =
+                    Printable.line(errors.toString()).replaceAll(" +", " ").strip();
+            failure =
+                    "the %s command ended with status %d in %s%s: remove the cause, or correct the label io.panal.backup.%1$s"
+                            .formatted(
+                                    run.kind(),
+                                    status,
+                                    container.plan().name(),
+                                    said.isEmpty() ? "" : " (" + said + ")");
+            if (status != NOT_FOUND) {
+                break;
+            }
+        }
+        throw new IOException(failure);
+    }
+
+    private List<Container> candidates(Path data) {
+        return users.of(data).stream()
+                .filter(container -> !VolumeUsers.isPaused(container))
+                .filter(container -> container
+                        .health()
+                        .filter(health -> health.status() != Health.Status.HEALTHY)
+                        .isEmpty())
+                .sorted(Comparator.comparing((Container container) -> !container.isOfTask())
+                        .thenComparing(
+                                container -> VolumeUsers.mounts(container, data).allMatch(MountPlan.Volume::readOnly)))
+                .toList();
+    }
+
+    private int status(Container container, Run run, StringBuilder errors) throws IOException, InterruptedException {
+        var plan = new ExecPlan(
+                List.of("sh", "-c", run.command()),
+                List.of(),
+                Optional.empty(),
+                Optional.empty(),
+                false,
+                run.input().isPresent(),
+                false,
+                Optional.empty());
+        Execution execution = containers.exec(container.id(), plan);
+        Optional<Thread> feeder = Optional.empty();
+        try {
+            run.note().write("%s %d".formatted(container.id(), execution.pid()).getBytes(UTF_8));
+            feeder = run.input().map(file -> Thread.ofVirtual().start(() -> feed(file, execution)));
+            execution.forward((stream, bytes) -> {
+                if (stream == LogStream.STDOUT) {
+                    run.output().write(bytes);
+                } else {
+                    errors.append(new String(bytes, UTF_8)).delete(0, Math.max(0, errors.length() - KEPT_CHARACTERS));
+                }
+            });
+            return execution.await();
+        } finally {
+            if (execution.code().isEmpty()) {
+                kill(execution.pid());
+            }
+            feeder.ifPresent(Thread::interrupt);
+            run.note().remove();
+        }
+    }
+
+    /// The input ends only after the whole file: a command would take an earlier end for that of the dump.
+    private static void feed(Path file, Execution execution) {
+        OutputStream input = execution.input().orElseThrow();
+        try {
+            Files.copy(file, input);
+            input.close();
+        } catch (IOException _) {
+            if (execution.code().isEmpty()) {
+                kill(execution.pid());
+            }
+        }
+    }
+
+    /// Kills the command that a killed daemon has left: it would wait for ever, and hold its database's locks.
+    void endLeftover(DurableFile note) throws IOException {
+        String[] words =
+                note.read().map(bytes -> new String(bytes, UTF_8)).orElse("").split(" ", -1);
+        boolean runs = containers
+                .find(words[0])
+                .filter(container -> container.state() instanceof ContainerState.Running)
+                .isPresent();
+        if (runs && containers.pids(words[0]).contains(Integer.valueOf(words[1]))) {
+            kill(Integer.parseInt(words[1]));
+        }
+        note.remove();
+    }
+
+    /// The last of a pipeline first, so that it sees no end of its input.
+    private static void kill(int pid) {
+        ProcessHandle.of(pid).ifPresent(shell -> {
+            List<ProcessHandle> children = shell.descendants().toList();
+            shell.destroyForcibly();
+            children.reversed().forEach(ProcessHandle::destroyForcibly);
+        });
+    }
+}

@@ -1,0 +1,203 @@
+package io.panal.volumes.backup;
+
+import io.panal.core.model.Secret;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Where backups are kept, and how to get in: the lines `KEY=VALUE` of a secret.
+public final class Repository {
+    /// The file for the complaints of ssh, because restic often ends before it has passed them on.
+    static final String SSH_LOG = "ssh.log";
+
+    private static final String LOCATION = "RESTIC_REPOSITORY";
+    private static final String PASSWORD = "RESTIC_PASSWORD";
+    private static final String PRIVATE_KEY = "SFTP_PRIVATE_KEY";
+    private static final String HOST_KEY = "SFTP_HOST_KEY";
+    private static final String CERTIFICATE = "CA_CERTIFICATE";
+
+    /// Other variables would let a secret run programs, as `RESTIC_PASSWORD_COMMAND` and `LD_PRELOAD` do.
+    private static final List<String> KEYS = List.of(
+            LOCATION,
+            PASSWORD,
+            "AWS_ACCESS_KEY_ID",
+            "AWS_SECRET_ACCESS_KEY",
+            "AWS_SESSION_TOKEN",
+            "AWS_DEFAULT_REGION",
+            CERTIFICATE,
+            PRIVATE_KEY,
+            HOST_KEY);
+
+    private static final Pattern SFTP = Pattern.compile(
+            "sftp://(?<user>\\w[\\w.-]*)@(?<host>\\w[\\w.-]*|\\[[0-9a-fA-F:]+])(:(?<port>\\d{1,5}))?/.+");
+    private static final Pattern SHORT_SFTP = Pattern.compile("sftp:([^/:]+):(.+)");
+    private static final Pattern PUBLIC_KEY = Pattern.compile("(?:^|\\s)((?:ssh|ecdsa)-\\S+ [A-Za-z0-9+/=]+)");
+
+    private final String origin;
+    private final Map<String, String> values;
+
+    private Repository(String origin, Map<String, String> values) {
+        this.origin = origin;
+        this.values = values;
+    }
+
+    /// @throws IOException if its text is wrong
+    public static Repository of(Secret secret) throws IOException {
+        return decoded("secret " + secret.spec().name(), secret.spec().data());
+    }
+
+    /// As [#of(String, String)], for a text in base 64.
+    public static Repository decoded(String origin, String base64) throws IOException {
+        return of(origin, new String(Base64.getDecoder().decode(base64), StandardCharsets.UTF_8));
+    }
+
+    /// @param origin where the text is from, for messages: `secret backups`, or `the file`
+    /// @throws IOException if the text is wrong; the message repeats nothing of it
+    public static Repository of(String origin, String text) throws IOException {
+        Map<String, String> values = new TreeMap<>();
+        int number = 0;
+        for (String line : text.lines().toList()) {
+            number++;
+            if (line.isBlank() || line.startsWith("#")) {
+                continue;
+            }
+            String[] parts = line.split("=", 2);
+            if (parts.length < 2 || !KEYS.contains(parts[0]) || line.contains("\0")) {
+                throw new IOException("line %d of %s is not KEY=VALUE with a known key: use only %s"
+                        .formatted(number, origin, String.join(", ", KEYS)));
+            }
+            if (parts[1].matches("\".*\"|'.*'")) {
+                throw new IOException("%s in %s is in quotes, which would become a part of it: remove them"
+                        .formatted(parts[0], origin));
+            }
+            values.put(parts[0], parts[1]);
+        }
+        values.computeIfPresent(
+                LOCATION, (_, place) -> SHORT_SFTP.matcher(place).replaceFirst("sftp://$1/$2"));
+        var repository = new Repository(origin, values);
+        repository.check();
+        return repository;
+    }
+
+    private void check() throws IOException {
+        require(LOCATION, "a directory, sftp:USER@HOST:PATH or s3:https://HOST/BUCKET");
+        require(PASSWORD, "the password that encrypts the backups");
+        if (SFTP.matcher(value(LOCATION)).matches()) {
+            require(PRIVATE_KEY, "the output of base64 -w0 KEY_FILE");
+            if (!PUBLIC_KEY.matcher(value(HOST_KEY)).find()) {
+                throw new IOException("%s lacks the server's key: add a line %s= with one line of ssh-keyscan HOST"
+                        .formatted(origin, HOST_KEY));
+            }
+        } else if (value(LOCATION).matches("s3:[^@]+")) {
+            require("AWS_ACCESS_KEY_ID", "the access key");
+            require("AWS_SECRET_ACCESS_KEY", "the secret key");
+        } else if (!isDirectory()) {
+            throw new IOException(
+                    "%s in %s is not supported: give an absolute directory, sftp:USER@HOST:PATH, sftp://USER@HOST:PORT//PATH or s3:https://HOST/BUCKET"
+                            .formatted(LOCATION, origin));
+        }
+    }
+
+    private void require(String key, String meaning) throws IOException {
+        if (value(key).isEmpty()) {
+            throw new IOException("%s lacks %s: add a line %s= with %s".formatted(origin, key, key, meaning));
+        }
+    }
+
+    private String value(String key) {
+        return values.getOrDefault(key, "");
+    }
+
+    /// Whether it is a directory of the node that runs restic.
+    public boolean isDirectory() {
+        return value(LOCATION).startsWith("/");
+    }
+
+    /// The variables that restic reads.
+    Map<String, String> environment() {
+        Map<String, String> variables = new TreeMap<>(values);
+        variables.keySet().removeAll(List.of(PRIVATE_KEY, HOST_KEY, CERTIFICATE));
+        return variables;
+    }
+
+    /// Writes the files that restic and ssh need.
+    ///
+    /// @param directory only root can read it
+    /// @return restic's options
+    List<String> prepare(Path directory) throws IOException {
+        Matcher sftp = SFTP.matcher(value(LOCATION));
+        if (sftp.matches()) {
+            return List.of(
+                    "--option",
+                    "sftp.command=ssh -F '%s' -E '%s' -s repository sftp"
+                            .formatted(ssh(sftp, directory), directory.resolve(SSH_LOG)));
+        }
+        return value(CERTIFICATE).isEmpty()
+                ? List.of()
+                : List.of("--cacert", write(directory, decoded(CERTIFICATE)).toString());
+    }
+
+    private Path ssh(Matcher sftp, Path directory) throws IOException {
+        String hostKey = PUBLIC_KEY
+                .matcher(value(HOST_KEY))
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group(1);
+        return write(directory, """
+                HostName %s
+                Port %s
+                User %s
+                IdentityFile "%s"
+                IdentitiesOnly yes
+                HostKeyAlias repository
+                UserKnownHostsFile "%s"
+                GlobalKnownHostsFile /dev/null
+                StrictHostKeyChecking yes
+                UpdateHostKeys no
+                BatchMode yes
+                ConnectTimeout 20
+                ServerAliveInterval 15
+                """.formatted(
+                        sftp.group("host").replaceAll("[\\[\\]]", ""),
+                        sftp.group("port") == null ? "22" : sftp.group("port"),
+                        sftp.group("user"),
+                        write(directory, decoded(PRIVATE_KEY)),
+                        write(directory, "repository " + hostKey + "\n")));
+    }
+
+    private String decoded(String key) throws IOException {
+        try {
+            return new String(Base64.getDecoder().decode(value(key).strip()), StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException _) {
+            throw new IOException("%s in %s is not base 64: give the output of base64 -w0 FILE".formatted(key, origin));
+        }
+    }
+
+    /// A temporary file has the mode 0600, which ssh demands.
+    private static Path write(Path directory, String content) throws IOException {
+        return Files.writeString(Files.createTempFile(directory, "", ""), content);
+    }
+
+    /// Removes the secrets from what a program or a server has said.
+    String withoutSecrets(String words) {
+        String clean = words;
+        for (String key : List.of(PASSWORD, "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN")) {
+            // Hiding a very short one would show it, by the gaps in known words.
+            clean = value(key).length() < 6 ? clean : clean.replace(value(key), "***");
+        }
+        return clean;
+    }
+
+    @Override
+    public String toString() {
+        return origin.startsWith("secret ") ? "the repository of " + origin : "the repository";
+    }
+}

@@ -1,0 +1,395 @@
+package io.panal.volumes.backup;
+
+import io.panal.core.codec.Codec;
+import io.panal.core.text.Sizes;
+import io.panal.kernel.disk.DurableFile;
+import io.panal.kernel.system.FileTrees;
+import io.panal.kernel.time.Deadline;
+import io.panal.kernel.time.StallDeadline;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.OffsetDateTime;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import tools.jackson.databind.JsonNode;
+
+/// Uses one repository through restic 0.14 or later. Each failure is a sentence for the user; an interrupt cancels.
+public final class Restic implements AutoCloseable {
+    /// What a backup or restore leaves free on a node's disk.
+    static final long RESERVE_BYTES = 64 << 20;
+
+    private static final Duration LOOK = Duration.ofMillis(200);
+    private static final Duration AGAIN = Duration.ofSeconds(3);
+    private static final Duration STUCK = Duration.ofMinutes(15);
+
+    /// Parsed JSON can take twenty times as much memory as its text.
+    private static final long ANSWER_BYTES = Runtime.getRuntime().maxMemory() / 64;
+
+    private static final long FILE_BYTES = Runtime.getRuntime().maxMemory() / 4;
+    private static final int INCOMPLETE = 3;
+    private static final int NOT_INSTALLED = 127;
+    private static final Pattern SAVED = Pattern.compile("\"snapshot_id\":\"([0-9a-f]{8})");
+
+    /// Two `restic init` at once both succeed, and then nobody can open the repository.
+    private static final ReentrantLock CREATING = new ReentrantLock();
+
+    private final Repository repository;
+    private final Setup setup;
+    private final Path own;
+    private final List<String> options;
+
+    /// @param program restic's name or path
+    /// @param secrets a directory in memory, for files with keys
+    /// @param silence how long a repository may fail to answer
+    /// @param locked how long to wait for the lock of another restic
+    public record Setup(String program, Path secrets, Duration silence, Duration locked) {
+        /// @param run the daemon's directory in memory
+        public static Setup standard(Path run) {
+            return new Setup("restic", run.resolve("backups"), Duration.ofSeconds(45), Duration.ofMinutes(5));
+        }
+
+        /// Deletes the keys that a killed daemon has left.
+        public void clear() throws IOException {
+            FileTrees.delete(secrets);
+        }
+    }
+
+    /// Writes the data of a backup.
+    @FunctionalInterface
+    interface Content {
+        void writeTo(OutputStream to) throws IOException;
+    }
+
+    private final class Failure extends IOException {
+        private static final long serialVersionUID = 1L;
+        private final Trouble trouble;
+
+        Failure(Trouble trouble, String said) {
+            super("%s %s%s".formatted(repository, trouble.sentence(), quoted(said)));
+            this.trouble = trouble;
+        }
+    }
+
+    public Restic(Repository repository, Setup setup) throws IOException {
+        this.repository = repository;
+        this.setup = setup;
+        own = Files.createTempDirectory(Files.createDirectories(setup.secrets()), "");
+        try {
+            options = repository.prepare(own);
+        } catch (IOException wrong) {
+            FileTrees.delete(own);
+            throw wrong;
+        }
+    }
+
+    private String quoted(String said) {
+        Trouble trouble = Trouble.of(said);
+        return said.lines()
+                .filter(line -> Trouble.of(line) == trouble)
+                .findFirst()
+                .map(line -> " (restic: %s)".formatted(repository.withoutSecrets(line.strip())))
+                .orElse("");
+    }
+
+    /// Creates the repository unless it exists, and checks the password.
+    void create() throws IOException, InterruptedException {
+        if (exists()) {
+            return;
+        }
+        CREATING.lockInterruptibly();
+        try {
+            if (!exists()) {
+                String _ = briefly(List.of("init"), Deadline.after(setup.silence()));
+            }
+        } finally {
+            CREATING.unlock();
+        }
+    }
+
+    private boolean exists() throws IOException, InterruptedException {
+        try {
+            awaitAnswer();
+            return true;
+        } catch (Failure failure) {
+            if (failure.trouble != Trouble.MISSING) {
+                throw failure;
+            }
+            return false;
+        }
+    }
+
+    private void awaitAnswer() throws IOException, InterruptedException {
+        Deadline deadline = Deadline.after(setup.silence());
+        while (true) {
+            try {
+                String _ = briefly(List.of("cat", "config", "--no-lock"), deadline);
+                return;
+            } catch (Failure failure) {
+                if (failure.trouble != Trouble.SILENT || deadline.left().compareTo(AGAIN.multipliedBy(2)) < 0) {
+                    throw failure;
+                }
+                Thread.sleep(AGAIN);
+            }
+        }
+    }
+
+    /// The snapshots with a tag, oldest first. Reading takes no lock, so that of a dead node is no obstacle.
+    List<Backup> list(String tag) throws IOException, InterruptedException {
+        String answer = patiently(List.of("snapshots", "--json", "--no-lock", "--tag", tag));
+        return Codec.JSON
+                .read(answer.getBytes(StandardCharsets.UTF_8), JsonNode.class)
+                .valueStream()
+                .map(each -> new Backup(
+                        each.path("short_id").asString(),
+                        OffsetDateTime.parse(each.path("time").asString()).toInstant(),
+                        each.path("hostname").asString(""),
+                        each.path("tags").valueStream().map(JsonNode::asString).toList()))
+                .sorted(Comparator.comparing(Backup::time))
+                .toList();
+    }
+
+    /// Stores a file or a directory under its own name, so that an empty directory, its owner and its mode
+    /// count too.
+    ///
+    /// Reads all files each time, because a write through `mmap` may leave a file's times as they were.
+    ///
+    /// @param isLive whether files may vanish meanwhile
+    /// @return the snapshot's id
+    String save(Path source, List<String> tags, boolean isLive) throws IOException, InterruptedException {
+        List<String> words = saving(tags, "--force", String.valueOf(source.getFileName()));
+        return unlocked(setup.locked(), () -> {
+            try (ResticProcess restic = start(words, source.resolveSibling(""))) {
+                watch(restic);
+                if (restic.status() == INCOMPLETE && isLive && restic.hasOnlyVanished()) {
+                    return savedId(restic.output());
+                }
+                if (restic.status() == INCOMPLETE) {
+                    String _ = unlocked(setup.locked(), () -> patiently(List.of("forget", savedId(restic.output()))));
+                    throw new IOException(
+                            "restic could not read all files, so no backup was kept: check this node's disk"
+                                    + quoted(restic.errors()));
+                }
+                return savedId(result(restic));
+            }
+        });
+    }
+
+    /// Stores data that must not touch this node's disk as a file.
+    ///
+    /// @param content may be called again
+    String save(String name, Content content, List<String> tags) throws IOException, InterruptedException {
+        return unlocked(setup.locked(), () -> {
+            try (ResticProcess restic = start(saving(tags, "--stdin", "--stdin-filename", name), own)) {
+                restic.feed(content);
+                watch(restic);
+                return savedId(result(restic));
+            }
+        });
+    }
+
+    private static List<String> saving(List<String> tags, String... more) {
+        List<String> words = new ArrayList<>(List.of("backup", "--json", "--tag", String.join(",", tags)));
+        words.addAll(List.of(more));
+        return words;
+    }
+
+    private String savedId(String output) throws IOException {
+        Matcher id = SAVED.matcher(output);
+        if (!id.find()) {
+            throw new IOException("restic named no snapshot: look into %s with restic snapshots".formatted(repository));
+        }
+        return id.group(1);
+    }
+
+    /// Deletes the snapshots with a tag that no rule keeps, whichever node has made them, and then their data.
+    ///
+    /// @param rules such as `daily` and 7; none keeps all
+    void retain(String tag, Map<String, Integer> rules) throws IOException, InterruptedException {
+        if (rules.isEmpty()) {
+            return;
+        }
+        List<String> words = new ArrayList<>(List.of("forget", "--prune", "--tag", tag, "--group-by", ""));
+        rules.forEach((unit, count) -> words.add("--keep-%s=%d".formatted(unit, count)));
+        String _ = unlocked(setup.locked().dividedBy(10), () -> patiently(words));
+    }
+
+    /// Writes a snapshot's file or directory into a directory, and reads it again to compare it.
+    ///
+    /// @param progress receives the number of bytes that are written
+    void restore(Backup backup, Path target, LongConsumer progress) throws IOException, InterruptedException {
+        List<String> words = new ArrayList<>(
+                List.of("restore", backup.id(), "--no-lock", "--verify", "--target", target.toString()));
+        boolean keepsHoles = patiently(List.of("help", "restore")).contains("--sparse");
+        if (keepsHoles) {
+            words.add("--sparse");
+        } else {
+            requireRoom(backup, target);
+        }
+        try (ResticProcess restic = start(words, own)) {
+            watch(restic, progress);
+            String _ = result(restic);
+        }
+        if (!keepsHoles) {
+            digHoles(target);
+        }
+    }
+
+    private static void requireRoom(Backup backup, Path target) throws IOException {
+        long free = Files.getFileStore(target).getUsableSpace();
+        long needed = backup.sizeBytes().orElse(0L);
+        if (needed > free - RESERVE_BYTES) {
+            throw new IOException(
+                    "snapshot %s needs %s, and this node has %s free: free some space. If its files have holes, install restic 0.15 or later, which does not fill them"
+                            .formatted(backup.id(), Sizes.decimal(needed), Sizes.decimal(free)));
+        }
+    }
+
+    /// Leaves programs alone, because a write removes their capabilities. A file system without holes is no
+    /// failure.
+    private void digHoles(Path tree) throws IOException, InterruptedException {
+        String script =
+                "for file; do touch -r \"$file\" time && { fallocate -d \"$file\"; touch -r time \"$file\"; }; done";
+        List<String> words = new ArrayList<>(List.of("find", tree.toString(), "-type", "f", "-size", "+1M"));
+        words.addAll(List.of("!", "-perm", "/111", "-exec", "sh", "-c", script, "sh", "{}", "+"));
+        try (var find = new ResticProcess(words, Map.of(), own, ANSWER_BYTES)) {
+            boolean _ = find.await(Duration.ofDays(1));
+        }
+    }
+
+    /// Reads a snapshot's file into memory.
+    byte[] read(Backup backup, String name) throws IOException, InterruptedException {
+        try (ResticProcess restic = start(List.of("dump", "--no-lock", backup.id(), "/" + name), own, FILE_BYTES)) {
+            watch(restic);
+            requireSuccess(restic);
+            return restic.outputBytes();
+        }
+    }
+
+    private interface Attempt {
+        String make() throws IOException, InterruptedException;
+    }
+
+    /// Repeats what a lock prevents. `restic unlock` removes only the locks of this host's dead processes, and
+    /// those
+    /// that nobody has renewed for 30 minutes.
+    private String unlocked(Duration patience, Attempt attempt) throws IOException, InterruptedException {
+        Deadline deadline = Deadline.after(patience);
+        for (boolean isFirst = true; ; isFirst = false) {
+            try {
+                return attempt.make();
+            } catch (Failure failure) {
+                if (failure.trouble != Trouble.LOCKED || (!isFirst && deadline.isOver())) {
+                    throw failure;
+                }
+            }
+            Thread.sleep(isFirst ? Duration.ZERO : AGAIN.multipliedBy(3));
+            String _ = patiently(List.of("unlock"));
+        }
+    }
+
+    private String briefly(List<String> words, Deadline deadline) throws IOException, InterruptedException {
+        try (ResticProcess restic = start(words, own)) {
+            while (!restic.await(LOOK)) {
+                refuseLasting(restic);
+                if (deadline.isOver()) {
+                    throw new Failure(Trouble.SILENT, restic.errors());
+                }
+            }
+            return result(restic);
+        }
+    }
+
+    private String patiently(List<String> words) throws IOException, InterruptedException {
+        try (ResticProcess restic = start(words, own)) {
+            watch(restic);
+            return result(restic);
+        }
+    }
+
+    private void watch(ResticProcess restic) throws IOException, InterruptedException {
+        watch(restic, _ -> {});
+    }
+
+    /// Waits as long as restic moves data. While it does not, a second restic asks whether the repository answers.
+    private void watch(ResticProcess restic, LongConsumer written) throws IOException, InterruptedException {
+        Duration quiet = setup.silence().dividedBy(3);
+        var stuck = new StallDeadline(STUCK, () -> restic.movedBytes() >> 18);
+        var idle = new StallDeadline(quiet, () -> restic.movedBytes() >> 18);
+        while (!restic.await(LOOK)) {
+            refuseLasting(restic);
+            written.accept(restic.writtenBytes());
+            if (stuck.isOver()) {
+                throw new Failure(Trouble.SILENT, restic.errors());
+            }
+            if (idle.isOver()) {
+                awaitAnswer();
+                idle = new StallDeadline(quiet, () -> restic.movedBytes() >> 18);
+            }
+        }
+    }
+
+    private void refuseLasting(ResticProcess restic) throws Failure {
+        String said = restic.errors();
+        if (Trouble.of(said).isLasting()) {
+            throw new Failure(Trouble.of(said), said);
+        }
+    }
+
+    private String result(ResticProcess restic) throws IOException {
+        requireSuccess(restic);
+        return restic.output();
+    }
+
+    private void requireSuccess(ResticProcess restic) throws IOException {
+        if (restic.isCutOff()) {
+            throw new IOException(
+                    "%s answers with too much for the daemon's memory: delete snapshots with restic forget, or give the daemon more memory with PANAL_DAEMON_HEAP"
+                            .formatted(repository));
+        }
+        if (restic.status() == NOT_INSTALLED) {
+            throw new IOException("restic is not installed on this node: run apt-get install restic there");
+        }
+        if (restic.status() != 0) {
+            String said = Optional.of(sshErrors() + restic.errors())
+                    .filter(text -> !text.isEmpty())
+                    .orElse("ended with status " + restic.status());
+            throw new Failure(Trouble.of(said), said);
+        }
+    }
+
+    private String sshErrors() throws IOException {
+        var log = new DurableFile(own.resolve(Repository.SSH_LOG));
+        String said = log.read()
+                .map(bytes -> new String(bytes, StandardCharsets.UTF_8))
+                .orElse("");
+        Files.deleteIfExists(log.path());
+        return said;
+    }
+
+    private ResticProcess start(List<String> words, Path directory) throws IOException {
+        return start(words, directory, ANSWER_BYTES);
+    }
+
+    private ResticProcess start(List<String> words, Path directory, long mostBytes) throws IOException {
+        List<String> command = new ArrayList<>(List.of(setup.program(), "--no-cache", "--quiet"));
+        command.addAll(options);
+        command.addAll(words);
+        return new ResticProcess(command, repository.environment(), directory, mostBytes);
+    }
+
+    @Override
+    public void close() throws IOException {
+        FileTrees.delete(own);
+    }
+}

@@ -1,0 +1,206 @@
+package io.panal.volumes.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.panal.core.text.Printable;
+import io.panal.images.outside.Outside;
+import io.panal.kernel.system.Priority;
+import io.panal.kernel.system.SingleUseThread;
+import java.io.BufferedReader;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.regex.Pattern;
+
+/// One run of restic. The kernel kills it when the daemon dies.
+final class ResticProcess implements AutoCloseable {
+    private static final int KEPT_LINES = 20;
+    private static final int LONGEST_LINE = 500;
+    private static final int LONGEST_READ_LINE = 65_536;
+    private static final Pattern VANISHED = Pattern.compile(
+            "no such file|\"Err\":2\\b|at least one source file could not be read|failed to read all source data");
+
+    private final Process process;
+    private final Thread parent;
+    private final List<Thread> pipes = new ArrayList<>();
+    private final Deque<String> errors = new ArrayDeque<>();
+    private final ByteArrayOutputStream output = new ByteArrayOutputStream();
+    private volatile boolean hasOnlyVanished = true;
+    private volatile boolean isCutOff;
+
+    /// @param directory restic's working directory
+    /// @param mostBytes of output; more ends restic. Whoever can write to the repository decides how much it prints
+    ResticProcess(List<String> command, Map<String, String> environment, Path directory, long mostBytes)
+            throws IOException {
+        List<String> words = new ArrayList<>(Priority.normalPriorityCommand());
+        words.addAll(List.of("setpriv", "--pdeathsig", "KILL"));
+        words.addAll(command);
+        var builder = new ProcessBuilder(words).directory(directory.toFile());
+        builder.environment().keySet().retainAll(List.of("PATH"));
+        builder.environment().putAll(Outside.ofProcess().variables());
+        builder.environment().putAll(environment);
+        var started = new CompletableFuture<Process>();
+        // The kernel sends that signal when the thread ends that started the process, so this one waits for it.
+        parent = Thread.ofPlatform().name("restic").daemon().start(() -> {
+            try {
+                Process child = builder.start();
+                started.complete(child);
+                Process _ = child.onExit().join();
+            } catch (IOException failed) {
+                started.completeExceptionally(failed);
+            }
+        });
+        try {
+            process = started.join();
+        } catch (CompletionException failed) {
+            throw new IOException("cannot start restic: " + failed.getMessage(), failed);
+        }
+        pipes.add(Thread.ofPlatform().daemon().start(() -> readOutput(mostBytes)));
+        pipes.add(Thread.ofPlatform().daemon().start(this::readErrors));
+    }
+
+    private void readOutput(long mostBytes) {
+        byte[] piece = new byte[8192];
+        InputStream printed = process.getInputStream();
+        try {
+            for (int count = printed.read(piece); count >= 0; count = printed.read(piece)) {
+                if (output.size() + (long) count > mostBytes) {
+                    isCutOff = true;
+                    process.toHandle().destroyForcibly();
+                    return;
+                }
+                output.write(piece, 0, count);
+            }
+        } catch (IOException failed) {
+            note("cannot read the output: " + failed.getMessage());
+        }
+    }
+
+    private void readErrors() {
+        try (BufferedReader lines = process.errorReader(UTF_8)) {
+            var line = new StringBuilder();
+            for (int each = lines.read(); each >= 0; each = lines.read()) {
+                if (each == '\n' || each == '\r') {
+                    note(line.toString());
+                    line.setLength(0);
+                } else if (line.length() < LONGEST_READ_LINE) {
+                    line.append((char) each);
+                }
+            }
+            note(line.toString());
+        } catch (IOException failed) {
+            note("cannot read the errors: " + failed.getMessage());
+        }
+    }
+
+    private synchronized void note(String line) {
+        if (line.isBlank()) {
+            return;
+        }
+        if (!VANISHED.matcher(line).find()) {
+            hasOnlyVanished = false;
+        }
+        if (errors.size() == KEPT_LINES) {
+            errors.removeFirst();
+        }
+        errors.add(Printable.line(line.substring(0, Math.min(line.length(), LONGEST_LINE))));
+    }
+
+    /// Writes restic's input on another thread. If that fails, restic never sees the input's end, which it
+    /// would take
+    /// for the end of the data.
+    void feed(Restic.Content content) {
+        pipes.add(Thread.ofPlatform().daemon().start(() -> {
+            OutputStream input = process.getOutputStream();
+            try {
+                content.writeTo(input);
+                input.close();
+            } catch (IOException | RuntimeException failed) {
+                note("the data ended early: " + failed.getMessage());
+                process.toHandle().destroyForcibly();
+            }
+        }));
+    }
+
+    /// @return whether restic has ended, and all its words have been read
+    boolean await(Duration patience) throws InterruptedException {
+        if (!process.waitFor(patience)) {
+            return false;
+        }
+        for (Thread pipe : pipes) {
+            // Its ssh may keep a pipe open.
+            boolean _ = pipe.join(Duration.ofSeconds(5));
+        }
+        return true;
+    }
+
+    int status() {
+        return process.exitValue();
+    }
+
+    /// Whether it has printed more than it may.
+    boolean isCutOff() {
+        return isCutOff;
+    }
+
+    String output() {
+        return output.toString(UTF_8);
+    }
+
+    byte[] outputBytes() {
+        return output.toByteArray();
+    }
+
+    /// The last lines of its errors.
+    synchronized String errors() {
+        return String.join("\n", errors);
+    }
+
+    /// Whether all its complaints are about files that were deleted while it ran.
+    boolean hasOnlyVanished() {
+        return hasOnlyVanished;
+    }
+
+    /// How much it has read and written, from files and sockets; zero when it has ended.
+    long movedBytes() {
+        return counted("[rw]char");
+    }
+
+    long writtenBytes() {
+        return counted("wchar");
+    }
+
+    private long counted(String counters) {
+        try {
+            return Files.readAllLines(Path.of("/proc", Long.toString(process.pid()), "io")).stream()
+                    .filter(line -> line.matches(counters + ": \\d+"))
+                    .mapToLong(line -> Long.parseLong(line.substring("rchar: ".length())))
+                    .sum();
+        } catch (IOException _) {
+            return 0;
+        }
+    }
+
+    /// Kills restic and its ssh, if they still run.
+    @Override
+    public void close() {
+        if (process.isAlive()) {
+            List<ProcessHandle> children = process.descendants().toList();
+            process.toHandle().destroyForcibly();
+            children.forEach(ProcessHandle::destroyForcibly);
+        }
+        SingleUseThread.awaitEnd(parent);
+        process.destroy();
+    }
+}

@@ -1,0 +1,58 @@
+package io.panal.volumes.backup;
+
+import java.util.Arrays;
+import java.util.regex.Pattern;
+
+/// Why restic fails. Version 0.14 ends with status 1 for everything, so only its words tell; the first match counts.
+enum Trouble {
+    WRONG_PASSWORD("wrong password or no key found", "does not accept the password: correct RESTIC_PASSWORD"),
+    TWO_KEYS(
+            "config or key \\w+ is damaged",
+            "is damaged, as when two programs create it at once: if it has no backups yet, delete it and try again"),
+    WRONG_HOST(
+            "Host key verification failed",
+            "is on a server with another key: check that server, then correct SFTP_HOST_KEY"),
+    UNTRUSTED("x509: ", "has a certificate that this node does not accept: correct the address, or add CA_CERTIFICATE"),
+    NO_SSH("\"ssh\": executable file not found", "needs ssh on this node: install openssh-client"),
+    DENIED(
+            "Access ?Denied|signature we calculated|Access Key Id|Permission denied \\(",
+            "refuses the login: correct the keys, or give them the right to read, write and delete there"),
+    FULL(
+            "no space left on device|quota exceeded|SSH_FX_NO_SPACE",
+            "or this node's disk is full: free some space, and try again"),
+    LOCKED(
+            "repository is already locked",
+            "is locked by another restic: try again later. The lock of a node that has died expires after 30 minutes"),
+    MISSING(
+            "bucket does not exist|unable to open config file: .*(does not exist|no such file)",
+            "does not exist: check RESTIC_REPOSITORY. A directory exists only on the node that made the backup"),
+    SILENT(
+            "dial tcp|timeout|deadline exceeded|connection reset|unable to start the sftp session|ssh command exited|connection lost",
+            "does not answer: check its server and the network from this node, and try again"),
+    OTHER("", "cannot be used: remove the cause, and try again");
+
+    private final Pattern words;
+    private final String sentence;
+
+    Trouble(String words, String sentence) {
+        this.words = Pattern.compile(words);
+        this.sentence = sentence;
+    }
+
+    static Trouble of(String said) {
+        return Arrays.stream(values())
+                .filter(trouble -> trouble.words.matcher(said).find())
+                .findFirst()
+                .orElseThrow();
+    }
+
+    /// Whether it is pointless to let restic repeat its request, which it would do for 15 minutes.
+    boolean isLasting() {
+        return this == DENIED || this == UNTRUSTED || this == FULL || this == MISSING;
+    }
+
+    /// Continues "the repository ...".
+    String sentence() {
+        return sentence;
+    }
+}

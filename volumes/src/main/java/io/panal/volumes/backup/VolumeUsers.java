@@ -1,0 +1,130 @@
+package io.panal.volumes.backup;
+
+import static java.lang.System.Logger.Level.INFO;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.plan.Container;
+import io.panal.containers.plan.ContainerState;
+import io.panal.containers.plan.MountPlan;
+import io.panal.kernel.disk.DurableFile;
+import io.panal.kernel.system.SingleUseThread;
+import io.panal.kernel.time.Stopwatch;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
+
+/// Finds the running containers that mount a volume, and freezes them for a while.
+final class VolumeUsers {
+    private static final System.Logger LOG = System.getLogger(VolumeUsers.class.getName());
+
+    private final Containers containers;
+    /// The ids of the frozen containers, for the next daemon.
+    private final DurableFile frozen;
+    /// One pause at a time: the end of another would thaw a container that has both volumes.
+    private final ReentrantLock pausing = new ReentrantLock();
+
+    interface Work {
+        void run() throws IOException, InterruptedException;
+    }
+
+    VolumeUsers(Containers containers, Path note) {
+        this.containers = containers;
+        frozen = new DurableFile(note);
+    }
+
+    List<Container> of(Path data) {
+        return containers.list().stream()
+                .filter(container -> container.state() instanceof ContainerState.Running)
+                .filter(container -> mounts(container, data).findAny().isPresent())
+                .toList();
+    }
+
+    static Stream<MountPlan.Volume> mounts(Container container, Path data) {
+        return container.plan().mounts().stream()
+                .filter(MountPlan.Volume.class::isInstance)
+                .map(MountPlan.Volume.class::cast)
+                .filter(mount -> mount.source().equals(data.toString()));
+    }
+
+    static boolean isPaused(Container container) {
+        return container.state() instanceof ContainerState.Running running && running.paused();
+    }
+
+    /// Runs work while no user of the volume runs. Their health checks rest meanwhile, and a container that a user
+    /// has paused stays so.
+    ///
+    /// @throws IOException also if a container started, stopped or was thawed during the work
+    void whileFrozen(Path data, Work work) throws IOException, InterruptedException {
+        pausing.lockInterruptibly();
+        try {
+            thaw();
+            List<String> ids = of(data).stream()
+                    .filter(container -> !isPaused(container))
+                    .map(Container::id)
+                    .toList();
+            frozen.write(String.join("\n", ids).getBytes(UTF_8));
+            Stopwatch pause = Stopwatch.started();
+            try {
+                for (String id : ids) {
+                    containers.pause(id);
+                }
+                List<ContainerState> before = states(data);
+                work.run();
+                if (!states(data).equals(before) || !of(data).stream().allMatch(VolumeUsers::isPaused)) {
+                    throw new IOException(
+                            "a container of the volume started or stopped during the pause, so no backup was made: try again");
+                }
+            } finally {
+                thaw();
+                LOG.log(
+                        INFO,
+                        () -> "containers were paused for a backup count=%d took=%s"
+                                .formatted(ids.size(), pause.elapsed()));
+            }
+        } finally {
+            pausing.unlock();
+        }
+    }
+
+    /// Also of stopped containers, so that a short run shows.
+    private List<ContainerState> states(Path data) {
+        return containers.list().stream()
+                .filter(container -> mounts(container, data).findAny().isPresent())
+                .map(Container::state)
+                .toList();
+    }
+
+    /// Ends a pause, also that of a daemon that was killed. An interrupt does not prevent it.
+    void thaw() throws IOException {
+        boolean _ = SingleUseThread.run(() -> {
+            Optional<byte[]> ids = frozen.read();
+            if (ids.isEmpty()) {
+                return false;
+            }
+            for (String id : new String(ids.get(), UTF_8).lines().toList()) {
+                resume(id);
+            }
+            frozen.remove();
+            return true;
+        });
+    }
+
+    /// Asks even if the container does not seem paused: the request to pause it may still be under way.
+    private void resume(String id) throws IOException {
+        try {
+            containers.resume(id);
+        } catch (IOException refused) {
+            if (containers.find(id).filter(VolumeUsers::isPaused).isPresent()) {
+                throw new IOException(
+                        "could not thaw container %1$s after a backup: run `docker unpause %1$s` on its node"
+                                .formatted(id),
+                        refused);
+            }
+            LOG.log(INFO, () -> "container of a backup needs no thawing id=" + id);
+        }
+    }
+}

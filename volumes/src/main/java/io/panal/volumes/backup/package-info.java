@@ -1,0 +1,8 @@
+/// Backs up volumes and the swarm's state with restic, and restores them.
+///
+/// **Invariant:** a snapshot in a repository is complete, no secret is in a command line or a message, and no
+/// restic outlives the daemon.
+@NullMarked
+package io.panal.volumes.backup;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,151 @@
+package io.panal.volumes.transfer;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.panal.kernel.system.ExtendedAttributes;
+import io.panal.kernel.system.FileHandle;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/// A name in a volume, as the source offers it.
+///
+/// @param path relative to the volume; each character is a byte
+/// @param kind the bits of the mode that tell the kind of file
+/// @param content empty unless it is a regular file whose sum the source knows
+/// @param isInPlace whether it has the `C` attribute of btrfs
+record Entry(
+        String path,
+        int kind,
+        long inode,
+        long sizeBytes,
+        Metadata metadata,
+        Optional<Sum> content,
+        boolean isInPlace) {
+    static final int LONGEST_PATH = 4000;
+
+    private static final int KIND = 0170000;
+    private static final int REGULAR = 0100000;
+    private static final int DIRECTORY = 0040000;
+    private static final int LINK = 0120000;
+
+    /// All that a copy keeps of a file, except its content and its other names.
+    ///
+    /// @param privileged the extended attributes that rsync cannot set with the capabilities that it gets
+    record Metadata(Sum sum, Map<String, byte[]> privileged) {
+        static Metadata of(byte[] path, FileHandle file) throws IOException {
+            FileHandle.Facts facts = file.facts();
+            var bytes = new ByteArrayOutputStream(128);
+            var out = new DataOutputStream(bytes);
+            Wire.write(out, path);
+            out.writeInt(facts.mode());
+            out.writeLong(facts.user());
+            out.writeLong(facts.group());
+            out.writeLong(facts.isRegular() ? facts.sizeBytes() : 0);
+            out.writeLong(file.inode().modifiedNanos());
+            out.writeInt(facts.major());
+            out.writeInt(facts.minor());
+            Wire.write(out, kindOf(file) == LINK ? file.link() : new byte[0]);
+            SortedMap<String, byte[]> attributes = ExtendedAttributes.of(file);
+            attributes.keySet().removeIf(name -> !isPrivileged(name) && !isCopiedByRsync(name));
+            write(out, attributes);
+            attributes.keySet().removeIf(name -> !isPrivileged(name));
+            return new Metadata(Sum.of(bytes.toByteArray()), attributes);
+        }
+
+        private static boolean isCopiedByRsync(String name) {
+            return name.startsWith("user.")
+                    || name.startsWith("system.posix_acl_")
+                    || name.equals("security.capability");
+        }
+
+        /// SELinux and EVM label a file for one host only.
+        static boolean isPrivileged(String name) {
+            return name.startsWith("trusted.")
+                    || (name.startsWith("security.") && !name.matches("security\\.(capability|selinux|evm)"));
+        }
+
+        private static void write(DataOutputStream out, Map<String, byte[]> attributes) throws IOException {
+            out.writeInt(attributes.size());
+            for (var each : attributes.entrySet()) {
+                Wire.write(out, each.getKey().getBytes(ISO_8859_1));
+                Wire.write(out, each.getValue());
+            }
+        }
+
+        private static Metadata read(DataInputStream in) throws IOException {
+            Sum sum = Sum.read(in);
+            Map<String, byte[]> privileged = new TreeMap<>();
+            for (int left = Wire.length(in, 256); left > 0; left--) {
+                String name = new String(Wire.bytes(in, 255), ISO_8859_1);
+                privileged.put(name, Wire.bytes(in, ExtendedAttributes.LONGEST_BYTES));
+            }
+            privileged.keySet().removeIf(name -> !isPrivileged(name));
+            return new Metadata(sum, privileged);
+        }
+    }
+
+    static int kindOf(FileHandle file) {
+        return file.facts().mode() & KIND;
+    }
+
+    boolean isRegular() {
+        return kind == REGULAR;
+    }
+
+    boolean isDirectory() {
+        return kind == DIRECTORY;
+    }
+
+    void write(DataOutputStream out) throws IOException {
+        writePath(out, path);
+        out.writeInt(kind);
+        out.writeLong(inode);
+        out.writeLong(sizeBytes);
+        metadata.sum().write(out);
+        Metadata.write(out, metadata.privileged());
+        out.writeBoolean(content.isPresent());
+        if (content.isPresent()) {
+            content.get().write(out);
+        }
+        out.writeBoolean(isInPlace);
+    }
+
+    static Entry read(DataInputStream in) throws IOException {
+        return new Entry(
+                readPath(in),
+                in.readInt(),
+                in.readLong(),
+                in.readLong(),
+                Metadata.read(in),
+                in.readBoolean() ? Optional.of(Sum.read(in)) : Optional.empty(),
+                in.readBoolean());
+    }
+
+    static void writePath(DataOutputStream out, String path) throws IOException {
+        Wire.write(out, path.getBytes(ISO_8859_1));
+    }
+
+    /// Reads a path that stays in the volume as long as no link is followed.
+    static String readPath(DataInputStream in) throws IOException {
+        String path = new String(Wire.bytes(in, LONGEST_PATH), ISO_8859_1);
+        String framed = "/" + path + "/";
+        if (!path.isEmpty()
+                && (framed.contains("//")
+                        || framed.contains("/../")
+                        || framed.contains("/./")
+                        || path.contains("\0"))) {
+            throw new IOException("the other node named a path outside the volume: " + shown(path));
+        }
+        return path;
+    }
+
+    static String shown(String path) {
+        return path.isEmpty() ? "." : Wire.printable(path.getBytes(ISO_8859_1));
+    }
+}

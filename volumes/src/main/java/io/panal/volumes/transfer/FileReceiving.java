@@ -1,0 +1,336 @@
+package io.panal.volumes.transfer;
+
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.panal.containers.specification.Subvolumes;
+import io.panal.images.archive.ListBudget;
+import io.panal.kernel.system.Btrfs;
+import io.panal.kernel.system.ExtendedAttributes;
+import io.panal.kernel.system.FileHandle;
+import io.panal.kernel.system.OpenFile;
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/// The target's side of a pass that goes file by file; [FileSending] is the other.
+final class FileReceiving {
+    /// The parts of a patch.
+    static final int END = 0;
+
+    static final int DATA = 1;
+    static final int HOLE = 2;
+    static final int MORE_SUMS = 3;
+
+    private final byte[] piece = new byte[Blocks.CHUNK_BYTES];
+    private final List<Entry> privileged = new ArrayList<>();
+    private final List<String> large = new ArrayList<>();
+    private final Wire wire;
+    private final Tree tree;
+    private final Blocks blocks;
+    private final StoredSums sums;
+    private final Arrival arrival;
+
+    FileReceiving(Wire wire, Tree tree, Blocks blocks, StoredSums sums, Arrival arrival) {
+        this.wire = wire;
+        this.tree = tree;
+        this.blocks = blocks;
+        this.sums = sums;
+        this.arrival = arrival;
+    }
+
+    /// Compares the copy with the source's entries, and checks that the disk has room for the rest.
+    void compare() throws IOException {
+        Subvolumes.create(tree.top());
+        var comparison = new Comparison(wire.in.readBoolean(), tree.fileSystem() == OpenFile.FileSystem.BTRFS);
+        privileged.clear();
+        large.clear();
+        if (comparison.isRepair) {
+            sums.clear();
+        }
+        while (wire.in.readBoolean()) {
+            comparison.add(Entry.read(wire.in));
+        }
+        long totalBytes = wire.in.readLong();
+        if (!Space.isFree(tree.top(), totalBytes - comparison.presentBytes)) {
+            // Files that rsync is about to delete count too.
+            Space.require(tree.top(), totalBytes - tree.walk((_, _) -> {}));
+        }
+        arrival.expect(totalBytes, Math.max(0, totalBytes - comparison.presentBytes));
+        wire.out.writeBoolean(comparison.isMissing);
+        wire.out.writeInt(comparison.wanted.size());
+        for (String path : comparison.wanted) {
+            Entry.writePath(wire.out, path);
+        }
+    }
+
+    private final class Comparison {
+        private final boolean isRepair;
+        private final boolean isBtrfs;
+        private final List<String> wanted = new ArrayList<>();
+
+        /// For all lists of this round. A small file that is missing or equal is in none.
+        private final ListBudget budget = new ListBudget();
+        /// For each own file with several names, the source's inode of the first.
+        private final Map<Long, Long> linked = new HashMap<>();
+
+        /// The source's large files that have a name here. rsync makes their other names.
+        private final Set<Long> largeInodes = new HashSet<>();
+
+        private long presentBytes;
+        private boolean isMissing;
+
+        Comparison(boolean isRepair, boolean isBtrfs) {
+            this.isRepair = isRepair;
+            this.isBtrfs = isBtrfs;
+        }
+
+        void add(Entry entry) throws IOException {
+            if (!entry.metadata().privileged().isEmpty()) {
+                budget.spend(entry.path());
+                for (var each : entry.metadata().privileged().entrySet()) {
+                    budget.spend(each.getKey());
+                    budget.spendBytes(each.getValue().length);
+                }
+                privileged.add(entry);
+            }
+            if (isLarge(entry)) {
+                budget.spend(entry.path());
+                large.add(entry.path());
+            }
+            Optional<FileHandle> found = tree.find(entry.path());
+            if (found.isPresent()) {
+                try (FileHandle own = found.get()) {
+                    if (entry.path().isEmpty() || isUsable(entry, own)) {
+                        keep(entry, own);
+                        return;
+                    }
+                }
+                tree.delete(entry.path());
+            }
+            isMissing = true;
+            // rsync would read a large file's holes, and begin again after a break. It does not know the C attribute.
+            boolean isPatched = entry.isRegular()
+                    && ((isLarge(entry) && largeInodes.add(entry.inode())) || (isBtrfs && entry.isInPlace()));
+            if (isPatched || entry.isDirectory()) {
+                create(entry);
+            }
+        }
+
+        private void create(Entry entry) throws IOException {
+            tree.create(entry.path(), entry.isDirectory());
+            if (isBtrfs) {
+                try (FileHandle own = tree.take(entry.path());
+                        OpenFile open = OpenFile.reading(own)) {
+                    Btrfs.setInPlace(open, entry.isInPlace());
+                }
+            }
+            if (entry.isRegular()) {
+                want(entry);
+            }
+        }
+
+        private void want(Entry entry) throws IOException {
+            if (!isLarge(entry)) {
+                budget.spend(entry.path());
+            }
+            wanted.add(entry.path());
+        }
+
+        private static boolean isLarge(Entry entry) {
+            return entry.isRegular() && entry.sizeBytes() > Blocks.CHUNK_BYTES;
+        }
+
+        private boolean isUsable(Entry entry, FileHandle own) throws IOException {
+            if (Entry.kindOf(own) != entry.kind()) {
+                return false;
+            }
+            if (entry.isDirectory()) {
+                return true;
+            }
+            // Two names that no longer share a file must not share a patch.
+            return linked.getOrDefault(own.inode().number(), entry.inode()) == entry.inode()
+                    && !(isBtrfs && entry.isInPlace() && !Tree.isInPlace(own))
+                    && (!isRepair
+                            || metadata(entry, own)
+                                    .sum()
+                                    .equals(entry.metadata().sum()));
+        }
+
+        private void keep(Entry entry, FileHandle own) throws IOException {
+            if (entry.isDirectory() && isBtrfs) {
+                try (OpenFile open = OpenFile.reading(own)) {
+                    if (Btrfs.isInPlace(open) != entry.isInPlace()) {
+                        Btrfs.setInPlace(open, entry.isInPlace());
+                    }
+                }
+            }
+            if (entry.isDirectory() && isRepair) {
+                for (String name : metadata(entry, own).privileged().keySet()) {
+                    ExtendedAttributes.remove(own, name);
+                }
+            }
+            boolean isShared = !entry.isDirectory() && own.inode().links() > 1;
+            if (isShared && linked.put(own.inode().number(), entry.inode()) != null) {
+                return;
+            }
+            budget.spendBytes(isShared ? Tree.LINKED_BYTES : 0);
+            if (isLarge(entry)) {
+                largeInodes.add(entry.inode());
+            }
+            presentBytes += own.inode().allocatedBytes();
+            if (entry.isRegular()
+                    && (entry.content().isEmpty()
+                            || own.facts().sizeBytes() != entry.sizeBytes()
+                            || !entry.content().get().equals(sums.of(own)))) {
+                want(entry);
+            }
+        }
+
+        private static Entry.Metadata metadata(Entry entry, FileHandle own) throws IOException {
+            return Entry.Metadata.of(entry.path().getBytes(ISO_8859_1), own);
+        }
+    }
+
+    /// Changes one file in place. What was written is read back for its sums.
+    void patch() throws IOException {
+        String path = Entry.readPath(wire.in);
+        long size = wire.in.readLong();
+        long modifiedNanos = wire.in.readLong();
+        try (FileHandle file = tree.take(path);
+                OpenFile content = OpenFile.writing(file)) {
+            if (size <= Blocks.CHUNK_BYTES) {
+                sums.forget(file);
+                content.resize(0);
+                content.resize(size);
+                applyParts(content, Optional.empty(), size);
+                content.setModified(modifiedNanos);
+                return;
+            }
+            sums.of(file);
+            try (OpenFile row = sums.row(file)) {
+                resize(file, content, row, size);
+                applyParts(content, Optional.of(row), size);
+                content.setModified(modifiedNanos);
+                try (FileHandle patched = tree.take(path)) {
+                    sums.updated(patched, row);
+                }
+            }
+        }
+    }
+
+    private void resize(FileHandle file, OpenFile content, OpenFile row, long size) throws IOException {
+        long before = file.facts().sizeBytes();
+        if (before != size) {
+            content.resize(size);
+        }
+        if (before <= Blocks.CHUNK_BYTES) {
+            row.resize(0);
+            sums.update(content, row, 0, Blocks.CHUNK_BYTES);
+        } else if (size < before) {
+            row.resize(Blocks.sumBytes(size));
+            sums.update(content, row, (Blocks.count(size) - 1) * Blocks.BLOCK_BYTES, Blocks.BLOCK_BYTES);
+        }
+    }
+
+    private void applyParts(OpenFile content, Optional<OpenFile> row, long size) throws IOException {
+        long window = 0;
+        for (int part = MORE_SUMS; part != END; part = wire.in.readUnsignedByte()) {
+            if (part != MORE_SUMS) {
+                apply(part == HOLE, content, row);
+            } else if (row.isPresent() && window < size) {
+                sendSums(row.get(), window, Math.min(Blocks.WINDOW_BYTES, size - window));
+                window += Blocks.WINDOW_BYTES;
+            }
+        }
+        if (row.isPresent()) {
+            // The disk works while the source reads the next file.
+            content.beginWriteBack();
+        }
+    }
+
+    private void sendSums(OpenFile row, long position, long bytes) throws IOException {
+        boolean hasData = row.nextData(Blocks.sumBytes(position)) < Blocks.sumBytes(position + bytes);
+        wire.out.writeBoolean(hasData);
+        if (!hasData) {
+            wire.out.flush();
+            return;
+        }
+        MemorySegment found = blocks.chunk.asSlice(0, Blocks.sumBytes(bytes)).fill((byte) 0);
+        row.read(found, Blocks.sumBytes(position));
+        for (int index = 0; index < Blocks.count(bytes); index++) {
+            Sum.at(found, index).write(wire.out);
+        }
+        wire.out.flush();
+    }
+
+    private void apply(boolean isHole, OpenFile content, Optional<OpenFile> row) throws IOException {
+        long position = wire.in.readLong();
+        int length = Wire.length(wire.in, Blocks.CHUNK_BYTES);
+        if (isHole) {
+            content.punchHole(position, length);
+        } else {
+            wire.in.readFully(piece, 0, length);
+            MemorySegment.copy(piece, 0, blocks.chunk, JAVA_BYTE, 0, length);
+            content.write(blocks.chunk.asSlice(0, length), position);
+            arrival.add(length);
+        }
+        if (row.isPresent()) {
+            sums.update(content, row.get(), position, length);
+        }
+    }
+
+    /// @param root for the [Sandbox]
+    void rsync(Pass pass, Path root) throws IOException, InterruptedException {
+        List<Summed> summed = summed();
+        String failure = Rsync.receiving(pass, root, tree.top()).attempt(wire, arrival::add);
+        wire.out.writeUTF(failure);
+        for (Entry entry : pass == Pass.LAST && failure.isEmpty() ? privileged : List.<Entry>of()) {
+            try (FileHandle own = tree.take(entry.path())) {
+                for (var each : entry.metadata().privileged().entrySet()) {
+                    ExtendedAttributes.set(own, each.getKey(), each.getValue());
+                }
+            }
+        }
+        keepSums(summed);
+    }
+
+    private record Summed(String path, long inode, Sum sum) {}
+
+    private List<Summed> summed() throws IOException {
+        List<Summed> summed = new ArrayList<>();
+        for (String path : large) {
+            Optional<FileHandle> found = tree.find(path);
+            if (found.isPresent()) {
+                try (FileHandle own = found.get()) {
+                    sums.find(own)
+                            .ifPresent(sum ->
+                                    summed.add(new Summed(path, own.inode().number(), sum)));
+                }
+            }
+        }
+        return summed;
+    }
+
+    /// rsync changes a file's ctime with its owner, but gives new content a new inode. So a large file that
+    /// is still at its path need not be read again.
+    private void keepSums(List<Summed> summed) throws IOException {
+        for (Summed each : summed) {
+            Optional<FileHandle> found = tree.find(each.path());
+            if (found.isPresent()) {
+                try (FileHandle own = found.get()) {
+                    if (own.inode().number() == each.inode()) {
+                        sums.remember(own, each.sum());
+                    }
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,246 @@
+package io.panal.volumes.transfer;
+
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.panal.images.archive.ListBudget;
+import io.panal.kernel.system.FileHandle;
+import io.panal.kernel.system.OpenFile;
+import java.io.IOException;
+import java.lang.foreign.MemorySegment;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// The source's side of a pass that goes file by file; [FileReceiving] is the other.
+final class FileSending implements AutoCloseable {
+    /// A file whose last change is younger may change again within the same tick of its file system's clock.
+    static final Duration SETTLING = Duration.ofSeconds(1);
+
+    private static final int FORGIVEN_FAILURES = 4;
+
+    private final Blocks blocks = new Blocks();
+    private final byte[] piece = new byte[Blocks.CHUNK_BYTES];
+    private final KnownSums whileStopped = new KnownSums();
+    private final Wire wire;
+    private final Pass pass;
+    private final Tree tree;
+    private final KnownSums settled;
+    private final OpenFile.FileSystem fileSystem;
+    private long entries;
+    private int failures;
+
+    /// @param settled sums that stay valid while the service runs
+    FileSending(Wire wire, Pass pass, Tree tree, KnownSums settled) throws IOException {
+        this.wire = wire;
+        this.pass = pass;
+        this.tree = tree;
+        this.settled = settled;
+        this.fileSystem = tree.fileSystem();
+    }
+
+    /// Makes the copy equal to the volume, as far as that holds still.
+    ///
+    /// @param isRepair whether both sides read all again, and the target deletes each file whose metadata differs
+    /// @param root for the [Sandbox]
+    /// @return whether the target lacked anything
+    boolean round(boolean isRepair, Path root) throws IOException, InterruptedException {
+        if (isRepair) {
+            settled.clear();
+            whileStopped.clear();
+        }
+        offer(isRepair);
+        boolean isMissing = wire.in.readBoolean();
+        List<String> wanted = new ArrayList<>();
+        var budget = new ListBudget();
+        for (int left = Wire.length(wire.in, (int) Math.min(entries, Integer.MAX_VALUE)); left > 0; left--) {
+            wanted.add(Entry.readPath(wire.in));
+            budget.spend(wanted.getLast());
+        }
+        for (String path : wanted) {
+            Optional<FileHandle> found = tree.find(path);
+            if (found.isPresent()) {
+                try (FileHandle file = found.get()) {
+                    isMissing |= file.facts().isRegular() && patch(path, file);
+                }
+            }
+        }
+        Request.RSYNC.write(wire);
+        String own = Rsync.sending(pass, root, tree.top()).attempt(wire, _ -> {});
+        String failure = (own + " " + Wire.printable(wire.in.readUTF().getBytes(UTF_8))).strip();
+        // rsync can break off when files change under it; the next round goes on from there.
+        failures = failure.isEmpty() ? 0 : failures + 1;
+        if (failures > (pass == Pass.FIRST ? FORGIVEN_FAILURES : 0)) {
+            throw new IOException(failure);
+        }
+        return isMissing;
+    }
+
+    /// Whether rsync broke off in the newest round.
+    boolean isBrokenOff() {
+        return failures > 0;
+    }
+
+    private void offer(boolean isRepair) throws IOException {
+        Request.OFFER.write(wire);
+        wire.out.writeBoolean(isRepair);
+        long totalBytes = tree.walk((path, file) -> {
+            long size = file.facts().sizeBytes();
+            // A large file is read only once, while it is patched.
+            Optional<Sum> content = !file.facts().isRegular()
+                    ? Optional.empty()
+                    : size <= Blocks.CHUNK_BYTES ? Optional.of(sum(file)) : known(file);
+            var entry = new Entry(
+                    new String(path, ISO_8859_1),
+                    Entry.kindOf(file),
+                    file.inode().number(),
+                    size,
+                    Entry.Metadata.of(path, file),
+                    content,
+                    fileSystem == OpenFile.FileSystem.BTRFS && Tree.isInPlace(file));
+            wire.out.writeBoolean(true);
+            entry.write(wire.out);
+            entries++;
+        });
+        wire.out.writeBoolean(false);
+        wire.out.writeLong(totalBytes);
+        wire.out.flush();
+    }
+
+    private Optional<Sum> known(FileHandle file) {
+        return settled.find(file).or(() -> whileStopped.find(file));
+    }
+
+    /// The sum of a regular file, which is read unless the sum is known.
+    Sum sum(FileHandle file) throws IOException {
+        Optional<Sum> known = known(file);
+        if (known.isPresent()) {
+            return known.get();
+        }
+        try (OpenFile content = OpenFile.reading(file)) {
+            Optional<KnownSums> memory = memory(file, content);
+            Sum sum = blocks.readAll(content, file.facts().sizeBytes(), (_, _) -> {});
+            memory.ifPresent(sums -> sums.remember(file, sum));
+            return sum;
+        }
+    }
+
+    /// Where the sum may be kept of a file that is read next; empty if the file could change and keep its times.
+    ///
+    /// A write through `mmap` changes the times only if the page was clean, so the pages are written back
+    /// first. File
+    /// systems without a disk never clean a page.
+    private Optional<KnownSums> memory(FileHandle file, OpenFile content) throws IOException {
+        if (pass == Pass.LAST) {
+            return Optional.of(whileStopped);
+        }
+        Instant changed = Instant.EPOCH.plusNanos(file.inode().changedNanos());
+        if (fileSystem == OpenFile.FileSystem.OTHER || changed.plus(SETTLING).isAfter(Instant.now())) {
+            return Optional.empty();
+        }
+        content.writeBack();
+        return Optional.of(settled);
+    }
+
+    /// Sends the blocks whose sums differ from the target's.
+    ///
+    /// @return whether there were any
+    private boolean patch(String path, FileHandle file) throws IOException {
+        long size = file.facts().sizeBytes();
+        Request.PATCH.write(wire);
+        Entry.writePath(wire.out, path);
+        wire.out.writeLong(size);
+        wire.out.writeLong(file.inode().modifiedNanos());
+        boolean isLarge = size > Blocks.CHUNK_BYTES;
+        boolean isSent = false;
+        Sum total = Sum.ZERO;
+        try (OpenFile content = OpenFile.reading(file)) {
+            Optional<KnownSums> memory = memory(file, content);
+            long data = Blocks.nextChunk(content, 0);
+            Sum[] theirs = new Sum[0];
+            for (long position = 0; position < size; position += Blocks.CHUNK_BYTES) {
+                if (position % Blocks.WINDOW_BYTES == 0) {
+                    theirs = sums(position, size, isLarge);
+                }
+                int bytes = (int) Math.min(Blocks.CHUNK_BYTES, size - position);
+                data = data < position ? Blocks.nextChunk(content, position) : data;
+                if (data > position && theirs.length == 0) {
+                    continue;
+                }
+                if (data > position) {
+                    blocks.sums.fill((byte) 0);
+                } else {
+                    total = total.plus(blocks.read(content, position, bytes));
+                }
+                isSent |= sendDifferent(position, bytes, theirs);
+            }
+            wire.out.writeByte(FileReceiving.END);
+            if (memory.isPresent()) {
+                memory.get().remember(file, total);
+            }
+        }
+        return isSent;
+    }
+
+    /// The target's sums for the window at `position`; none if it has only zeros there. It sends the first unasked,
+    /// and empties a small file.
+    private Sum[] sums(long position, long size, boolean isLarge) throws IOException {
+        if (!isLarge) {
+            return new Sum[0];
+        }
+        if (position + Blocks.WINDOW_BYTES < size) {
+            // The next window's sums travel while this one is read.
+            wire.out.writeByte(FileReceiving.MORE_SUMS);
+        }
+        wire.out.flush();
+        long count = wire.in.readBoolean() ? Blocks.count(Math.min(Blocks.WINDOW_BYTES, size - position)) : 0;
+        Sum[] sums = new Sum[(int) count];
+        for (int index = 0; index < count; index++) {
+            sums[index] = Sum.read(wire.in);
+        }
+        return sums;
+    }
+
+    private boolean sendDifferent(long position, int bytes, Sum[] theirs) throws IOException {
+        int first = (int) (position % Blocks.WINDOW_BYTES / Blocks.BLOCK_BYTES);
+        int count = (int) Blocks.count(bytes);
+        boolean isSent = false;
+        for (int start = 0; start < count; ) {
+            int change = change(start, theirs, first);
+            int end = start + 1;
+            while (end < count && change(end, theirs, first) == change) {
+                end++;
+            }
+            if (change != FileReceiving.END) {
+                int offset = start * Blocks.BLOCK_BYTES;
+                int length = Math.min(end * Blocks.BLOCK_BYTES, bytes) - offset;
+                wire.out.writeByte(change);
+                wire.out.writeLong(position + offset);
+                wire.out.writeInt(length);
+                if (change == FileReceiving.DATA) {
+                    MemorySegment.copy(blocks.chunk, JAVA_BYTE, offset, piece, 0, length);
+                    wire.out.write(piece, 0, length);
+                }
+                isSent = true;
+            }
+            start = end;
+        }
+        return isSent;
+    }
+
+    /// What a block of the chunk needs: `DATA`, `HOLE`, or `END` for nothing.
+    private int change(int index, Sum[] window, int first) {
+        Sum theirs = window.length == 0 ? Sum.ZERO : window[first + index];
+        Sum own = Sum.at(blocks.sums, index);
+        return own.equals(theirs) ? FileReceiving.END : own.equals(Sum.ZERO) ? FileReceiving.HOLE : FileReceiving.DATA;
+    }
+
+    @Override
+    public void close() {
+        blocks.close();
+    }
+}

@@ -1,0 +1,44 @@
+package io.panal.volumes.transfer;
+
+import java.io.IOException;
+import java.util.stream.Stream;
+
+/// What the source asks of the target, after both have said what they can do.
+enum Request {
+    /// Compare each [Entry] that follows with yours, and name the files whose blocks you want.
+    OFFER(1),
+    /// Make this file equal to mine, block by block.
+    PATCH(2),
+    /// Run rsync, for names, links and attributes.
+    RSYNC(3),
+    /// Name the snapshot that you have, and receive a newer one.
+    SNAPSHOT(4),
+    /// Make the copy from the newest snapshot.
+    ADOPT(5),
+    /// Send the sum of your tree.
+    VERIFY(6),
+    /// Write all to the disk.
+    FLUSH(7),
+    /// The pass is over.
+    FINISH(8);
+
+    static final int VERSION = 1;
+
+    private final int code;
+
+    Request(int code) {
+        this.code = code;
+    }
+
+    void write(Wire wire) throws IOException {
+        wire.out.writeByte(code);
+    }
+
+    static Request read(Wire wire) throws IOException {
+        int code = wire.in.readUnsignedByte();
+        return Stream.of(values())
+                .filter(each -> each.code == code)
+                .findFirst()
+                .orElseThrow(() -> new IOException("the source sent the unknown request " + code));
+    }
+}

@@ -1,0 +1,66 @@
+package io.panal.volumes.transfer;
+
+import io.panal.kernel.system.XxHash;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/// The two ends of rsync. It creates and deletes names, and sets links and attributes.
+///
+/// It never writes into an existing file (`--inplace`), which would change the file's other names too. Those files
+/// are patched before, so in the first pass it skips them, and in the last it only sets their attributes.
+final class Rsync {
+    /// In the place of ssh: joins the client to the descriptors 3 and 4, which are our pipes.
+    private static final String CLIENT = """
+            exec rsync -e 'sh -c "exec 5<&0; cat <&5 >&4 & exec cat <&3"' "$@" 3<&0 4>&1 1>&2 </dev/null
+            """;
+    /// Files vanish or change their kind while the service runs.
+    private static final Set<Integer> HARMLESS_WHILE_RUNNING = Set.of(0, 23, 24);
+
+    private Rsync() {}
+
+    /// @param side `source` or `target`
+    static void require(String side) throws CopyRefusedException {
+        if (!Program.isInstalled("rsync") || !XxHash.isInstalled()) {
+            throw new CopyRefusedException(
+                    "the %s node lacks rsync or libxxhash: install them there (Debian: apt-get install rsync) and restart its daemon if libxxhash was missing"
+                            .formatted(side));
+        }
+    }
+
+    static Program sending(Pass pass, Path root, Path data) throws IOException {
+        List<String> command = new ArrayList<>(List.of("sh", "-c", CLIENT, "sh", "-aHAXXSW"));
+        command.addAll(List.of("--filter=+x user.*", "--filter=+x security.capability", "--filter=-x *"));
+        command.addAll(options(pass));
+        command.addAll(List.of("/data/", "target:/data/"));
+        return new Program("rsync on the source", Sandbox.reading(root, data).around(command), harmless(pass));
+    }
+
+    /// The target takes no options from the source. These are what the client of rsync 3.2 would pass through ssh.
+    static Program receiving(Pass pass, Path root, Path data) throws IOException {
+        String letters = "-lWHogDtpAXXrSe.%sLsfxCIvu".formatted(pass == Pass.FIRST ? "i" : "");
+        List<String> command = new ArrayList<>(List.of("rsync", "--server", letters));
+        command.addAll(options(pass));
+        command.addAll(List.of(".", "/data/"));
+        return new Program("rsync on the target", Sandbox.writing(root, data).around(command), harmless(pass));
+    }
+
+    /// With the whole list ahead, rsync finds the file that a new name links to. But 3.2.7 then ends with a
+    /// protocol
+    /// error if hard links vanish meanwhile.
+    private static List<String> options(Pass pass) {
+        List<String> options = new ArrayList<>(List.of("--numeric-ids", "--force", "--modify-window=-1"));
+        options.addAll(
+                switch (pass) {
+                    case FIRST -> List.of("--delete-during", "--ignore-existing");
+                    case LAST -> List.of("--delete-before", "--no-inc-recursive", "--size-only");
+                });
+        return options;
+    }
+
+    private static Set<Integer> harmless(Pass pass) {
+        return pass == Pass.FIRST ? HARMLESS_WHILE_RUNNING : Set.of(0);
+    }
+}

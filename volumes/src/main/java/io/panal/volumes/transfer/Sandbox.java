@@ -1,0 +1,68 @@
+package io.panal.volumes.transfer;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+
+/// Confines a program that does what another node says. It sees one directory, as `/data`, and the host's programs,
+/// read-only. It has no network, no `/proc`, no devices and no other processes.
+///
+/// @param root an own directory, which becomes the program's root
+/// @param mountOptions for `/data`
+/// @param capabilities all that the program keeps, as setpriv(1) names them
+record Sandbox(Path root, Path data, String mountOptions, String capabilities) {
+    private static final List<String> PROGRAMS = List.of("usr", "bin", "sbin", "lib", "lib64");
+    private static final String SCRIPT = """
+            root=$1 data=$2 options=$3 capabilities=$4
+            shift 4
+            mount -n --bind -o ro,nodev,nosuid "$root" "$root"
+            for each in %s; do
+                [ -L "/$each" ] || [ ! -d "/$each" ] || mount -n --bind -o ro,nodev,nosuid "/$each" "$root/$each"
+            done
+            mount -n --bind -o "$options,nodev,nosuid,noexec" "$data" "$root/data"
+            exec chroot "$root" setpriv --no-new-privs --inh-caps=-all "--bounding-set=-all,$capabilities" "$@"
+            """.formatted(String.join(" ", PROGRAMS));
+
+    /// For reading a volume whose container may swap links in.
+    static Sandbox reading(Path root, Path data) {
+        return new Sandbox(root, data, "ro,nosymfollow", "+dac_override");
+    }
+
+    /// For writing files with any owner, mode and kind.
+    static Sandbox writing(Path root, Path data) {
+        return new Sandbox(root, data, "rw", "+chown,+dac_override,+fowner,+fsetid,+mknod,+setfcap");
+    }
+
+    /// `btrfs receive` finds the parent snapshot by a search that the kernel allows only to administrators.
+    Sandbox forBtrfs() {
+        return new Sandbox(root, data, mountOptions, capabilities + ",+sys_admin");
+    }
+
+    /// The command line that runs `command` inside.
+    List<String> around(List<String> command) throws IOException {
+        Files.createDirectories(root.resolve("data"));
+        Path nothing = Files.createDirectories(root.resolve("dev")).resolve("null");
+        if (!Files.exists(nothing)) {
+            // A shell reads it for a command in the background.
+            Files.createFile(nothing);
+        }
+        for (String name : PROGRAMS) {
+            Path host = Path.of("/", name);
+            if (!Files.isSymbolicLink(host)) {
+                Files.createDirectories(root.resolve(name));
+            } else if (!Files.exists(root.resolve(name), LinkOption.NOFOLLOW_LINKS)) {
+                Files.createSymbolicLink(root.resolve(name), Files.readSymbolicLink(host));
+            }
+        }
+        List<String> line = new ArrayList<>(List.of("unshare", "--mount", "--net", "--ipc", "--uts"));
+        line.addAll(List.of("sh", "-ec", SCRIPT, "sandbox"));
+        line.addAll(
+                List.of(root.toAbsolutePath().toString(), data.toAbsolutePath().toString()));
+        line.addAll(List.of(mountOptions, capabilities));
+        line.addAll(command);
+        return line;
+    }
+}

@@ -1,0 +1,53 @@
+package io.panal.volumes.transfer;
+
+import static java.lang.foreign.ValueLayout.JAVA_BYTE;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import io.panal.kernel.system.XxHash;
+import java.io.DataInput;
+import java.io.DataOutput;
+import java.io.IOException;
+import java.lang.foreign.Arena;
+import java.lang.foreign.MemorySegment;
+import java.nio.ByteBuffer;
+
+/// A checksum of 128 bits. The sum of a whole is that of its parts added up, so their order does not matter.
+record Sum(long low, long high) {
+    static final Sum ZERO = new Sum(0, 0);
+
+    static Sum of(byte[] bytes) {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment result = arena.allocate(XxHash.BYTES, Long.BYTES);
+            XxHash.hash(arena.allocateFrom(JAVA_BYTE, bytes), 0, result);
+            return at(result, 0);
+        }
+    }
+
+    /// The sum with this index in a row of sums.
+    static Sum at(MemorySegment sums, int index) {
+        return new Sum(sums.getAtIndex(JAVA_LONG, 2L * index), sums.getAtIndex(JAVA_LONG, 2L * index + 1));
+    }
+
+    Sum plus(Sum other) {
+        return new Sum(low + other.low, high + other.high);
+    }
+
+    /// The sum of the two together, which changes if they are paired with others.
+    Sum with(Sum other) {
+        return of(ByteBuffer.allocate(2 * XxHash.BYTES)
+                .putLong(low)
+                .putLong(high)
+                .putLong(other.low)
+                .putLong(other.high)
+                .array());
+    }
+
+    void write(DataOutput out) throws IOException {
+        out.writeLong(low);
+        out.writeLong(high);
+    }
+
+    static Sum read(DataInput in) throws IOException {
+        return new Sum(in.readLong(), in.readLong());
+    }
+}

@@ -1,0 +1,141 @@
+package io.panal.volumes.transfer;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.panal.images.archive.ListBudget;
+import io.panal.kernel.system.Btrfs;
+import io.panal.kernel.system.FileHandle;
+import io.panal.kernel.system.FileTrees;
+import io.panal.kernel.system.KernelException;
+import io.panal.kernel.system.OpenFile;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+
+/// The files of a volume or of its copy. No path through it follows a link. Each character of a path is a byte.
+record Tree(Path top) {
+    /// The memory that it takes to remember a file with several names.
+    static final int LINKED_BYTES = 112;
+
+    private static final int DEEPEST = 128;
+
+    interface Visitor {
+        void visit(byte[] path, FileHandle file) throws IOException;
+    }
+
+    /// Finds the sum of a regular file's content.
+    interface Contents {
+        Sum of(FileHandle file) throws IOException;
+    }
+
+    /// @return the bytes that the files take on the disk
+    /// @throws CopyRefusedException if the tree contains what no copy would keep
+    long walk(Visitor visitor) throws IOException {
+        long[] device = {0};
+        long[] bytes = {0};
+        FileTrees.walk(top.toString().getBytes(UTF_8), (path, file) -> {
+            Blocks.checkInterrupt();
+            device[0] = path.length == 0 ? file.inode().device() : device[0];
+            if (file.facts().isDirectory() && file.inode().device() != device[0]) {
+                throw new CopyRefusedException(
+                        "%s in the volume is a nested subvolume or a mount: replace it with a plain directory"
+                                .formatted(Wire.printable(path)));
+            }
+            if (path.length > Entry.LONGEST_PATH || (path.length > DEEPEST && depth(path) >= DEEPEST)) {
+                throw new CopyRefusedException(
+                        "the volume has a path of more than %d levels or %d bytes, %.80s...: move or delete it"
+                                .formatted(DEEPEST, Entry.LONGEST_PATH, Wire.printable(path)));
+            }
+            int names =
+                    file.facts().isDirectory() ? 1 : Math.max(1, file.inode().links());
+            bytes[0] += file.inode().allocatedBytes() / names;
+            visitor.visit(path, file);
+            return true;
+        });
+        return bytes[0];
+    }
+
+    private static long depth(byte[] path) {
+        return new String(path, ISO_8859_1).chars().filter(each -> each == '/').count();
+    }
+
+    /// The sum of all names with their metadata and contents, and of which names share a file.
+    Sum sum(Contents contents) throws IOException {
+        record Names(int count, Sum sum) {}
+        Map<Long, Names> linked = new HashMap<>();
+        var budget = new ListBudget();
+        Sum[] total = {Sum.ZERO};
+        walk((path, file) -> {
+            Sum metadata = Entry.Metadata.of(path, file).sum();
+            total[0] = total[0].plus(file.facts().isRegular() ? metadata.with(contents.of(file)) : metadata);
+            if (!file.facts().isDirectory() && file.inode().links() > 1) {
+                budget.spendBytes(linked.containsKey(file.inode().number()) ? 0 : LINKED_BYTES);
+                linked.merge(
+                        file.inode().number(),
+                        new Names(1, metadata),
+                        (one, other) -> new Names(one.count() + 1, one.sum().plus(other.sum())));
+            }
+        });
+        // A file's other names may be outside the volume.
+        return linked.values().stream()
+                .filter(names -> names.count() > 1)
+                .map(names -> names.sum().with(Sum.ZERO))
+                .reduce(total[0], Sum::plus);
+    }
+
+    /// @return empty also if a directory of the path is a link, or no directory
+    Optional<FileHandle> find(String path) throws IOException {
+        try (FileHandle start = FileHandle.of(top.toString().getBytes(UTF_8))) {
+            return Optional.of(start.below((path.isEmpty() ? "." : path).getBytes(ISO_8859_1)));
+        } catch (KernelException refused) {
+            if (refused.error() != KernelException.ENOTDIR && refused.error() != KernelException.ELOOP) {
+                refused.unless(KernelException.ENOENT);
+            }
+            return Optional.empty();
+        }
+    }
+
+    FileHandle take(String path) throws IOException {
+        return find(path).orElseThrow(() -> new IOException("the copy has no " + Entry.shown(path)));
+    }
+
+    void create(String path, boolean isDirectory) throws IOException {
+        try (FileHandle parent = take(parent(path));
+                OpenFile open = OpenFile.reading(parent)) {
+            open.create(name(path).getBytes(ISO_8859_1), isDirectory);
+        }
+    }
+
+    void delete(String path) throws IOException {
+        try (FileHandle parent = take(parent(path))) {
+            FileTrees.delete((parent.path() + "/" + name(path)).getBytes(ISO_8859_1));
+        }
+    }
+
+    private static String parent(String path) {
+        return path.substring(0, Math.max(0, path.lastIndexOf('/')));
+    }
+
+    private static String name(String path) {
+        return path.substring(path.lastIndexOf('/') + 1);
+    }
+
+    OpenFile.FileSystem fileSystem() throws IOException {
+        try (OpenFile open = OpenFile.directory(top)) {
+            return open.fileSystem();
+        }
+    }
+
+    /// Whether a file on btrfs has the `C` attribute.
+    static boolean isInPlace(FileHandle file) throws IOException {
+        if (!file.facts().isRegular() && !file.facts().isDirectory()) {
+            return false;
+        }
+        try (OpenFile open = OpenFile.reading(file)) {
+            return Btrfs.isInPlace(open);
+        }
+    }
+}

@@ -1,0 +1,170 @@
+package io.panal.volumes.transfer;
+
+import io.panal.containers.specification.Subvolumes;
+import io.panal.kernel.system.SingleUseThread;
+import io.panal.kernel.time.Stopwatch;
+import java.io.Closeable;
+import java.io.IOException;
+import java.lang.System.Logger.Level;
+import java.net.Socket;
+import java.nio.channels.Pipe;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.ReentrantLock;
+
+/// The source of one move. It remembers which files it has read, which makes the last pass short; a new sender is
+/// slower, but just as right.
+///
+/// An interrupt or the socket's closing cancels a pass. When a method returns or throws, its programs have ended.
+public final class VolumeSender implements Closeable {
+    private static final System.Logger LOG = System.getLogger(VolumeSender.class.getName());
+    private static final int MOST_ROUNDS = 6;
+
+    private final KnownSums settled = new KnownSums();
+    private final ReentrantLock running = new ReentrantLock();
+    private final Tree tree;
+    private final Path scratch;
+
+    /// @param scratch an own directory on the volume's file system; it need not exist
+    public VolumeSender(Path data, Path scratch) {
+        this.tree = new Tree(data);
+        this.scratch = scratch;
+    }
+
+    /// Sends to a [VolumeReceiver], and returns when that has finished the pass. A failure closes the socket.
+    ///
+    /// @param to connected, and for this call only
+    /// @throws CopyRefusedException if another attempt is pointless
+    public void send(Pass pass, Socket to) throws IOException, InterruptedException {
+        send(pass, Wire.over(to, Wire.PATIENCE));
+    }
+
+    /// The same on this host: makes `_data` in `staging`.
+    public void copyTo(Pass pass, Path staging) throws IOException, InterruptedException {
+        Pipe there = Pipe.open();
+        Pipe back = Pipe.open();
+        var receiving = new FutureTask<>(() -> {
+            VolumeReceiver.receive(pass, Wire.over(there.source(), back.sink()), staging, (_, _) -> {});
+            return staging;
+        });
+        // The receiver's failure arrives through the wire.
+        Thread receiver = Thread.ofVirtual().name("volume-copy-local").start(receiving);
+        try {
+            send(pass, Wire.over(back.source(), there.sink()));
+        } finally {
+            receiver.interrupt();
+            SingleUseThread.awaitEnd(receiver);
+            there.source().close();
+            there.sink().close();
+            back.source().close();
+            back.sink().close();
+        }
+    }
+
+    void send(Pass pass, Wire wire) throws IOException, InterruptedException {
+        running.lockInterruptibly();
+        try {
+            Stopwatch watch = Stopwatch.started();
+            wire.run(() -> lead(pass, wire));
+            LOG.log(
+                    Level.INFO,
+                    () -> "volume copied path=%s pass=%s bytes=%d took=%s"
+                            .formatted(tree.top(), pass, wire.sentBytes(), watch.elapsed()));
+        } finally {
+            running.unlock();
+        }
+    }
+
+    private void lead(Pass pass, Wire wire) throws IOException, InterruptedException {
+        Rsync.require("source");
+        if (!Files.isDirectory(tree.top())) {
+            throw new CopyRefusedException("the volume's directory %s does not exist".formatted(tree.top()));
+        }
+        wire.out.writeInt(Request.VERSION);
+        wire.out.writeUTF(pass.name());
+        wire.out.flush();
+        boolean isBtrfs =
+                wire.in.readBoolean() && Subvolumes.isSubvolume(tree.top()) && Snapshots.isPossibleIn(tree.top());
+        try (var files = new FileSending(wire, pass, tree, settled)) {
+            switch (pass) {
+                case FIRST -> first(wire, files, isBtrfs);
+                case LAST -> last(wire, files, isBtrfs);
+            }
+        }
+        ask(Request.FINISH, wire);
+    }
+
+    /// Each round sends what has changed during the one before, as long as rounds get shorter.
+    private void first(Wire wire, FileSending files, boolean isBtrfs) throws IOException, InterruptedException {
+        Duration before = Duration.ZERO;
+        boolean isOver = false;
+        for (int round = 1; !isOver || files.isBrokenOff(); round++) {
+            Stopwatch watch = Stopwatch.started();
+            boolean hasSent = (isBtrfs && sendSnapshot(wire)) || files.round(false, scratch.resolve("root"));
+            ask(Request.FLUSH, wire);
+            Duration took = watch.elapsed();
+            // The second round reads all that the first has sent, so its time says nothing.
+            boolean isAsLong = round > 2 && took.multipliedBy(4).compareTo(before.multipliedBy(3)) > 0;
+            isOver |= !hasSent || isAsLong || round == MOST_ROUNDS;
+            before = took;
+        }
+    }
+
+    private void last(Wire wire, FileSending files, boolean isBtrfs) throws IOException, InterruptedException {
+        if (isBtrfs && sendSnapshot(wire)) {
+            Request.ADOPT.write(wire);
+            // The stream and both file systems have checksums for the contents.
+            if (isEqual(wire, false, _ -> Sum.ZERO)) {
+                return;
+            }
+        } else {
+            files.round(false, scratch.resolve("root"));
+            if (isEqual(wire, true, files::sum)) {
+                return;
+            }
+        }
+        LOG.log(Level.WARNING, () -> "copy of a volume differs, comparing all files again path=" + tree.top());
+        files.round(true, scratch.resolve("root"));
+        if (!isEqual(wire, true, files::sum)) {
+            throw new IOException(
+                    "the copy differs from the volume after two attempts: check that nothing writes to %s, and that the target's file system keeps all attributes and times"
+                            .formatted(tree.top()));
+        }
+    }
+
+    /// @return false if a file has the `C` attribute, which `btrfs send` would lose
+    private boolean sendSnapshot(Wire wire) throws IOException, InterruptedException {
+        boolean[] isInPlace = {false};
+        long totalBytes = tree.walk((_, file) -> isInPlace[0] = isInPlace[0] || Tree.isInPlace(file));
+        if (!isInPlace[0]) {
+            new Snapshots(scratch).send(wire, tree.top(), totalBytes);
+        }
+        return !isInPlace[0];
+    }
+
+    private boolean isEqual(Wire wire, boolean hasContents, Tree.Contents contents) throws IOException {
+        Request.VERIFY.write(wire);
+        wire.out.writeBoolean(hasContents);
+        wire.out.flush();
+        return tree.sum(contents).equals(Sum.read(wire.in));
+    }
+
+    private static void ask(Request request, Wire wire) throws IOException {
+        request.write(wire);
+        wire.out.flush();
+        wire.in.readBoolean();
+    }
+
+    /// Waits for a running pass, and deletes the scratch directory with its snapshots.
+    @Override
+    public void close() throws IOException {
+        running.lock();
+        try {
+            Subvolumes.delete(scratch);
+        } finally {
+            running.unlock();
+        }
+    }
+}

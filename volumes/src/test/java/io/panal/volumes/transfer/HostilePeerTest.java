@@ -1,0 +1,246 @@
+package io.panal.volumes.transfer;
+
+import static io.panal.volumes.transfer.Copies.python;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.panal.kernel.system.HostMounts;
+import io.panal.volumes.transfer.Copies.Connection;
+import io.panal.volumes.transfer.Copies.Side;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The other node of a copy lies, falls silent or dies. Marker files show what it could reach.
+@Timeout(60)
+class HostilePeerTest {
+    private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+    @TempDir
+    Path place;
+
+    /// Each attempt that succeeds prints its name.
+    private String attempts(Sandbox sandbox) throws Exception {
+        python(place, """
+                put('marker', b'untouched'); os.mkdir('data'); put('data/own', b'own')
+                os.symlink(os.path.abspath('marker'), 'data/out'); os.symlink('own', 'data/inner')
+                os.mknod('data/zero', 0o20666, os.makedev(1, 5))
+                """);
+        try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            String script = """
+                    try() { (eval "$2") 2>&- && echo "$1"; }
+                    try read 'read -N1 < /data/own'
+                    try write ': > /data/new'
+                    try follow 'read -N1 < /data/inner'
+                    try marker ': < "$0"'
+                    try link ': > /data/out'
+                    try parent ': > /data/../marker'
+                    try programs 'test -w /usr/bin'
+                    try proc 'test -e /proc/self'
+                    try device ': < /data/zero'
+                    try network ': < /dev/tcp/127.0.0.1/%d'
+                    try mount 'mount -n -t tmpfs none /data'
+                    try chroot 'chroot / true'
+                    try users 'unshare --user true'
+                    true
+                    """.formatted(server.getLocalPort());
+            List<String> command =
+                    List.of("bash", "-c", script, place.resolve("marker").toString());
+            String said = Copies.run(place, sandbox.around(command).toArray(String[]::new));
+            assertThat(place.resolve("marker")).hasContent("untouched");
+            return said;
+        }
+    }
+
+    @Test
+    void theReceiverReachesOnlyItsDirectory() throws Exception {
+        assertThat(attempts(Sandbox.writing(place.resolve("root"), place.resolve("data"))))
+                .isEqualTo("read\nwrite\nfollow\n");
+    }
+
+    @Test
+    void theReceiverOfSnapshotsReachesNoOtherPath() throws Exception {
+        Sandbox sandbox = Sandbox.writing(place.resolve("root"), place.resolve("data"));
+
+        assertThat(attempts(sandbox.forBtrfs())).isEqualTo("read\nwrite\nfollow\nmount\n");
+    }
+
+    @Test
+    void theSenderOnlyReadsItsVolumeAndFollowsNoLink() throws Exception {
+        assertThat(attempts(Sandbox.reading(place.resolve("root"), place.resolve("data"))))
+                .isEqualTo("read\n");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"../../marker", "/MARKER", "link", "directory/marker"})
+    void aSourcePatchesNothingOutside(String path) throws Exception {
+        python(place, """
+                put('marker', b'untouched'); os.makedirs('staging/_data')
+                os.symlink('../../marker', 'staging/_data/link'); os.symlink('../..', 'staging/_data/directory')
+                """);
+        try (var connection = Connection.open()) {
+            Side receiving = Side.start(() ->
+                    VolumeReceiver.receive(Pass.FIRST, connection.target(), place.resolve("staging"), (_, _) -> {}));
+            Wire wire = Wire.over(connection.source(), Wire.PATIENCE);
+            wire.run(() -> {
+                wire.out.writeInt(Request.VERSION);
+                wire.out.writeUTF(Pass.FIRST.name());
+                Request.PATCH.write(wire);
+                Entry.writePath(wire.out, path.replace("/MARKER", place + "/marker"));
+                wire.out.write(new byte[2 * Long.BYTES + 1]);
+            });
+
+            assertThat(receiving.failure()).hasMessageFindingMatch("outside the volume|neither a regular|has no");
+        }
+        assertThat(place.resolve("marker")).hasContent("untouched");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"../marker", "link", "directory/marker"})
+    void aTargetGetsNothingFromOutside(String path) throws Exception {
+        python(place, """
+                put('marker', b'secret'); os.mkdir('data'); os.symlink('../marker', 'data/link'); os.symlink('..', 'data/directory')
+                """);
+        try (var connection = Connection.open()) {
+            var sender = new VolumeSender(place.resolve("data"), place.resolve("scratch"));
+            Side sending = Side.start(() -> sender.send(Pass.FIRST, connection.source()));
+            Wire wire = Wire.over(connection.target(), Wire.PATIENCE);
+            var heard = new StringBuilder();
+
+            assertThatThrownBy(() -> wire.run(() -> {
+                        wire.out.write(new byte[2]);
+                        wire.out.writeInt(1);
+                        Entry.writePath(wire.out, path);
+                        // rsync's input ends at once.
+                        wire.out.writeInt(0);
+                        wire.out.writeUTF("");
+                        // The answer to the flush, and a count that ends the next round.
+                        wire.out.write(new byte[2]);
+                        wire.out.writeInt(-1);
+                        wire.out.flush();
+                        for (int each = wire.in.read(); each >= 0; each = wire.in.read()) {
+                            heard.append((char) each);
+                        }
+                    }))
+                    .isInstanceOf(IOException.class);
+
+            assertThat(sending.failure()).hasMessageFindingMatch("outside the volume|announced -1");
+            assertThat(heard).doesNotContain("secret");
+        }
+    }
+
+    @Test
+    void anEndlessOfferEndsTheCopyAndNotTheDaemon() throws Exception {
+        var metadata = new Entry.Metadata(Sum.ZERO, Map.of("trusted.a", new byte[65_536]));
+        var entry = new Entry("file", 0, 1, 0, metadata, Optional.empty(), false);
+        try (var connection = Connection.open()) {
+            Side receiving = Side.start(() ->
+                    VolumeReceiver.receive(Pass.FIRST, connection.target(), place.resolve("staging"), (_, _) -> {}));
+            Wire wire = Wire.over(connection.source(), Wire.PATIENCE);
+            Side.start(() -> wire.run(() -> {
+                wire.out.writeInt(Request.VERSION);
+                wire.out.writeUTF(Pass.FIRST.name());
+                Request.OFFER.write(wire);
+                wire.out.writeBoolean(false);
+                while (true) {
+                    wire.out.writeBoolean(true);
+                    entry.write(wire.out);
+                }
+            }));
+
+            assertThat(receiving.failure()).hasMessageContaining("for the daemon's memory");
+        }
+    }
+
+    @Test
+    void aFileWithTooManyAttributesEndsTheCopy() throws Exception {
+        Path data = Files.createDirectory(place.resolve("data"));
+        HostMounts.mount("tmpfs", "none", data, List.of());
+        try (var sender = new VolumeSender(data, place.resolve("scratch"))) {
+            python(data, "for n in range(17): os.setxattr('.', 'trusted.%d' % n, bytes(65536))");
+
+            assertThatThrownBy(() -> sender.copyTo(Pass.FIRST, place.resolve("staging")))
+                    .hasMessageContaining("more than 1 MiB of a file's attributes");
+        } finally {
+            HostMounts.unmount(data);
+        }
+    }
+
+    @Test
+    void aSilentPeerIsGivenUpEvenWhileWeWriteButOneThatWorksIsNot() throws Exception {
+        try (var connection = Connection.open()) {
+            Wire writer = Wire.over(connection.source(), PATIENCE);
+            Side writing = Side.start(() -> writer.run(() -> writer.out.write(new byte[64 << 20])));
+            try (var other = Connection.open()) {
+                Wire slow = Wire.over(other.target(), PATIENCE);
+                Wire waiting = Wire.over(other.source(), PATIENCE);
+                Side.start(() -> slow.run(() -> {
+                    new CountDownLatch(1).await(2 * PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+                    slow.out.write(7);
+                }));
+                waiting.run(() -> assertThat(waiting.in.read()).isEqualTo(7));
+            }
+
+            assertThat(writing.failure()).hasMessage("the other node sent nothing for 1 s");
+        }
+    }
+
+    @Test
+    void programsDieWithTheirDaemon() throws Exception {
+        Files.createDirectory(place.resolve("data"));
+        try (var server = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            Process daemon = new ProcessBuilder(
+                            Path.of(System.getProperty("java.home"), "bin/java").toString(),
+                            "-XX:TieredStopAtLevel=1",
+                            "-cp",
+                            System.getProperty("java.class.path"),
+                            Daemon.class.getName(),
+                            place.toString(),
+                            String.valueOf(server.getLocalPort()))
+                    .start();
+            try (Socket _ = server.accept()) {
+                while (!Files.exists(place.resolve("data/started"))) {
+                    Thread.sleep(10);
+                }
+                assertThat(Copies.programsIn(place)).isNotEmpty();
+                // Before the connection closes, which would make the daemon end them itself.
+                daemon.destroyForcibly().waitFor();
+            } finally {
+                daemon.destroyForcibly();
+            }
+            while (!Copies.programsIn(place).isEmpty()) {
+                Thread.sleep(10);
+            }
+        }
+    }
+
+    /// Runs a program that ignores its input and leaves a child in a session of its own.
+    static final class Daemon {
+        private Daemon() {}
+
+        static void main(String[] arguments) throws Exception {
+            Path place = Path.of(arguments[0]);
+            Wire wire = Wire.over(
+                    new Socket(InetAddress.getLoopbackAddress(), Integer.parseInt(arguments[1])), Wire.PATIENCE);
+            List<String> command = List.of("sh", "-c", "setsid sleep 100 & : > /data/started; sleep 100");
+            List<String> line = Sandbox.writing(place.resolve("root"), place.resolve("data"))
+                    .around(command);
+            wire.run(() -> new Program("test", line, Set.of(0)).run(wire, _ -> {}));
+        }
+    }
+}

@@ -1,0 +1,338 @@
+package io.panal.volumes.transfer;
+
+import static io.panal.volumes.transfer.Copies.assertCopied;
+import static io.panal.volumes.transfer.Copies.pass;
+import static io.panal.volumes.transfer.Copies.python;
+import static io.panal.volumes.transfer.Copies.run;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.panal.containers.specification.Subvolumes;
+import io.panal.containers.specification.Volumes;
+import io.panal.kernel.system.HostMounts;
+import io.panal.volumes.transfer.Copies.Connection;
+import io.panal.volumes.transfer.Copies.Side;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.logging.Handler;
+import java.util.logging.Level;
+import java.util.logging.LogRecord;
+import java.util.logging.Logger;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// Copies between real file systems: `ext4`, `btrfs` and `btrfs2` on loop devices, so that each flush is their own.
+class VolumeTransferTest {
+    private static final Logger SENDER_LOG = Logger.getLogger(VolumeSender.class.getName());
+    private static final List<String> DISKS = List.of("ext4", "btrfs", "btrfs2");
+
+    @TempDir
+    static Path disks;
+
+    /// A repair would hide a fault of the usual way.
+    private final List<String> repairs = new ArrayList<>();
+
+    private final Handler noting = new Handler() {
+        @Override
+        public void publish(LogRecord line) {
+            if (line.getLevel().equals(Level.WARNING)) {
+                repairs.add(line.getMessage());
+            }
+        }
+
+        @Override
+        public void flush() {}
+
+        @Override
+        public void close() {}
+    };
+
+    @BeforeAll
+    static void mountDisks() throws Exception {
+        HostMounts.mount("tmpfs", "tmpfs", Files.createDirectory(disks.resolve("tmpfs")), List.of());
+        for (String disk : DISKS) {
+            String script = "truncate -s 2G $0.img; mkfs.$1 -q $2 $0.img; mkdir $0; mount -o loop $0.img $0";
+            boolean isExt4 = disk.equals("ext4");
+            run(disks, "sh", "-ec", script, disk, isExt4 ? "ext4" : "btrfs", isExt4 ? "-Elazy_journal_init" : "-K");
+        }
+    }
+
+    @AfterAll
+    static void unmountDisks() throws IOException {
+        HostMounts.unmount(disks.resolve("tmpfs"));
+        for (String disk : DISKS) {
+            HostMounts.unmount(disks.resolve(disk));
+        }
+    }
+
+    @BeforeEach
+    void listen() {
+        SENDER_LOG.addHandler(noting);
+    }
+
+    @AfterEach
+    void nothingWasRepaired() {
+        SENDER_LOG.removeHandler(noting);
+        assertThat(repairs).isEmpty();
+    }
+
+    private static Path place(String disk) throws IOException {
+        return Files.createTempDirectory(disks.resolve(disk), "a place ");
+    }
+
+    private static Path volume(String disk, String script) throws Exception {
+        Path data =
+                new Volumes(place(disk)).ensure(Volumes.Wish.of("db"), Map.of()).data();
+        python(data, script);
+        return data;
+    }
+
+    private static VolumeSender sender(Path data) {
+        return new VolumeSender(data, data.resolveSibling("scratch"));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ext4, ext4", "btrfs, btrfs2", "ext4, btrfs", "btrfs, ext4"})
+    void allIsKeptAndTheLastPassSendsOnlyChanges(String from, String to) throws Exception {
+        Path data = volume(from, Copies.EVERYTHING + "put('still', noise(8 * M))");
+        Path staging = place(to);
+
+        try (var sender = sender(data)) {
+            pass(Pass.FIRST, sender, staging);
+            python(data, Copies.CHANGES);
+            assertThat(pass(Pass.LAST, sender, staging)).isLessThan(3 << 20);
+        }
+
+        assertCopied(data, staging);
+        assertThat(python(staging, "print(os.stat('_data/holes').st_blocks < 100)"))
+                .contains("True");
+        assertThat(Subvolumes.isSubvolume(staging.resolve("_data"))).isEqualTo(to.startsWith("btrfs"));
+        assertThat(data.resolveSibling("scratch")).doesNotExist();
+        Files.writeString(staging.resolve("_data/written"), "a task can write");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"ext4", "btrfs"})
+    void anEmptyVolumeIsCopiedOnThisHostWithoutAFirstPass(String disk) throws Exception {
+        Path data = volume(disk, "os.chown('.', 70, 71); os.chmod('.', 0o700)");
+        Path staging = place(disk).resolve("new");
+
+        try (var sender = sender(data)) {
+            sender.copyTo(Pass.LAST, staging);
+        }
+
+        assertCopied(data, staging);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"ext4, ext4", "btrfs, btrfs"})
+    void aNewSenderFinishesWhatACancelledOneHasLeft(String from, String to) throws Exception {
+        Path data = volume(from, Copies.EVERYTHING + "put('big', noise(20 * M))");
+        Path staging = place(to);
+        try (var connection = Connection.open()) {
+            Side sending = Side.start(() -> sender(data).send(Pass.FIRST, connection.source()));
+            Progress cancelling = (done, total) -> {
+                if (done > total / 2) {
+                    sending.thread().interrupt();
+                }
+            };
+            Side receiving =
+                    Side.start(() -> VolumeReceiver.receive(Pass.FIRST, connection.target(), staging, cancelling));
+            assertThat(sending.failure()).isInstanceOf(InterruptedException.class);
+            assertThat(receiving.failure()).isExactlyInstanceOf(IOException.class);
+        }
+        assertThat(Copies.programsIn(disks)).isEmpty();
+
+        pass(Pass.FIRST, sender(data), staging);
+        python(data, Copies.CHANGES);
+        assertThat(pass(Pass.LAST, sender(data), staging)).isLessThan(3 << 20);
+        assertCopied(data, staging);
+
+        // The target's answer was lost, and the service has run again.
+        python(data, "put('big', b'again', 9 * M)");
+        pass(Pass.LAST, sender(data), staging);
+        assertCopied(data, staging);
+    }
+
+    @Test
+    void aWriteThroughAnOldMappingArrives() throws Exception {
+        Path data = volume("ext4", "put('large', noise(M)); put('small', noise(4096))");
+        Path staging = place("btrfs");
+        Process service = Copies.startPython(data, """
+                import time
+                maps = [mmap.mmap(os.open(name, os.O_RDWR), 0) for name in ['large', 'small']]
+                for each in maps: each[:5] = b'first'
+                while time.time() - os.stat('small').st_ctime < %d / 1000: time.sleep(0.05)
+                print(); input()
+                for each in maps: each[:5] = b'later'
+                """.formatted(FileSending.SETTLING.toMillis() + 50));
+        service.getInputStream().read();
+
+        try (var sender = sender(data)) {
+            pass(Pass.FIRST, sender, staging);
+            service.getOutputStream().write('\n');
+            service.getOutputStream().close();
+            assertThat(service.waitFor()).isZero();
+            pass(Pass.LAST, sender, staging);
+        }
+
+        assertCopied(data, staging);
+    }
+
+    @Test
+    void aCopyThatChangedBetweenThePassesIsMended() throws Exception {
+        Path data = volume("ext4", "put('large', noise(M)); put('small', b'abc'); os.mkdir('d')");
+        Path staging = place("ext4");
+
+        try (var sender = sender(data)) {
+            pass(Pass.FIRST, sender, staging);
+            python(staging.resolve("_data"), """
+                    for name in ['large', 'small']:
+                        before = os.stat(name); put(name, b'X', 1); os.utime(name, ns=(0, before.st_mtime_ns))
+                    # rsync does not see these, so only the verification finds them.
+                    for name in ['d', 'small']: os.setxattr(name, 'trusted.stale', b'1')
+                    """);
+            pass(Pass.LAST, sender, staging);
+        }
+
+        assertCopied(data, staging);
+        assertThat(repairs).hasSize(1);
+        repairs.clear();
+    }
+
+    @Test
+    void filesMayComeAndGoDuringTheFirstPass() throws Exception {
+        Path data = volume("tmpfs", "put('large', noise(M)); put('linked', b'x')");
+        Path staging = place("tmpfs");
+        Process service = Copies.startPython(data, """
+                import time
+                print()
+                while True:
+                    name = 'n%d' % random.randrange(50)
+                    if os.path.isdir(name) and not os.path.islink(name): shutil.rmtree(name)
+                    elif os.path.lexists(name): os.remove(name)
+                    else: random.choice([lambda: put(name, noise(random.randrange(M // 2))), lambda: os.symlink('/usr', name),
+                                         lambda: os.makedirs(name + '/bin'), lambda: os.link('linked', name)])()
+                    os.truncate('large', random.randrange(33 * M, 40 * M)); put('large', noise(9), random.randrange(33 * M))
+                    time.sleep(0.003)
+                """);
+        service.getInputStream().read();
+
+        try (var sender = sender(data)) {
+            try {
+                pass(Pass.FIRST, sender, staging);
+                assertThat(service.isAlive()).isTrue();
+            } finally {
+                service.destroyForcibly().waitFor();
+            }
+            pass(Pass.LAST, sender, staging);
+        }
+
+        assertCopied(data, staging);
+    }
+
+    @Test
+    void aWriterDuringTheLastPassFailsItOnBothSides() throws Exception {
+        Path data = volume("tmpfs", "put('counter', b'0' * 9)");
+        Path staging = place("tmpfs");
+        var reports = new AtomicLong();
+        Progress writing = (_, _) -> {
+            try {
+                // The size stays, so that rsync is content.
+                String text = "%09d".formatted(reports.incrementAndGet());
+                Files.writeString(data.resolve("counter"), text, StandardOpenOption.WRITE);
+                Files.setLastModifiedTime(data.resolve("counter"), FileTime.fromMillis(reports.get()));
+            } catch (IOException failure) {
+                throw new UncheckedIOException(failure);
+            }
+        };
+
+        try (var connection = Connection.open()) {
+            Side sending = Side.start(() -> sender(data).send(Pass.LAST, connection.source()));
+            Side receiving = Side.start(() -> VolumeReceiver.receive(Pass.LAST, connection.target(), staging, writing));
+
+            assertThat(sending.failure()).hasMessageContaining("the copy differs from the volume");
+            assertThat(receiving.failure()).hasMessageContaining("the copy differs from the volume");
+        }
+        repairs.clear();
+    }
+
+    @Test
+    void theAttributeForWritingInPlaceIsKept() throws Exception {
+        Path data = volume("btrfs", """
+                os.mkdir('d'); put('alone', b''); os.system('chattr +C d alone')
+                put('d/table', noise(M)); put('alone', b'content', 0); put('plain', b'content')
+                """);
+        Path staging = place("btrfs2");
+
+        try (var sender = sender(data)) {
+            pass(Pass.FIRST, sender, staging);
+            pass(Pass.LAST, sender, staging);
+        }
+
+        assertCopied(data, staging);
+        assertThat(run(staging.resolve("_data"), "lsattr", "-d", "d", "d/table", "alone", "plain"))
+                .matches("-+C-+ d\n-+C-+ d/table\n-+C-+ alone\n-+ plain\n");
+    }
+
+    @Test
+    void aNestedSubvolumeIsRefusedAndDeletedWithItsVolume() throws Exception {
+        Path data = volume("btrfs", "os.mkdir('d')");
+        Subvolumes.snapshot(data, data.resolve("d/inner"));
+
+        assertThatThrownBy(() -> pass(Pass.FIRST, sender(data), place("btrfs2")))
+                .isInstanceOf(CopyRefusedException.class)
+                .hasMessageContaining("d/inner in the volume is a nested subvolume");
+
+        assertThat(Subvolumes.nested(data)).contains("d/inner");
+        new Volumes(data.getParent().getParent()).remove("db");
+        assertThat(data.getParent()).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"20m, 1, the target's disk has", "60m, 1, became full during", "60m, 100, became full during"})
+    void aFullTargetRefusesOnBothSides(String size, int files, String words) throws Exception {
+        Path data = volume("ext4", "for i in range(%d): put(str(i), noise(10 * M // %<d))".formatted(files));
+        Path staging = place("ext4");
+        HostMounts.mount("tmpfs", "small", staging, List.of("size=" + size));
+        var reports = new AtomicLong();
+        Progress shrinking = (_, _) -> {
+            try {
+                if (reports.getAndIncrement() == 0) {
+                    run(staging, "mount", "-o", "remount,size=1m", staging.toString());
+                }
+            } catch (IOException | InterruptedException failure) {
+                throw new IllegalStateException(failure);
+            }
+        };
+
+        try (var connection = Connection.open()) {
+            Side sending = Side.start(() -> sender(data).send(Pass.FIRST, connection.source()));
+            Side receiving =
+                    Side.start(() -> VolumeReceiver.receive(Pass.FIRST, connection.target(), staging, shrinking));
+
+            for (Side side : List.of(sending, receiving)) {
+                assertThat(side.failure())
+                        .isInstanceOf(CopyRefusedException.class)
+                        .hasMessageContainingAll(words, "or choose another node");
+            }
+        } finally {
+            HostMounts.unmount(staging);
+        }
+    }
+}
