@@ -29,6 +29,7 @@
         <module>builder</module>
         <module>node</module>
         <module>machines</module>
+        <module>client</module>
         <module>cli</module>
         <module>simulator</module>
         <module>web</module>

@@ -36,8 +36,9 @@
             <version>${project.version}</version>
         </dependency>
         <dependency>
-            <groupId>tools.jackson.core</groupId>
-            <artifactId>jackson-core</artifactId>
+            <groupId>io.panal</groupId>
+            <artifactId>panal-client</artifactId>
+            <version>${project.version}</version>
         </dependency>
     </dependencies>
 </project>

@@ -16,9 +16,8 @@ changed=$(git status --porcelain)
 $changed"
 
 version=$(sed -n 's|.*<version>\(.*\)</version>.*|\1|p' "$tree/pom.xml" | head -n 1)
-for source in core/src/main/java/io/panal/core/codec/Release.java cli/src/main/java/io/panal/cli/Cli.java; do
-    grep -q -F " = \"$version\";" "$tree/$source" || fail "pom.xml has the version $version, and $source has another"
-done
+source=core/src/main/java/io/panal/core/codec/Release.java
+grep -q -F " = \"$version\";" "$tree/$source" || fail "pom.xml has the version $version, and $source has another"
 heading=$(grep -m 1 '^## ' "$tree/CHANGELOG.md")
 case $heading in
     "## $version ("2[0-9][0-9][0-9]-[01][0-9]-[0-3][0-9]")") ;;

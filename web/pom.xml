@@ -12,7 +12,7 @@
     <dependencies>
         <dependency>
             <groupId>io.panal</groupId>
-            <artifactId>panal-cli</artifactId>
+            <artifactId>panal-client</artifactId>
             <version>${project.version}</version>
         </dependency>
         <dependency>

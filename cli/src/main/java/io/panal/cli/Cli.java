@@ -1,8 +1,6 @@
 package io.panal.cli;
 
-import io.panal.cli.client.RefusedException;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandLine;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.CommandUsage.Arity;
@@ -10,8 +8,11 @@ import io.panal.cli.command.Downstream;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Session.Streams;
 import io.panal.cli.command.Session.Surroundings;
-import io.panal.cli.command.StandardStreams;
 import io.panal.cli.command.Subcommand;
+import io.panal.client.engine.RefusedException;
+import io.panal.client.session.CommandFailure;
+import io.panal.client.session.StandardStreams;
+import io.panal.core.codec.Release;
 import io.panal.core.template.TemplateFailure;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
@@ -27,8 +28,6 @@ import java.util.Optional;
 
 /// The command line as a function from arguments to an exit code.
 public final class Cli {
-    /// This program's version.
-    public static final String VERSION = "0.2.0";
     /// The exit code that a shell reports for a program ended by SIGPIPE, such as the docker client.
     private static final int CLOSED_OUTPUT = 128 + 13;
 
@@ -132,7 +131,7 @@ public final class Cli {
         }
         Arguments globals = commandLine.globals(words);
         if (globals.isOn("version")) {
-            streams.out().println("Panal version " + VERSION);
+            streams.out().println("Panal version " + Release.CURRENT);
             return 0;
         }
         try (Session session = new Session(environment, streams, globals, surroundings)) {

@@ -1,7 +1,7 @@
 package io.panal.cli;
 
-import io.panal.cli.json.Json;
-import io.panal.cli.json.JsonObject;
+import io.panal.client.json.Json;
+import io.panal.client.json.JsonObject;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;

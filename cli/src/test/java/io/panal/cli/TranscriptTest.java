@@ -3,8 +3,8 @@ package io.panal.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.cli.command.Session.Streams;
-import io.panal.cli.json.Json;
-import io.panal.cli.json.JsonObject;
+import io.panal.client.json.Json;
+import io.panal.client.json.JsonObject;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

@@ -1,5 +1,6 @@
 package io.panal.machines;
 
+import io.panal.kernel.system.Workers;
 import io.panal.machines.host.LocalHost;
 import io.panal.machines.host.Requirements;
 import io.panal.machines.model.Address;

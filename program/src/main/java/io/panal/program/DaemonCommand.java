@@ -1,11 +1,11 @@
 package io.panal.program;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Flag;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
+import io.panal.client.session.CommandFailure;
 import io.panal.node.Daemon;
 import io.panal.node.configuration.Configuration;
 import java.io.IOException;

@@ -1,11 +1,11 @@
 package io.panal.program;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
-import io.panal.web.command.DashboardProgram;
+import io.panal.client.session.CommandFailure;
+import io.panal.program.web.DashboardProgram;
 import java.io.IOException;
 
 /// `panal dashboard`: shows a cluster in the browser. Its classes are loaded only when it runs.

@@ -1,10 +1,10 @@
 package io.panal.program;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
+import io.panal.client.session.CommandFailure;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 

@@ -1,8 +1,8 @@
 package io.panal.simulator;
 
-import io.panal.cli.client.EngineTransport;
-import io.panal.cli.client.Response;
-import io.panal.cli.client.UnreachableException;
+import io.panal.client.engine.EngineTransport;
+import io.panal.client.engine.Response;
+import io.panal.client.engine.UnreachableException;
 import io.panal.core.api.ApiJson;
 import io.panal.core.api.ApiRequest;
 import io.panal.core.api.ApiResult;

@@ -1,12 +1,12 @@
 package io.panal.simulator;
 
 import io.panal.cli.Cli;
-import io.panal.cli.client.DaemonAddress;
-import io.panal.cli.client.EngineTransport;
-import io.panal.cli.client.Response;
-import io.panal.cli.client.UnreachableException;
 import io.panal.cli.command.Session.Streams;
 import io.panal.cli.command.Session.Surroundings;
+import io.panal.client.engine.DaemonAddress;
+import io.panal.client.engine.EngineTransport;
+import io.panal.client.engine.Response;
+import io.panal.client.engine.UnreachableException;
 import io.panal.core.model.Service;
 import io.panal.core.model.Task;
 import io.panal.core.text.ShellWords;

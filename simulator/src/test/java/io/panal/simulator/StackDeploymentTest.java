@@ -2,8 +2,8 @@ package io.panal.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.cli.deploy.ObjectKind;
-import io.panal.cli.deploy.TargetStack;
+import io.panal.client.deploy.ObjectKind;
+import io.panal.client.deploy.TargetStack;
 import io.panal.simulator.StackClient.StackText;
 import java.io.IOException;
 import java.time.Duration;

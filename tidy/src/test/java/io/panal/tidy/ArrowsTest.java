@@ -34,10 +34,11 @@ class ArrowsTest {
             proxy      | core images kernel network consensus
             builder    | core images kernel http containers buildkit
             node       | core images kernel http network containers consensus volumes proxy builder
-            cli        | core compose kernel images machines
-            simulator  | core cli
-            web        | core compose images kernel http machines cli
-            program    | core compose images kernel http network containers consensus node machines cli simulator web containerd buildkit
+            client     | core compose kernel
+            cli        | core compose kernel images machines client
+            simulator  | core client cli
+            web        | core compose images kernel http machines client
+            program    | core compose images kernel http network containers consensus node machines client cli simulator web containerd buildkit
             """)
     void aModuleKnowsOnlyWhatItsArrowsLeadTo(String module, String known) {
         List<String> allowed = new ArrayList<>(known == null ? List.of() : Arrays.asList(known.split(" ")));
@@ -139,6 +140,7 @@ class ArrowsTest {
         "node",
         "node.engine",
         "machines",
+        "client",
         "cli",
         "web"
     })

@@ -22,6 +22,7 @@ final class Code {
             "builder",
             "node",
             "machines",
+            "client",
             "cli",
             "simulator",
             "web",

@@ -1,5 +1,6 @@
 package io.panal.cli.command;
 
+import io.panal.client.session.CommandFailure;
 import io.panal.core.text.Booleans;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -19,10 +20,6 @@ public final class Arguments {
         this.usage = usage;
         this.values = values;
         this.operands = operands;
-    }
-
-    static Arguments none() {
-        return new Arguments(CommandUsage.of("panal", "", "", "", CommandUsage.Arity.NONE), Map.of(), List.of());
     }
 
     /// @throws CommandFailure with docker's message if an option or the number of arguments is wrong

@@ -1,5 +1,7 @@
 package io.panal.cli.command;
 
+import io.panal.client.session.CommandFailure;
+import io.panal.client.session.StandardStreams;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

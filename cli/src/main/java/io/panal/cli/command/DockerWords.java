@@ -1,5 +1,6 @@
 package io.panal.cli.command;
 
+import io.panal.client.session.CommandFailure;
 import java.util.List;
 import java.util.Set;
 

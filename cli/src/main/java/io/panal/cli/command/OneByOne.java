@@ -1,6 +1,7 @@
 package io.panal.cli.command;
 
-import io.panal.cli.client.RefusedException;
+import io.panal.client.engine.RefusedException;
+import io.panal.client.session.CommandFailure;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,5 +1,6 @@
 package io.panal.cli.command;
 
+import io.panal.client.session.CommandFailure;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;

@@ -1,11 +1,13 @@
 package io.panal.cli.command;
 
-import io.panal.cli.client.DaemonAddress;
-import io.panal.cli.client.EngineClient;
-import io.panal.cli.client.EngineTransport;
-import io.panal.cli.client.HttpConnection;
-import io.panal.cli.client.ParallelRequests;
-import io.panal.cli.client.UnreachableException;
+import io.panal.client.engine.DaemonAddress;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.EngineTransport;
+import io.panal.client.engine.HttpConnection;
+import io.panal.client.engine.ParallelRequests;
+import io.panal.client.engine.UnreachableException;
+import io.panal.client.session.ClientSession;
+import io.panal.client.session.CommandFailure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintStream;
@@ -23,7 +25,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /// One run of the program: its environment, streams and daemon.
-public final class Session implements AutoCloseable {
+public final class Session implements ClientSession, AutoCloseable {
     private static final String OWN_SOCKET = "/run/panal/docker.sock";
     private static final String DOCKER_SOCKET = "/var/run/docker.sock";
 
@@ -51,7 +53,7 @@ public final class Session implements AutoCloseable {
                 InstantSource.system(),
                 () -> Duration.ofNanos(System.nanoTime()),
                 Thread::sleep,
-                4);
+                ParallelRequests.CONNECTIONS);
 
         /// Without parallel requests.
         public Surroundings(
@@ -77,32 +79,17 @@ public final class Session implements AutoCloseable {
         this.surroundings = surroundings;
     }
 
-    /// For commands that a server runs for others: it has one daemon, and no input, variables or options.
-    public static Session of(DaemonAddress daemon, PrintStream output) {
-        Surroundings real = Surroundings.REAL;
-        return new Session(
-                Map.of(),
-                new Streams(InputStream.nullInputStream(), output, output, false),
-                Arguments.none(),
-                new Surroundings(
-                        _ -> real.dial().apply(daemon),
-                        real.clock(),
-                        real.elapsed(),
-                        real.pause(),
-                        real.connections()));
-    }
-
     /// The standard streams.
     ///
     /// @param isTerminal whether the output goes to a terminal
     public record Streams(InputStream in, PrintStream out, PrintStream err, boolean isTerminal) {}
 
-    /// For results.
+    @Override
     public PrintStream out() {
         return streams.out();
     }
 
-    /// For warnings and errors.
+    @Override
     public PrintStream err() {
         return streams.err();
     }
@@ -121,12 +108,12 @@ public final class Session implements AutoCloseable {
         return environment;
     }
 
-    /// Whether the output goes to a terminal.
+    @Override
     public boolean isTerminal() {
         return streams.isTerminal();
     }
 
-    /// The daemon for this run. Nothing is sent before the first request.
+    @Override
     public EngineClient engine() throws CommandFailure {
         EngineClient current = engine;
         if (current == null) {
@@ -137,7 +124,7 @@ public final class Session implements AutoCloseable {
         return current;
     }
 
-    /// Sends requests to the daemon in parallel.
+    @Override
     public ParallelRequests requests() throws CommandFailure {
         ParallelRequests current = requests;
         if (current == null) {
@@ -147,16 +134,17 @@ public final class Session implements AutoCloseable {
         return current;
     }
 
+    @Override
     public Instant now() {
         return surroundings.clock().instant();
     }
 
-    /// Monotonic time for timeouts, because the clock may be changed.
+    @Override
     public Duration elapsed() {
         return surroundings.elapsed().get();
     }
 
-    /// Waits before checking again.
+    @Override
     public void pause(Duration duration) throws InterruptedException {
         surroundings.pause().last(duration);
     }

@@ -1,16 +1,16 @@
 package io.panal.cli.doctor;
 
-import io.panal.cli.client.DaemonAddress;
-import io.panal.cli.client.EngineClient;
-import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
-import io.panal.cli.json.Json;
-import io.panal.cli.json.JsonObject;
-import io.panal.cli.route.SwarmRoutes;
+import io.panal.client.engine.DaemonAddress;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.Json;
+import io.panal.client.json.JsonObject;
+import io.panal.client.route.SwarmRoutes;
+import io.panal.client.session.CommandFailure;
 import io.panal.core.host.FirewallPermission;
 import java.io.IOException;
 import java.io.InputStream;

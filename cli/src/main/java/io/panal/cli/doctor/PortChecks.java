@@ -1,6 +1,6 @@
 package io.panal.cli.doctor;
 
-import io.panal.cli.json.JsonObject;
+import io.panal.client.json.JsonObject;
 import io.panal.kernel.system.PortOwners;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.panal.cli.doctor;
 
-import io.panal.cli.json.JsonObject;
+import io.panal.client.json.JsonObject;
 import io.panal.kernel.crypto.Pem;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,14 +1,14 @@
 package io.panal.cli.host;
 
-import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
-import io.panal.cli.json.JsonObject;
-import io.panal.cli.shown.Text;
 import io.panal.cli.table.ListKind;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.CommandFailure;
+import io.panal.client.text.Text;
 import io.panal.core.text.Durations;
 import io.panal.core.text.ImageNames;
 import io.panal.core.text.Sizes;

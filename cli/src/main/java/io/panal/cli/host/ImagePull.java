@@ -1,15 +1,15 @@
 package io.panal.cli.host;
 
-import io.panal.cli.client.RegistryLogin;
-import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
-import io.panal.cli.json.Json;
-import io.panal.cli.json.JsonObject;
-import io.panal.cli.progress.Display;
+import io.panal.client.engine.RegistryLogin;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.Json;
+import io.panal.client.json.JsonObject;
+import io.panal.client.progress.Display;
+import io.panal.client.session.CommandFailure;
 import io.panal.core.text.ImageNames;
 import java.io.IOException;
 import java.io.InputStream;

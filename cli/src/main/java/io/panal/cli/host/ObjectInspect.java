@@ -1,12 +1,12 @@
 package io.panal.cli.host;
 
-import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.cli.shown.Inspection;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.session.CommandFailure;
 import java.io.IOException;
 
 /// An `inspect` that prints the daemon's answer unchanged.

@@ -1,10 +1,10 @@
 package io.panal.cli.machine;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage.Arity;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
+import io.panal.client.session.CommandFailure;
 import io.panal.machines.model.MachineState;
 import java.io.IOException;
 

@@ -1,8 +1,8 @@
 package io.panal.cli.machine;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.Session;
+import io.panal.client.session.CommandFailure;
 import io.panal.machines.host.Requirements;
 import io.panal.machines.model.Driver;
 import io.panal.machines.virtual.VirtualBox;

@@ -1,11 +1,11 @@
 package io.panal.cli.machine;
 
-import io.panal.cli.Cli;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage.Arity;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
+import io.panal.client.session.CommandFailure;
+import io.panal.core.codec.Release;
 import io.panal.machines.Machines;
 import io.panal.machines.model.MachineFailure;
 import io.panal.machines.model.MachineName;
@@ -61,7 +61,7 @@ final class FactCommand implements Subcommand.Action {
                         "version", NAMES, "Show the version, or the version of a machine's engine", "", Arity.ANY),
                 (arguments, session) -> {
                     if (arguments.operands().isEmpty()) {
-                        session.out().println("panal machine version " + Cli.VERSION);
+                        session.out().println("panal machine version " + Release.CURRENT);
                         return 0;
                     }
                     return ofEngine.run(arguments, session);

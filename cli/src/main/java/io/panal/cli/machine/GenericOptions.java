@@ -1,7 +1,7 @@
 package io.panal.cli.machine;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
+import io.panal.client.session.CommandFailure;
 import io.panal.machines.model.Address;
 import io.panal.machines.model.Driver;
 import io.panal.machines.model.EngineOptions;

@@ -1,12 +1,12 @@
 package io.panal.cli.machine;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage.Arity;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
-import io.panal.cli.json.Json;
 import io.panal.cli.template.FormatTemplates;
+import io.panal.client.json.Json;
+import io.panal.client.session.CommandFailure;
 import java.io.IOException;
 
 /// `machine inspect`: prints a machine's record in docker-machine's format.

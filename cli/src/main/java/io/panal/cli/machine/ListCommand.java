@@ -1,15 +1,15 @@
 package io.panal.cli.machine;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage.Arity;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.cli.table.Columns;
 import io.panal.cli.template.FormatTemplates;
+import io.panal.client.session.CommandFailure;
 import io.panal.core.template.Row;
+import io.panal.kernel.system.Workers;
 import io.panal.machines.Machines;
-import io.panal.machines.Workers;
 import io.panal.machines.model.MachineListing;
 import io.panal.machines.model.MachineName;
 import io.panal.machines.model.MachineState;

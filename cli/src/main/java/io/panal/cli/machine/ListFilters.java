@@ -1,6 +1,6 @@
 package io.panal.cli.machine;
 
-import io.panal.cli.command.CommandFailure;
+import io.panal.client.session.CommandFailure;
 import io.panal.machines.model.MachineListing;
 import io.panal.machines.model.MachineName;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.panal.cli.machine;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage.Arity;
 import io.panal.cli.command.Session;
-import io.panal.cli.command.StandardStreams;
 import io.panal.cli.command.Subcommand;
+import io.panal.client.session.CommandFailure;
+import io.panal.client.session.StandardStreams;
 import java.io.IOException;
 import java.util.List;
 

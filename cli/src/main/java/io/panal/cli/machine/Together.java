@@ -1,7 +1,7 @@
 package io.panal.cli.machine;
 
-import io.panal.cli.command.CommandFailure;
-import io.panal.machines.Workers;
+import io.panal.client.session.CommandFailure;
+import io.panal.kernel.system.Workers;
 import io.panal.machines.model.MachineName;
 import io.panal.machines.model.StepProgress;
 import java.io.IOException;

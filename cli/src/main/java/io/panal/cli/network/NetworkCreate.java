@@ -1,11 +1,11 @@
 package io.panal.cli.network;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
-import io.panal.cli.json.JsonObject;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.CommandFailure;
 import io.panal.core.manager.allocator.Ipv6Subnet;
 import io.panal.core.manager.allocator.Subnet;
 import java.io.IOException;

@@ -1,10 +1,10 @@
 package io.panal.cli.node;
 
-import io.panal.cli.client.EngineClient;
-import io.panal.cli.client.RequestPath;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.Subcommand;
-import io.panal.cli.json.JsonObject;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.CommandFailure;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package io.panal.cli.node;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.cli.shown.Inspection;
+import io.panal.client.session.CommandFailure;
 import java.io.IOException;
 import java.util.List;
 

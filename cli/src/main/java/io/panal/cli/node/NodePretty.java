@@ -1,7 +1,7 @@
 package io.panal.cli.node;
 
-import io.panal.cli.json.JsonObject;
-import io.panal.cli.shown.Text;
+import io.panal.client.json.JsonObject;
+import io.panal.client.text.Text;
 import io.panal.core.text.Sizes;
 import java.util.ArrayList;
 import java.util.List;

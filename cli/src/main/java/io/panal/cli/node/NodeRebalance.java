@@ -1,15 +1,15 @@
 package io.panal.cli.node;
 
-import io.panal.cli.client.EngineClient;
-import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
-import io.panal.cli.json.JsonObject;
-import io.panal.cli.shown.Text;
 import io.panal.cli.table.Columns;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.CommandFailure;
+import io.panal.client.text.Text;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.HashMap;

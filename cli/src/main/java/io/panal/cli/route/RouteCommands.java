@@ -1,9 +1,10 @@
 package io.panal.cli.route;
 
-import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Subcommand;
-import io.panal.cli.json.JsonObject;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
+import io.panal.client.route.SwarmRoutes;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,12 +1,13 @@
 package io.panal.cli.route;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
-import io.panal.cli.json.JsonObject;
 import io.panal.cli.table.ListKind;
+import io.panal.client.json.JsonObject;
+import io.panal.client.route.SwarmRoutes;
+import io.panal.client.session.CommandFailure;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;

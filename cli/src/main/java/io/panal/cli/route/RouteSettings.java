@@ -1,12 +1,13 @@
 package io.panal.cli.route;
 
-import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
-import io.panal.cli.json.JsonObject;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
+import io.panal.client.route.SwarmRoutes;
+import io.panal.client.session.CommandFailure;
 import io.panal.core.model.HttpsSettings;
 import io.panal.kernel.crypto.Pem;
 import java.io.IOException;

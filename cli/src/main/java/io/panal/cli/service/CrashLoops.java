@@ -1,12 +1,12 @@
 package io.panal.cli.service;
 
-import io.panal.cli.client.EngineClient;
-import io.panal.cli.client.RefusedException;
-import io.panal.cli.client.RequestPath;
-import io.panal.cli.command.CommandFailure;
-import io.panal.cli.json.JsonObject;
 import io.panal.cli.shown.FrameReader;
-import io.panal.cli.shown.Text;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.RefusedException;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.CommandFailure;
+import io.panal.client.text.Text;
 import io.panal.core.model.Task;
 import io.panal.core.text.Printable;
 import java.io.IOException;

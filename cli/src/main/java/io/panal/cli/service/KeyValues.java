@@ -1,7 +1,7 @@
 package io.panal.cli.service;
 
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.OptionFiles;
+import io.panal.client.session.CommandFailure;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

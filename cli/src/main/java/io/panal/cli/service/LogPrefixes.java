@@ -1,14 +1,14 @@
 package io.panal.cli.service;
 
-import io.panal.cli.client.RefusedException;
-import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.Session;
 import io.panal.cli.shown.FrameReader;
 import io.panal.cli.shown.LabelColumn;
 import io.panal.cli.shown.NameLookups;
-import io.panal.cli.shown.Text;
+import io.panal.client.engine.RefusedException;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.session.CommandFailure;
+import io.panal.client.text.Text;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,8 +1,8 @@
 package io.panal.cli.service;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
-import io.panal.cli.json.JsonObject;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.CommandFailure;
 import io.panal.core.text.Booleans;
 import io.panal.core.text.Sizes;
 import java.nio.file.Path;

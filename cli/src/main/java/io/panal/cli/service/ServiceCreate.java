@@ -1,13 +1,13 @@
 package io.panal.cli.service;
 
-import io.panal.cli.client.EngineClient;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
-import io.panal.cli.json.JsonObject;
-import io.panal.cli.progress.Convergence;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.json.JsonObject;
+import io.panal.client.progress.Convergence;
+import io.panal.client.session.CommandFailure;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -31,7 +31,7 @@ final class ServiceCreate implements Subcommand.Action {
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         Spec spec = spec(arguments, session);
-        Registry.Answer answer = Registry.resolve(session, spec, arguments);
+        ResolvedImage answer = ResolvedImage.of(session, spec, arguments);
         JsonObject created =
                 session.engine().post("/services/create", spec.tree().map(), answer.headers());
         List<String> warnings = new ArrayList<>(answer.warnings());

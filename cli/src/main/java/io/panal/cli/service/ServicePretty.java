@@ -1,8 +1,8 @@
 package io.panal.cli.service;
 
-import io.panal.cli.json.JsonObject;
-import io.panal.cli.shown.Text;
 import io.panal.cli.template.FormatTemplates;
+import io.panal.client.json.JsonObject;
+import io.panal.client.text.Text;
 import io.panal.core.model.PortConfig;
 import io.panal.core.text.Durations;
 import io.panal.core.text.Sizes;

@@ -1,15 +1,15 @@
 package io.panal.cli.service;
 
-import io.panal.cli.client.RegistryLogin;
-import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Flag;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
-import io.panal.cli.json.JsonObject;
-import io.panal.cli.progress.Convergence;
+import io.panal.client.engine.RegistryLogin;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
+import io.panal.client.progress.Convergence;
+import io.panal.client.session.CommandFailure;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
@@ -49,7 +49,7 @@ final class ServiceUpdate implements Subcommand.Action {
         String headers = "";
         if (arguments.has("image") && !rollback) {
             spec.container().put("Image", arguments.text("image"));
-            Registry.Answer answer = Registry.resolve(session, spec, arguments);
+            ResolvedImage answer = ResolvedImage.of(session, spec, arguments);
             headers = answer.headers();
             warnings.addAll(answer.warnings());
         } else if (arguments.isOn("with-registry-auth")) {

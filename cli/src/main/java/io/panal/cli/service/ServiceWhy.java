@@ -1,17 +1,17 @@
 package io.panal.cli.service;
 
-import io.panal.cli.client.EngineClient;
-import io.panal.cli.client.RefusedException;
-import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
-import io.panal.cli.json.JsonObject;
-import io.panal.cli.progress.ProgressState;
-import io.panal.cli.progress.Reasons;
-import io.panal.cli.shown.Text;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.RefusedException;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
+import io.panal.client.progress.ProgressState;
+import io.panal.client.progress.Reasons;
+import io.panal.client.session.CommandFailure;
+import io.panal.client.text.Text;
 import io.panal.core.text.Sizes;
 import java.io.IOException;
 import java.util.List;

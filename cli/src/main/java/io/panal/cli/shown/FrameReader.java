@@ -1,7 +1,7 @@
 package io.panal.cli.shown;
 
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.Session;
+import io.panal.client.session.CommandFailure;
 import java.io.EOFException;
 import java.io.IOException;
 import java.io.InputStream;

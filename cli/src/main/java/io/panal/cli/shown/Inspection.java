@@ -1,10 +1,10 @@
 package io.panal.cli.shown;
 
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.Session;
-import io.panal.cli.json.Json;
-import io.panal.cli.json.JsonObject;
 import io.panal.cli.template.FormatTemplates;
+import io.panal.client.json.Json;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.CommandFailure;
 import io.panal.core.template.GoTemplate;
 import io.panal.core.template.Row;
 import io.panal.core.template.TemplateFailure;

@@ -1,9 +1,9 @@
 package io.panal.cli.shown;
 
-import io.panal.cli.client.EngineClient;
-import io.panal.cli.client.RefusedException;
-import io.panal.cli.client.RequestPath;
-import io.panal.cli.json.JsonObject;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.RefusedException;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
 import java.io.IOException;
 import java.util.HashMap;
 import java.util.Map;

@@ -1,6 +1,6 @@
 package io.panal.cli.shown;
 
-import io.panal.cli.json.JsonObject;
+import io.panal.client.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;

@@ -1,8 +1,8 @@
 package io.panal.cli.shown;
 
-import io.panal.cli.json.JsonObject;
 import io.panal.cli.table.ListKind;
-import io.panal.core.model.PortConfig;
+import io.panal.client.json.JsonObject;
+import io.panal.client.text.Text;
 import io.panal.core.text.ImageNames;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -74,7 +74,7 @@ public final class ServiceRows {
         List<JsonObject> ports = service.trees("Endpoint.Ports");
         ports.sort((one, other) -> {
             int order = one.text("Protocol").compareTo(other.text("Protocol"));
-            order = order != 0 ? order : address(one).compareTo(address(other));
+            order = order != 0 ? order : Text.address(one).compareTo(Text.address(other));
             return order != 0 ? order : Long.compare(one.number("PublishedPort"), other.number("PublishedPort"));
         });
         List<String> shown = new ArrayList<>();
@@ -94,20 +94,11 @@ public final class ServiceRows {
         return String.join(", ", shown);
     }
 
-    /// A port's address as it stands before its number: `127.0.0.1`, `[::1]`, or `*` for all addresses.
-    public static String address(JsonObject port) {
-        String address = PortConfig.addressIn(port.text("Name"));
-        if (address.isEmpty()) {
-            return "*";
-        }
-        return address.contains(":") ? "[" + address + "]" : address;
-    }
-
     private record Range(long published, long publishedEnd, long target, long targetEnd, String protocol, String on) {
         static Range of(JsonObject port) {
             long published = port.number("PublishedPort");
             long target = port.number("TargetPort");
-            return new Range(published, published, target, target, port.text("Protocol"), address(port));
+            return new Range(published, published, target, target, port.text("Protocol"), Text.address(port));
         }
 
         boolean isContinuedBy(JsonObject port) {
@@ -115,7 +106,7 @@ public final class ServiceRows {
             long targetStep = port.number("TargetPort") - targetEnd;
             boolean overlaps = targetEnd != target && targetStep <= 0;
             return port.text("Protocol").equals(protocol)
-                    && address(port).equals(on)
+                    && Text.address(port).equals(on)
                     && publishedStep >= 0
                     && publishedStep <= 1
                     && targetStep >= 0

@@ -1,7 +1,7 @@
 package io.panal.cli.shown;
 
-import io.panal.cli.json.JsonObject;
 import io.panal.cli.table.Columns;
+import io.panal.client.json.JsonObject;
 import io.panal.core.text.Sizes;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;

@@ -1,10 +1,11 @@
 package io.panal.cli.shown;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.Session;
-import io.panal.cli.json.JsonObject;
 import io.panal.cli.table.ListKind;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.CommandFailure;
+import io.panal.client.text.Text;
 import io.panal.core.text.ImageNames;
 import java.io.IOException;
 import java.time.Instant;
@@ -95,7 +96,7 @@ public final class TaskRows {
         var out = new StringBuilder();
         for (JsonObject port : task.trees("Status.PortStatus.Ports")) {
             out.append(out.isEmpty() ? "" : ",")
-                    .append(ServiceRows.address(port))
+                    .append(Text.address(port))
                     .append(':')
                     .append(port.number("PublishedPort"));
             out.append("->").append(port.number("TargetPort")).append('/').append(port.text("Protocol"));

@@ -1,6 +1,6 @@
 package io.panal.cli.shown;
 
-import io.panal.cli.command.CommandFailure;
+import io.panal.client.session.CommandFailure;
 import io.panal.core.text.Durations;
 import java.time.Instant;
 import java.time.LocalDate;

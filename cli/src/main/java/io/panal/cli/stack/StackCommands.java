@@ -1,11 +1,8 @@
 package io.panal.cli.stack;
 
-import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Subcommand;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 
 /// The commands behind `stack`.
 public final class StackCommands {
@@ -34,12 +31,5 @@ public final class StackCommands {
                     case "services" -> StackServices.command();
                     default -> null;
                 });
-    }
-
-    /// What carries a stack's label at a path, with further filters of the user.
-    static RequestPath labelled(String path, String stack, Map<String, List<String>> filters) {
-        Map<String, List<String>> all = new TreeMap<>(filters);
-        all.put("label", List.of(LABEL + "=" + stack));
-        return RequestPath.of(path).filters(all);
     }
 }

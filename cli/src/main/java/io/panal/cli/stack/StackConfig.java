@@ -1,10 +1,11 @@
 package io.panal.cli.stack;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
+import io.panal.client.session.CommandFailure;
+import io.panal.client.stack.Yaml;
 import io.panal.compose.stack.StackPlan;
 import java.util.Optional;
 

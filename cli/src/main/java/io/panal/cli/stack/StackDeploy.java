@@ -1,15 +1,15 @@
 package io.panal.cli.stack;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
-import io.panal.cli.deploy.ImagePinning;
-import io.panal.cli.deploy.Rollout;
-import io.panal.cli.deploy.StackDeployment;
-import io.panal.cli.deploy.TargetStack;
-import io.panal.cli.route.SwarmRoutes;
+import io.panal.client.deploy.ImagePinning;
+import io.panal.client.deploy.Rollout;
+import io.panal.client.deploy.StackDeployment;
+import io.panal.client.deploy.TargetStack;
+import io.panal.client.route.SwarmRoutes;
+import io.panal.client.session.CommandFailure;
 import io.panal.compose.stack.StackPlan;
 import io.panal.core.model.RouteClaim;
 import io.panal.core.model.ServiceSpec;

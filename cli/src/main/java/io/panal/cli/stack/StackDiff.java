@@ -1,10 +1,10 @@
 package io.panal.cli.stack;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
+import io.panal.client.session.CommandFailure;
 import java.io.IOException;
 
 /// `stack diff`: shows what a deployment would change; the exit code says whether anything would.

@@ -1,9 +1,9 @@
 package io.panal.cli.stack;
 
-import io.panal.cli.client.EngineClient;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.Session;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.session.CommandFailure;
 import io.panal.compose.reading.FileSource;
 import io.panal.compose.reading.Projects;
 import io.panal.compose.reading.ReadResult;

@@ -1,14 +1,14 @@
 package io.panal.cli.stack;
 
-import io.panal.cli.client.EngineClient;
-import io.panal.cli.client.HttpConnection;
-import io.panal.cli.client.RegistryLogin;
-import io.panal.cli.client.RequestPath;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.Session;
-import io.panal.cli.json.Json;
-import io.panal.cli.json.JsonObject;
-import io.panal.cli.service.Registry;
+import io.panal.client.deploy.Registry;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.HttpConnection;
+import io.panal.client.engine.RegistryLogin;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.Json;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.CommandFailure;
 import io.panal.compose.stack.ImageBuild;
 import java.io.BufferedOutputStream;
 import java.io.IOException;

@@ -1,16 +1,17 @@
 package io.panal.cli.stack;
 
-import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
-import io.panal.cli.json.JsonObject;
 import io.panal.cli.service.LogPrefixes;
 import io.panal.cli.service.ServiceLogs;
 import io.panal.cli.shown.FrameReader;
-import io.panal.machines.Workers;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.CommandFailure;
+import io.panal.client.stack.StackPaths;
+import io.panal.kernel.system.Workers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -40,7 +41,7 @@ final class StackLogs implements Subcommand.Action {
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         List<JsonObject> services = session.engine()
-                .list(StackCommands.labelled("/services", arguments.operand(0), Map.of())
+                .list(StackPaths.labelled("/services", arguments.operand(0), Map.of())
                         .toString());
         if (services.isEmpty()) {
             throw CommandFailure.because("nothing found in stack: " + arguments.operand(0));

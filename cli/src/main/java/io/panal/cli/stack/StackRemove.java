@@ -1,27 +1,15 @@
 package io.panal.cli.stack;
 
-import io.panal.cli.client.EngineClient;
-import io.panal.cli.client.RefusedException;
-import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
-import io.panal.cli.deploy.SwarmVolumes;
-import io.panal.cli.json.JsonObject;
-import io.panal.cli.shown.Text;
-import io.panal.compose.stack.StackPlan;
+import io.panal.client.session.CommandFailure;
+import io.panal.client.stack.StackRemoval;
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 
-/// `stack rm`: services first, since they hold the rest.
+/// `stack rm`.
 final class StackRemove implements Subcommand.Action {
     private static final CommandUsage USAGE = new CommandUsage(
             "panal stack rm",
@@ -30,8 +18,6 @@ final class StackRemove implements Subcommand.Action {
             List.of("panal stack rm", "panal stack remove", "panal stack down"),
             "",
             CommandUsage.Arity.SOME);
-    private static final List<String> ASKED = List.of("service", "network", "secret", "config");
-    private static final List<String> REMOVED = List.of("service", "secret", "config", "network");
 
     private StackRemove() {}
 
@@ -41,91 +27,7 @@ final class StackRemove implements Subcommand.Action {
 
     @Override
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
-        remove(arguments.operands(), session);
+        StackRemoval.remove(arguments.operands(), session);
         return 0;
-    }
-
-    static void remove(List<String> stacks, Session session) throws CommandFailure, IOException {
-        List<String> errors = new ArrayList<>();
-        for (String stack : stacks) {
-            Map<String, List<JsonObject>> found = new HashMap<>();
-            boolean any = false;
-            for (String kind : ASKED) {
-                List<JsonObject> objects = session.engine()
-                        .list(StackCommands.labelled("/" + kind + "s", stack, Map.of())
-                                .toString());
-                objects.sort((one, other) -> Text.NATURAL.compare(name(one), name(other)));
-                any |= !objects.isEmpty();
-                found.put(kind, objects);
-            }
-            if (!any) {
-                session.err().println("Nothing found in stack: " + stack);
-                continue;
-            }
-            List<String> kept = kept(session.engine(), stack, found.getOrDefault("service", List.of()));
-            boolean complete = true;
-            for (String kind : REMOVED) {
-                for (JsonObject object : found.getOrDefault(kind, List.of())) {
-                    complete &= remove(session, kind, object);
-                }
-            }
-            kept.forEach(session.out()::println);
-            if (!complete) {
-                errors.add("Failed to remove some resources from stack: " + stack);
-            }
-        }
-        if (!errors.isEmpty()) {
-            throw CommandFailure.because(String.join("\n", errors));
-        }
-    }
-
-    /// Says which volumes stay, and how to remove them.
-    private static List<String> kept(EngineClient engine, String stack, List<JsonObject> services) throws IOException {
-        Optional<List<JsonObject>> volumes = SwarmVolumes.list(engine);
-        if (volumes.isEmpty()) {
-            return List.of();
-        }
-        List<String> names = services.stream().map(StackRemove::name).toList();
-        Set<String> unpinned = new TreeSet<>();
-        services.forEach(service -> unpinned.addAll(SwarmVolumes.named(service.tree("Spec"))));
-        unpinned.removeIf(name -> name.contains("{{"));
-        List<String> lines = new ArrayList<>();
-        List<String> unused = new ArrayList<>();
-        for (JsonObject volume : volumes.get()) {
-            List<String> others = new ArrayList<>(volume.texts("Services"));
-            boolean isMounted = others.removeAll(names);
-            if (isMounted || stack.equals(volume.strings("Labels").get(StackPlan.LABEL))) {
-                unpinned.remove(name(volume));
-                lines.add("Keeping data: " + SwarmVolumes.place(volume)
-                        + (others.isEmpty() ? "" : ", in use by " + String.join(", ", others)));
-                if (others.isEmpty()) {
-                    unused.add(name(volume));
-                }
-            }
-        }
-        if (!unused.isEmpty()) {
-            lines.add("To delete the data, type: panal volume rm " + String.join(" ", unused));
-        }
-        unpinned.forEach(name -> lines.add(
-                "Keeping data: volume %1$s is on each node that ran a task; `docker volume rm %1$s` there removes it"
-                        .formatted(name)));
-        return lines;
-    }
-
-    private static String name(JsonObject object) {
-        return object.has("Spec.Name") ? object.text("Spec.Name") : object.text("Name");
-    }
-
-    private static boolean remove(Session session, String kind, JsonObject object) throws CommandFailure, IOException {
-        session.out().println("Removing " + kind + " " + name(object));
-        String id = object.has("ID") ? object.text("ID") : object.text("Id");
-        try {
-            session.engine().delete(RequestPath.of("/" + kind + "s/", id).toString());
-            return true;
-        } catch (RefusedException refused) {
-            session.out().flush();
-            session.err().println("Failed to remove " + kind + " " + id + ": " + refused.getMessage());
-            return false;
-        }
     }
 }

@@ -1,12 +1,13 @@
 package io.panal.cli.stack;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
-import io.panal.cli.json.JsonObject;
 import io.panal.cli.shown.ServiceRows;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.CommandFailure;
+import io.panal.client.stack.StackPaths;
 import java.io.IOException;
 import java.util.List;
 
@@ -31,7 +32,7 @@ final class StackServices implements Subcommand.Action {
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         String stack = arguments.operand(0);
         List<JsonObject> services = session.engine()
-                .list(StackCommands.labelled("/services", stack, arguments.filters())
+                .list(StackPaths.labelled("/services", stack, arguments.filters())
                         .with("status", true)
                         .toString());
         if (services.isEmpty()) {

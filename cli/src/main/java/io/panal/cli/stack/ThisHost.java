@@ -1,9 +1,9 @@
 package io.panal.cli.stack;
 
-import io.panal.cli.client.EngineClient;
-import io.panal.cli.client.RefusedException;
-import io.panal.cli.client.RequestPath;
-import io.panal.cli.deploy.SwarmNodes;
+import io.panal.client.deploy.SwarmNodes;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.RefusedException;
+import io.panal.client.engine.RequestPath;
 import io.panal.compose.stack.ClientHost;
 import io.panal.core.codec.PackedFiles;
 import io.panal.core.codec.PackedFiles.Entry;

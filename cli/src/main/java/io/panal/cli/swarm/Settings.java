@@ -1,11 +1,11 @@
 package io.panal.cli.swarm;
 
-import io.panal.cli.client.EngineClient;
-import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.OptionFiles;
-import io.panal.cli.json.JsonObject;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.CommandFailure;
 import io.panal.core.text.Durations;
 import java.io.IOException;
 import java.util.ArrayList;

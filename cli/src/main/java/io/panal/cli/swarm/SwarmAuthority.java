@@ -1,14 +1,14 @@
 package io.panal.cli.swarm;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.OptionFiles;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
-import io.panal.cli.json.JsonObject;
-import io.panal.cli.progress.Display;
-import io.panal.cli.progress.Watch;
+import io.panal.client.json.JsonObject;
+import io.panal.client.progress.Display;
+import io.panal.client.progress.Watch;
+import io.panal.client.session.CommandFailure;
 import io.panal.core.Hashes;
 import java.io.IOException;
 import java.util.List;

@@ -1,13 +1,13 @@
 package io.panal.cli.swarm;
 
-import io.panal.cli.client.RefusedException;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
-import io.panal.cli.json.Json;
-import io.panal.cli.json.JsonObject;
+import io.panal.client.engine.RefusedException;
+import io.panal.client.json.Json;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.CommandFailure;
 import io.panal.core.manager.allocator.Subnet;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

@@ -1,13 +1,13 @@
 package io.panal.cli.swarm;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.OptionFiles;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
-import io.panal.cli.json.JsonObject;
 import io.panal.cli.shown.SnapshotRows;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.CommandFailure;
 import java.io.IOException;
 
 /// `swarm restore`. The repository's settings come from a file, because the secret was lost with the swarm.

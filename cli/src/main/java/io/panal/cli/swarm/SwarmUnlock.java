@@ -1,12 +1,12 @@
 package io.panal.cli.swarm;
 
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
-import io.panal.cli.command.StandardStreams;
 import io.panal.cli.command.Subcommand;
-import io.panal.cli.json.JsonObject;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.CommandFailure;
+import io.panal.client.session.StandardStreams;
 import java.io.IOException;
 
 /// `swarm unlock`.
@@ -28,7 +28,7 @@ final class SwarmUnlock implements Subcommand.Action {
             case "locked" -> {}
             default -> throw CommandFailure.because("Error: swarm is not locked");
         }
-        String key = StandardStreams.secret(session, "Enter unlock key: ");
+        String key = StandardStreams.secret(session.in(), session.err(), "Enter unlock key: ");
         session.engine()
                 .post("/swarm/unlock", JsonObject.empty().put("UnlockKey", key).map());
         return 0;

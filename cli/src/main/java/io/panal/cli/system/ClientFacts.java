@@ -1,8 +1,8 @@
 package io.panal.cli.system;
 
-import io.panal.cli.Cli;
-import io.panal.cli.client.EngineClient;
-import io.panal.cli.json.JsonObject;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.json.JsonObject;
+import io.panal.core.codec.Release;
 import io.panal.core.text.Architectures;
 
 /// The client's information, with docker's names.
@@ -11,7 +11,7 @@ final class ClientFacts {
 
     static JsonObject of(String apiVersion) {
         return JsonObject.empty()
-                .put("Version", Cli.VERSION)
+                .put("Version", Release.CURRENT)
                 .put("ApiVersion", apiVersion)
                 .put("DefaultAPIVersion", EngineClient.NEWEST)
                 .put("JavaVersion", System.getProperty("java.version"))

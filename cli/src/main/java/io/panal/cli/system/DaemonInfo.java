@@ -1,6 +1,6 @@
 package io.panal.cli.system;
 
-import io.panal.cli.json.JsonObject;
+import io.panal.client.json.JsonObject;
 import io.panal.core.text.Durations;
 import io.panal.core.text.Sizes;
 import java.util.List;

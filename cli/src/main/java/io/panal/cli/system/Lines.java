@@ -1,6 +1,6 @@
 package io.panal.cli.system;
 
-import io.panal.cli.json.JsonObject;
+import io.panal.client.json.JsonObject;
 import org.jspecify.annotations.Nullable;
 
 /// Builds a text line by line.

@@ -1,8 +1,8 @@
 package io.panal.cli.system;
 
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.Session;
-import io.panal.cli.json.JsonObject;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.CommandFailure;
 import java.io.IOException;
 import java.util.List;
 

@@ -1,15 +1,15 @@
 package io.panal.cli.system;
 
-import io.panal.cli.client.EngineClient;
-import io.panal.cli.client.UnreachableException;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
-import io.panal.cli.json.JsonObject;
 import io.panal.cli.table.Columns;
 import io.panal.cli.template.FormatTemplates;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.UnreachableException;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.CommandFailure;
 import java.io.IOException;
 import java.time.OffsetDateTime;
 import java.time.ZoneOffset;

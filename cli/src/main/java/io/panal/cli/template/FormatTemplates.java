@@ -4,7 +4,7 @@ import static io.panal.core.template.Functions.one;
 import static io.panal.core.template.Functions.text;
 import static io.panal.core.template.Functions.whole;
 
-import io.panal.cli.json.Json;
+import io.panal.client.json.Json;
 import io.panal.core.template.GoTemplate;
 import io.panal.core.template.GoText;
 import io.panal.core.template.Missing;

@@ -1,11 +1,11 @@
 package io.panal.cli.volume;
 
-import io.panal.cli.client.EngineClient;
-import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Subcommand;
-import io.panal.cli.json.JsonObject;
 import io.panal.cli.shown.Inspection;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;

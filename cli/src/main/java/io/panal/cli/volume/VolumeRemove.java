@@ -1,16 +1,16 @@
 package io.panal.cli.volume;
 
-import io.panal.cli.client.EngineClient;
-import io.panal.cli.client.RequestPath;
 import io.panal.cli.command.Arguments;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.CommandUsage;
 import io.panal.cli.command.Confirmation;
 import io.panal.cli.command.OneByOne;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
-import io.panal.cli.json.JsonObject;
-import io.panal.cli.progress.Watch;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
+import io.panal.client.progress.Watch;
+import io.panal.client.session.CommandFailure;
 import io.panal.core.text.Sizes;
 import java.io.IOException;
 import java.time.Duration;

@@ -2,8 +2,8 @@ package io.panal.cli.doctor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.cli.json.Json;
-import io.panal.cli.json.JsonObject;
+import io.panal.client.json.Json;
+import io.panal.client.json.JsonObject;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

@@ -3,7 +3,7 @@ package io.panal.cli.machine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.panal.cli.command.CommandFailure;
+import io.panal.client.session.CommandFailure;
 import io.panal.machines.model.EngineOptions;
 import io.panal.machines.model.Machine;
 import io.panal.machines.model.MachineLimits;

@@ -3,9 +3,9 @@ package io.panal.cli.network;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.cli.Cli;
-import io.panal.cli.client.EngineTransport;
-import io.panal.cli.client.Response;
 import io.panal.cli.command.Session;
+import io.panal.client.engine.EngineTransport;
+import io.panal.client.engine.Response;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;

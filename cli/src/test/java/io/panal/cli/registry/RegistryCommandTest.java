@@ -3,11 +3,11 @@ package io.panal.cli.registry;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.cli.Cli;
-import io.panal.cli.client.EngineTransport;
-import io.panal.cli.client.Response;
 import io.panal.cli.command.Session;
-import io.panal.cli.json.Json;
-import io.panal.cli.json.JsonObject;
+import io.panal.client.engine.EngineTransport;
+import io.panal.client.engine.Response;
+import io.panal.client.json.Json;
+import io.panal.client.json.JsonObject;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

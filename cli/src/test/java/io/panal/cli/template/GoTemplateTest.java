@@ -3,7 +3,7 @@ package io.panal.cli.template;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.panal.cli.json.Json;
+import io.panal.client.json.Json;
 import io.panal.core.template.Row;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;

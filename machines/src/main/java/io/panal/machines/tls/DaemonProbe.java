@@ -1,5 +1,6 @@
 package io.panal.machines.tls;
 
+import io.panal.kernel.crypto.TrialHandshake;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;

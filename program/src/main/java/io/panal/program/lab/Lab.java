@@ -1,6 +1,6 @@
 package io.panal.program.lab;
 
-import io.panal.cli.command.CommandFailure;
+import io.panal.client.session.CommandFailure;
 import io.panal.kernel.system.FileTrees;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,10 +1,10 @@
 package io.panal.program.lab;
 
 import io.panal.cli.Cli;
-import io.panal.cli.command.CommandFailure;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.cli.machine.MachineCommand;
+import io.panal.client.session.CommandFailure;
 import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;

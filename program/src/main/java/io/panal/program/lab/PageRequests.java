@@ -1,6 +1,6 @@
 package io.panal.program.lab;
 
-import io.panal.cli.command.CommandFailure;
+import io.panal.client.session.CommandFailure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;

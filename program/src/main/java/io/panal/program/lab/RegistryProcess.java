@@ -1,6 +1,6 @@
 package io.panal.program.lab;
 
-import io.panal.cli.command.CommandFailure;
+import io.panal.client.session.CommandFailure;
 import io.panal.core.Patience;
 import io.panal.images.client.RegistryClient;
 import io.panal.images.mirror.PublicImages;

@@ -2,8 +2,8 @@ package io.panal.program.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.cli.json.Json;
-import io.panal.cli.json.JsonObject;
+import io.panal.client.json.Json;
+import io.panal.client.json.JsonObject;
 import io.panal.images.client.RegistryClient;
 import io.panal.images.debian.DebianImages;
 import io.panal.images.outside.Outside;

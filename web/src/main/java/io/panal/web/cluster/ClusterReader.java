@@ -1,7 +1,7 @@
 package io.panal.web.cluster;
 
-import io.panal.cli.client.DaemonAddress;
-import io.panal.cli.json.JsonObject;
+import io.panal.client.engine.DaemonAddress;
+import io.panal.client.json.JsonObject;
 import io.panal.web.cluster.Lookout.News;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,9 +1,9 @@
 package io.panal.web.cluster;
 
-import io.panal.cli.client.DaemonAddress;
-import io.panal.cli.command.CommandFailure;
-import io.panal.cli.command.Session;
-import io.panal.cli.stack.StackEditing;
+import io.panal.client.engine.DaemonAddress;
+import io.panal.client.session.CommandFailure;
+import io.panal.client.session.ServerSession;
+import io.panal.client.stack.StackEditing;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.io.PrintStream;
@@ -56,7 +56,7 @@ public final class Deployment {
 
     private void run(DaemonAddress manager, StackEditing.Accepted accepted) {
         String why = "the server could not follow the deployment: see its log";
-        try (var session = Session.of(manager, new PrintStream(output, true, StandardCharsets.UTF_8))) {
+        try (var session = new ServerSession(manager, new PrintStream(output, true, StandardCharsets.UTF_8))) {
             var stacks = new StackEditing(session);
             Set<String> changed = stacks.apply(accepted);
             waits();

@@ -1,6 +1,6 @@
 package io.panal.web.cluster;
 
-import io.panal.cli.client.DaemonAddress;
+import io.panal.client.engine.DaemonAddress;
 import io.panal.http.HttpRefusal;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,6 +1,6 @@
 package io.panal.web.cluster;
 
-import io.panal.cli.json.JsonObject;
+import io.panal.client.json.JsonObject;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;

@@ -1,8 +1,8 @@
 package io.panal.web.cluster;
 
-import io.panal.cli.client.DaemonAddress;
-import io.panal.cli.client.HttpConnection;
-import io.panal.cli.client.Response;
+import io.panal.client.engine.DaemonAddress;
+import io.panal.client.engine.HttpConnection;
+import io.panal.client.engine.Response;
 import io.panal.http.Exchange;
 import io.panal.http.HttpRefusal;
 import java.io.IOException;

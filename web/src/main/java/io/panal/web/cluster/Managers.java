@@ -1,6 +1,6 @@
 package io.panal.web.cluster;
 
-import io.panal.cli.client.DaemonAddress;
+import io.panal.client.engine.DaemonAddress;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;

@@ -1,10 +1,10 @@
 package io.panal.web.cluster;
 
-import io.panal.cli.client.DaemonAddress;
-import io.panal.cli.client.EngineClient;
-import io.panal.cli.client.HttpConnection;
-import io.panal.cli.deploy.SwarmVolumes;
-import io.panal.cli.json.JsonObject;
+import io.panal.client.deploy.SwarmVolumes;
+import io.panal.client.engine.DaemonAddress;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.HttpConnection;
+import io.panal.client.json.JsonObject;
 import io.panal.core.model.Volume;
 import io.panal.core.volume.VolumeSettings;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.panal.web.cluster;
 
-import io.panal.cli.client.RequestPath;
+import io.panal.client.engine.RequestPath;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

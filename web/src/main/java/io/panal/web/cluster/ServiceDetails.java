@@ -1,12 +1,12 @@
 package io.panal.web.cluster;
 
-import io.panal.cli.client.DaemonAddress;
-import io.panal.cli.client.EngineClient;
-import io.panal.cli.client.HttpConnection;
-import io.panal.cli.client.RefusedException;
-import io.panal.cli.client.RequestPath;
-import io.panal.cli.json.JsonObject;
-import io.panal.cli.shown.Text;
+import io.panal.client.engine.DaemonAddress;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.HttpConnection;
+import io.panal.client.engine.RefusedException;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
+import io.panal.client.text.Text;
 import java.io.IOException;
 import java.util.Comparator;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.panal.web.cluster;
 
-import io.panal.cli.client.DaemonAddress;
-import io.panal.cli.client.EngineClient;
-import io.panal.cli.client.HttpConnection;
-import io.panal.cli.route.SwarmRoutes;
+import io.panal.client.engine.DaemonAddress;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.HttpConnection;
+import io.panal.client.route.SwarmRoutes;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;

@@ -1,6 +1,6 @@
 package io.panal.web.cluster;
 
-import io.panal.cli.json.JsonObject;
+import io.panal.client.json.JsonObject;
 import io.panal.core.model.Task;
 import java.time.Duration;
 import java.time.Instant;

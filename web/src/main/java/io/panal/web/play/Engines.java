@@ -1,8 +1,8 @@
 package io.panal.web.play;
 
-import io.panal.cli.client.DaemonAddress;
-import io.panal.cli.client.EngineClient;
-import io.panal.cli.client.HttpConnection;
+import io.panal.client.engine.DaemonAddress;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.HttpConnection;
 import io.panal.http.ApiVersion;
 import io.panal.kernel.system.FileHandle;
 import io.panal.kernel.system.KernelException;

@@ -1,7 +1,7 @@
 package io.panal.web.play;
 
-import io.panal.cli.client.RefusedException;
-import io.panal.cli.json.JsonObject;
+import io.panal.client.engine.RefusedException;
+import io.panal.client.json.JsonObject;
 import io.panal.core.Patience;
 import io.panal.machines.model.Machine;
 import io.panal.machines.model.MachineName;

@@ -1,6 +1,6 @@
 package io.panal.web.play;
 
-import io.panal.cli.json.JsonObject;
+import io.panal.client.json.JsonObject;
 import io.panal.machines.model.MachineName;
 import java.io.IOException;
 import java.util.ArrayList;

@@ -1,7 +1,7 @@
 package io.panal.web.play;
 
-import io.panal.cli.client.DaemonAddress;
-import io.panal.cli.json.JsonObject;
+import io.panal.client.engine.DaemonAddress;
+import io.panal.client.json.JsonObject;
 import io.panal.http.HttpRefusal;
 import io.panal.machines.Machines;
 import io.panal.machines.model.MachineFailure;

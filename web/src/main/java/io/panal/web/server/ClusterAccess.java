@@ -1,6 +1,6 @@
 package io.panal.web.server;
 
-import io.panal.cli.client.DaemonAddress;
+import io.panal.client.engine.DaemonAddress;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.web.cluster.ClusterWatch;

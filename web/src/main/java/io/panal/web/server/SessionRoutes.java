@@ -1,6 +1,6 @@
 package io.panal.web.server;
 
-import io.panal.cli.Cli;
+import io.panal.core.codec.Release;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
@@ -56,7 +56,7 @@ record SessionRoutes(Gate gate, Courses courses) implements RouteGroup {
                         "role", gate.role(call),
                         "machines", allowance.machines(),
                         "hours", allowance.lifetime().toMinutes() / 60.0,
-                        "version", Cli.VERSION,
+                        "version", Release.CURRENT,
                         "local", gate.isLocal(call)));
     }
 

@@ -1,11 +1,11 @@
 package io.panal.web.server;
 
-import io.panal.cli.client.DaemonAddress;
-import io.panal.cli.client.RefusedException;
-import io.panal.cli.command.CommandFailure;
-import io.panal.cli.command.Session;
-import io.panal.cli.stack.StackEditing;
-import io.panal.cli.stack.TypedFile;
+import io.panal.client.engine.DaemonAddress;
+import io.panal.client.engine.RefusedException;
+import io.panal.client.session.CommandFailure;
+import io.panal.client.session.ServerSession;
+import io.panal.client.stack.StackEditing;
+import io.panal.client.stack.TypedFile;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
@@ -121,7 +121,7 @@ final class StackRoutes implements RouteGroup {
         refuseIfChanging(stack);
         call.exchange().whenClientLeaves(() -> {});
         var output = new ByteArrayOutputStream();
-        try (var session = Session.of(access.manager(call), new PrintStream(output, true, StandardCharsets.UTF_8))) {
+        try (var session = new ServerSession(access.manager(call), new PrintStream(output, true, StandardCharsets.UTF_8))) {
             forget(stack);
             new StackEditing(session).remove(stack.name());
         } catch (CommandFailure failed) {
@@ -143,7 +143,7 @@ final class StackRoutes implements RouteGroup {
     }
 
     private static <T> T run(DaemonAddress manager, Step<T> step) throws IOException {
-        try (var session = Session.of(manager, new PrintStream(OutputStream.nullOutputStream()))) {
+        try (var session = new ServerSession(manager, new PrintStream(OutputStream.nullOutputStream()))) {
             return step.of(new StackEditing(session));
         } catch (CommandFailure refused) {
             throw new HttpRefusal(400, refused.text());

@@ -1,10 +1,10 @@
 package io.panal.web.server;
 
-import io.panal.cli.client.DaemonAddress;
-import io.panal.cli.client.EngineClient;
-import io.panal.cli.client.HttpConnection;
-import io.panal.cli.client.RefusedException;
-import io.panal.cli.client.RequestPath;
+import io.panal.client.engine.DaemonAddress;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.HttpConnection;
+import io.panal.client.engine.RefusedException;
+import io.panal.client.engine.RequestPath;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;

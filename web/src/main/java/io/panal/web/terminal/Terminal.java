@@ -1,7 +1,7 @@
 package io.panal.web.terminal;
 
-import io.panal.cli.json.Json;
-import io.panal.cli.json.JsonObject;
+import io.panal.client.json.Json;
+import io.panal.client.json.JsonObject;
 import io.panal.http.WebSocket;
 import io.panal.kernel.system.PseudoTerminal;
 import java.io.Closeable;

@@ -5,7 +5,7 @@ import static io.panal.web.cluster.FakeEngine.service;
 import static io.panal.web.cluster.FakeEngine.task;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.cli.client.DaemonAddress;
+import io.panal.client.engine.DaemonAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;

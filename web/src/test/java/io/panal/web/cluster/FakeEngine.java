@@ -1,8 +1,8 @@
 package io.panal.web.cluster;
 
-import io.panal.cli.client.DaemonAddress;
-import io.panal.cli.json.Json;
-import io.panal.cli.json.JsonObject;
+import io.panal.client.engine.DaemonAddress;
+import io.panal.client.json.Json;
+import io.panal.client.json.JsonObject;
 import io.panal.http.Call;
 import io.panal.http.ClientLimits;
 import io.panal.http.Exchange;

@@ -2,7 +2,7 @@ package io.panal.web.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.cli.json.JsonObject;
+import io.panal.client.json.JsonObject;
 import io.panal.web.cluster.Event.Text;
 import java.time.Instant;
 import java.util.List;

@@ -1,7 +1,0 @@
-/// A small HTTP client for the Docker Engine API.
-///
-/// **Invariant:** sends one request at a time; knows paths, JSON and errors, but not their meaning.
-@NullMarked
-package io.panal.cli.client;
-
-import org.jspecify.annotations.NullMarked;

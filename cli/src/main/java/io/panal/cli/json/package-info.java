@@ -1,7 +1,0 @@
-/// JSON as trees of maps, lists, strings, numbers, booleans and nulls.
-///
-/// **Invariant:** objects keep their order; texts are escaped like Go's encoder does.
-@NullMarked
-package io.panal.cli.json;
-
-import org.jspecify.annotations.NullMarked;

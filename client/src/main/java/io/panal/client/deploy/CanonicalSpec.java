@@ -1,0 +1,143 @@
+package io.panal.client.deploy;
+
+import io.panal.client.json.Json;
+import io.panal.client.json.JsonObject;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// A service's specification without empty and default values, and with sorted lists, so that equivalent
+/// specifications are equal whichever client wrote them.
+final class CanonicalSpec {
+    /// Defaults of missing values (Docker 20.10, `insertDefaults=true`). For these, zero and false have a meaning.
+    private static final Map<String, Object> DEFAULTS = Map.ofEntries(
+            Map.entry("TaskTemplate.Runtime", "container"),
+            Map.entry("TaskTemplate.ContainerSpec.Isolation", "default"),
+            Map.entry("TaskTemplate.ContainerSpec.StopGracePeriod", 10_000_000_000L),
+            Map.entry("TaskTemplate.RestartPolicy.Condition", "any"),
+            Map.entry("TaskTemplate.RestartPolicy.Delay", 5_000_000_000L),
+            Map.entry("Mode.Replicated.Replicas", 1L),
+            Map.entry("Mode.ReplicatedJob.MaxConcurrent", 1L),
+            Map.entry("Mode.ReplicatedJob.TotalCompletions", 1L),
+            Map.entry("EndpointSpec.Mode", "vip"),
+            Map.entry("EndpointSpec.Ports.Protocol", "tcp"),
+            Map.entry("EndpointSpec.Ports.PublishMode", "ingress"),
+            Map.entry("UpdateConfig.Parallelism", 1L),
+            Map.entry("UpdateConfig.FailureAction", "pause"),
+            Map.entry("UpdateConfig.Order", "stop-first"),
+            Map.entry("RollbackConfig.Parallelism", 1L),
+            Map.entry("RollbackConfig.FailureAction", "pause"),
+            Map.entry("RollbackConfig.Order", "stop-first"));
+
+    /// Members for which a missing value differs from every value.
+    private static final Set<String> SPOKEN = Set.of(
+            "TaskTemplate.ContainerSpec.Init",
+            "TaskTemplate.Resources.SwapBytes",
+            "TaskTemplate.Resources.MemorySwappiness",
+            "Mode.Replicated",
+            "Mode.Global",
+            "Mode.ReplicatedJob",
+            "Mode.GlobalJob");
+
+    /// Lists whose order has no meaning.
+    private static final Set<String> UNORDERED = Set.of(
+            "TaskTemplate.Networks",
+            "TaskTemplate.Networks.Aliases",
+            "TaskTemplate.Placement.Constraints",
+            "TaskTemplate.Placement.Platforms",
+            "TaskTemplate.ContainerSpec.Env",
+            "TaskTemplate.ContainerSpec.Mounts",
+            "TaskTemplate.ContainerSpec.Secrets",
+            "TaskTemplate.ContainerSpec.Configs",
+            "TaskTemplate.ContainerSpec.Ulimits",
+            "TaskTemplate.ContainerSpec.CapabilityAdd",
+            "TaskTemplate.ContainerSpec.CapabilityDrop",
+            "EndpointSpec.Ports");
+
+    private CanonicalSpec() {}
+
+    /// @param networks names by id; a specification may contain either
+    static JsonObject of(JsonObject spec, Map<String, String> networks) {
+        JsonObject plain = spec.copy();
+        // Older clients write the networks beside the task template.
+        if (plain.trees("TaskTemplate.Networks").isEmpty()
+                && !plain.trees("Networks").isEmpty()) {
+            plain.make("TaskTemplate").put("Networks", plain.at("Networks"));
+        }
+        plain.map().remove("Networks");
+        for (JsonObject network : plain.trees("TaskTemplate.Networks")) {
+            String target = network.text("Target");
+            network.put("Target", networks.getOrDefault(target, target));
+        }
+        absolute(plain.trees("TaskTemplate.ContainerSpec.Configs"), "/");
+        absolute(plain.trees("TaskTemplate.ContainerSpec.Secrets"), "/run/secrets/");
+        JsonObject job = plain.tree("Mode.ReplicatedJob");
+        if (job.has("MaxConcurrent") && !job.has("TotalCompletions")) {
+            job.put("TotalCompletions", job.at("MaxConcurrent"));
+        }
+        JsonObject meant = JsonObject.of(said("", plain.map()));
+        if (!meant.has("Mode")) {
+            meant.make("Mode.Replicated");
+        }
+        return meant;
+    }
+
+    /// Completes the paths of files that are given by their name alone.
+    private static void absolute(List<JsonObject> references, String directory) {
+        for (JsonObject reference : references) {
+            String name = reference.text("File.Name");
+            if (!name.isEmpty() && !name.startsWith("/")) {
+                reference.tree("File").put("Name", directory + name);
+            }
+        }
+    }
+
+    /// @return null for an empty or default value
+    private static @Nullable Object said(String path, @Nullable Object value) {
+        return switch (value) {
+            case null -> null;
+            case Map<?, ?> members -> members(path, members);
+            case List<?> elements -> elements(path, elements);
+            case Object one when one.equals(DEFAULTS.get(path)) -> null;
+            case Object one when DEFAULTS.containsKey(path) || SPOKEN.contains(path) -> one;
+            case String text when text.isEmpty() -> null;
+            case Number number when number.doubleValue() == 0 -> null;
+            case Boolean flag when !flag -> null;
+            case Object one -> one;
+        };
+    }
+
+    private static @Nullable Object members(String path, Map<?, ?> members) {
+        Map<String, @Nullable Object> said = new TreeMap<>();
+        members.forEach((name, member) -> {
+            Object told = isFree(path) ? member : said(path.isEmpty() ? "" + name : path + "." + name, member);
+            if (told != null) {
+                said.put(String.valueOf(name), told);
+            }
+        });
+        return said.isEmpty() && !SPOKEN.contains(path) ? null : said;
+    }
+
+    /// Whether users choose the names of the members, such as labels; an empty value is valid there.
+    private static boolean isFree(String path) {
+        return path.endsWith("Labels") || path.endsWith(".Options") || path.endsWith("Sysctls");
+    }
+
+    private static @Nullable Object elements(String path, List<?> elements) {
+        List<Object> said = new ArrayList<>(elements.size());
+        for (Object element : elements) {
+            Object told = element instanceof String ? element : said(path, element);
+            if (told != null) {
+                said.add(told);
+            }
+        }
+        if (UNORDERED.contains(path)) {
+            said.sort(Comparator.comparing(Json::plain));
+        }
+        return said.isEmpty() ? null : said;
+    }
+}

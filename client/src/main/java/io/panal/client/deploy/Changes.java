@@ -1,0 +1,180 @@
+package io.panal.client.deploy;
+
+import io.panal.client.json.JsonObject;
+import io.panal.compose.stack.StackPlan;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// The steps from the current stack to the target, in this order.
+///
+/// @param parts networks, secrets and configs to create
+/// @param gone services to remove, before others need their ports
+/// @param services services to create or update
+/// @param unused networks, secrets and configs to remove
+/// @param unchanged names of services that do not differ
+/// @param kept objects that are no longer in the file, without `--prune`
+record Changes(
+        List<DeploymentStep> parts,
+        List<DeploymentStep> gone,
+        List<DeploymentStep> services,
+        List<DeploymentStep> unused,
+        List<String> unchanged,
+        List<String> kept) {
+    /// @param specs the target's services with pinned images
+    /// @param prune whether to remove objects that are no longer in the file
+    static Changes between(
+            CurrentStack present, TargetStack target, FileVersions holders, List<JsonObject> specs, boolean prune) {
+        var changes = new Changes(
+                new ArrayList<>(),
+                new ArrayList<>(),
+                new ArrayList<>(),
+                new ArrayList<>(),
+                new ArrayList<>(),
+                new ArrayList<>());
+        changes.addParts(present, target, holders);
+        Map<String, String> networks = present.networks();
+        Set<String> wanted = new HashSet<>();
+        for (JsonObject spec : specs) {
+            wanted.add(spec.text("Name"));
+            changes.addService(present, spec, networks);
+        }
+        present.services().forEach((name, service) -> {
+            if (!wanted.contains(name)) {
+                changes.addRest(new DeploymentStep.RemoveService(service), prune, changes.gone);
+            }
+        });
+        changes.addUnused(present, target, holders, specs, prune);
+        return changes;
+    }
+
+    boolean isEmpty() {
+        return parts.isEmpty() && gone.isEmpty() && services.isEmpty() && unused.isEmpty();
+    }
+
+    /// All steps in order.
+    List<DeploymentStep> steps() {
+        List<DeploymentStep> all = new ArrayList<>(parts);
+        all.addAll(gone);
+        all.addAll(services);
+        all.addAll(unused);
+        return all;
+    }
+
+    private void addRest(DeploymentStep removal, boolean prune, List<DeploymentStep> removals) {
+        if (prune) {
+            removals.add(removal);
+        } else {
+            kept.add(removal.subject());
+        }
+    }
+
+    private void addParts(CurrentStack present, TargetStack target, FileVersions holders) {
+        for (JsonObject network : target.of(ObjectKind.NETWORK)) {
+            if (!present.of(ObjectKind.NETWORK).containsKey(network.text("Name"))) {
+                parts.add(new DeploymentStep.Make(ObjectKind.NETWORK, network, JsonObject.empty()));
+            }
+        }
+        for (ObjectKind kind : ObjectKind.FILES) {
+            for (JsonObject file : target.of(kind)) {
+                switch (holders.of(kind).get(file.text("Name"))) {
+                    case FileVersions.FileVersion.ToMake(String _, JsonObject body, JsonObject former) ->
+                        parts.add(new DeploymentStep.Make(kind, body, former));
+                    case FileVersions.FileVersion.There(String _, JsonObject object) ->
+                        relabel(kind, object, file.strings("Labels"));
+                    case null -> throw new IllegalStateException("nothing holds " + file.text("Name"));
+                }
+            }
+        }
+    }
+
+    private void relabel(ObjectKind kind, JsonObject object, Map<String, String> wanted) {
+        Map<String, String> own = object.strings("Spec.Labels");
+        Map<String, String> labels = new HashMap<>(wanted);
+        String version = own.get(FileVersions.VERSION_OF);
+        if (version != null) {
+            labels.put(FileVersions.VERSION_OF, version);
+        }
+        if (!labels.equals(own)) {
+            var tree = JsonObject.empty();
+            labels.forEach(tree::put);
+            parts.add(new DeploymentStep.Relabel(kind, object, tree));
+        }
+    }
+
+    private void addService(CurrentStack present, JsonObject spec, Map<String, String> networks) {
+        String name = spec.text("Name");
+        JsonObject service = present.services().get(name);
+        if (service == null) {
+            services.add(new DeploymentStep.Create(spec));
+            return;
+        }
+        JsonObject former = CanonicalSpec.of(service.tree("Spec"), networks);
+        JsonObject wanted = CanonicalSpec.of(spec, networks);
+        if (former.equals(wanted)) {
+            unchanged.add(name);
+        } else {
+            services.add(new DeploymentStep.Update(service, spec, former, wanted));
+        }
+    }
+
+    /// Removes former versions and copies of files, except those that a service needs for a rollback.
+    private void addUnused(
+            CurrentStack present, TargetStack target, FileVersions holders, List<JsonObject> specs, boolean prune) {
+        Set<String> used = new HashSet<>();
+        specs.forEach(spec -> addReferences(spec, used));
+        Set<String> removed = new HashSet<>();
+        gone.forEach(step -> removed.add(step.subject()));
+        Set<String> updated = new HashSet<>();
+        services.forEach(step -> updated.add(step.subject()));
+        present.services().forEach((name, service) -> {
+            if (!removed.contains("service " + name)) {
+                addReferences(service.tree("Spec"), used);
+                addReferences(
+                        updated.contains("service " + name) ? JsonObject.empty() : service.tree("PreviousSpec"), used);
+            }
+        });
+        for (ObjectKind kind : ObjectKind.FILES) {
+            Set<String> files = names(target.of(kind));
+            Set<String> holding = new HashSet<>();
+            holders.of(kind).values().forEach(holder -> holding.add(holder.name()));
+            present.of(kind).forEach((name, object) -> {
+                var removal = new DeploymentStep.RemovePart(kind, object);
+                boolean isUsed = holding.contains(name)
+                        || used.contains(kind.idOf(object))
+                        || (kind == ObjectKind.SECRET && used.contains(name));
+                boolean isCopy = object.strings("Spec.Labels").containsKey(StackPlan.COPY_LABEL);
+                if (!isUsed && (isCopy || files.contains(FileVersions.fileOf(object)))) {
+                    unused.add(removal);
+                } else if (!isUsed) {
+                    addRest(removal, prune, unused);
+                }
+            });
+        }
+        Set<String> networks = names(target.of(ObjectKind.NETWORK));
+        present.of(ObjectKind.NETWORK).forEach((name, network) -> {
+            if (!networks.contains(name)) {
+                addRest(new DeploymentStep.RemovePart(ObjectKind.NETWORK, network), prune, unused);
+            }
+        });
+    }
+
+    private static Set<String> names(List<JsonObject> bodies) {
+        Set<String> names = new HashSet<>();
+        bodies.forEach(body -> names.add(body.text("Name")));
+        return names;
+    }
+
+    /// Adds the ids of secrets and configs, and the names of secrets in labels.
+    private static void addReferences(JsonObject spec, Set<String> ids) {
+        ids.addAll(LabelledSecrets.names(spec));
+        for (ObjectKind kind : ObjectKind.FILES) {
+            for (JsonObject reference : spec.trees("TaskTemplate.ContainerSpec." + kind.references())) {
+                ids.add(reference.text(kind.idMember()));
+            }
+        }
+    }
+}

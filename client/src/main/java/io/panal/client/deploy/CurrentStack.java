@@ -1,0 +1,116 @@
+package io.panal.client.deploy;
+
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.ParallelRequests;
+import io.panal.client.engine.RefusedException;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The objects of a stack that exist in the swarm.
+///
+/// @param parts networks, secrets and configs of the stack, by name
+/// @param services by name
+/// @param outside existing external objects that the stack uses, by name
+record CurrentStack(
+        Map<ObjectKind, Map<String, JsonObject>> parts,
+        Map<String, JsonObject> services,
+        Map<ObjectKind, Map<String, JsonObject>> outside) {
+    static final String LABEL = "com.docker.stack.namespace";
+
+    static CurrentStack read(ParallelRequests requests, TargetStack target) throws IOException {
+        List<ParallelRequests.Work<List<JsonObject>>> works = new ArrayList<>();
+        works.add(engine -> engine.list(labelled("/services", target.stack())
+                .with("insertDefaults", false)
+                .toString()));
+        for (ObjectKind kind : ObjectKind.values()) {
+            works.add(
+                    engine -> engine.list(labelled(kind.path(), target.stack()).toString()));
+        }
+        List<TargetStack.Outside> others = new ArrayList<>(target.outside());
+        for (String network : ofEachNode(target)) {
+            others.add(new TargetStack.Outside(ObjectKind.NETWORK, network, ""));
+        }
+        for (TargetStack.Outside other : others) {
+            works.add(engine -> find(engine, other.kind(), other.name()));
+        }
+        List<List<JsonObject>> found = requests.all(works);
+        Map<String, JsonObject> services = new TreeMap<>();
+        found.getFirst().forEach(service -> services.put(service.text("Spec.Name"), service));
+        Map<ObjectKind, Map<String, JsonObject>> parts = new EnumMap<>(ObjectKind.class);
+        Map<ObjectKind, Map<String, JsonObject>> outside = new EnumMap<>(ObjectKind.class);
+        int at = 1;
+        for (ObjectKind kind : ObjectKind.values()) {
+            Map<String, JsonObject> named = new TreeMap<>();
+            found.get(at).forEach(object -> named.put(kind.nameOf(object), object));
+            named.values().removeIf(KeptFile::is);
+            parts.put(kind, named);
+            outside.put(kind, new TreeMap<>());
+            at++;
+        }
+        for (TargetStack.Outside other : others) {
+            for (JsonObject object : found.get(at)) {
+                outside.getOrDefault(other.kind(), Map.of()).put(other.name(), object);
+            }
+            at++;
+        }
+        return new CurrentStack(parts, services, outside);
+    }
+
+    Map<String, JsonObject> of(ObjectKind kind) {
+        return parts.getOrDefault(kind, Map.of());
+    }
+
+    Map<String, JsonObject> outside(ObjectKind kind) {
+        return outside.getOrDefault(kind, Map.of());
+    }
+
+    /// Network names by id.
+    Map<String, String> networks() {
+        Map<String, String> names = new HashMap<>();
+        of(ObjectKind.NETWORK).forEach((name, network) -> names.put(ObjectKind.NETWORK.idOf(network), name));
+        outside(ObjectKind.NETWORK).forEach((name, network) -> names.put(ObjectKind.NETWORK.idOf(network), name));
+        return names;
+    }
+
+    static RequestPath labelled(String path, String stack) {
+        return RequestPath.of(path).filter("label", LABEL + "=" + stack);
+    }
+
+    /// Networks that services use although the file does not define them: `host` and `bridge`.
+    private static List<String> ofEachNode(TargetStack target) {
+        List<String> known = new ArrayList<>();
+        target.of(ObjectKind.NETWORK).forEach(network -> known.add(network.text("Name")));
+        target.outside().forEach(other -> known.add(other.name()));
+        List<String> others = new ArrayList<>();
+        for (JsonObject service : target.services()) {
+            for (JsonObject network : service.trees("TaskTemplate.Networks")) {
+                String name = network.text("Target");
+                if (!known.contains(name)) {
+                    known.add(name);
+                    others.add(name);
+                }
+            }
+        }
+        return others;
+    }
+
+    /// @return an empty list if it does not exist
+    static List<JsonObject> find(EngineClient engine, ObjectKind kind, String name) throws IOException {
+        RequestPath query = RequestPath.of(kind.path() + "/", name);
+        try {
+            return List.of(engine.get((kind == ObjectKind.NETWORK ? query.with("scope", "swarm") : query).toString()));
+        } catch (RefusedException refused) {
+            if (refused.isNotFound()) {
+                return List.of();
+            }
+            throw refused;
+        }
+    }
+}

@@ -1,0 +1,225 @@
+package io.panal.client.deploy;
+
+import io.panal.client.engine.ParallelRequests;
+import io.panal.client.json.JsonObject;
+import io.panal.compose.stack.StackPlan;
+import io.panal.core.model.Cluster.ClusterSpec;
+import io.panal.core.model.PortConfig;
+import io.panal.core.model.ServiceExtensions;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// Finds what the swarm would refuse, before anything is changed.
+final class EarlyRefusals {
+    private static final String VXLAN = "com.docker.network.driver.overlay.vxlanid_list";
+
+    private EarlyRefusals() {}
+
+    /// @return a sentence for each problem
+    static List<String> of(CurrentStack present, TargetStack target) {
+        List<String> refusals = new ArrayList<>();
+        for (TargetStack.Outside other : target.outside()) {
+            if (!present.outside(other.kind()).containsKey(other.name())) {
+                refusals.add(missing(other));
+            }
+        }
+        for (ObjectKind kind : ObjectKind.FILES) {
+            target.of(kind).forEach(file -> size(kind, file, refusals));
+        }
+        for (JsonObject network : target.of(ObjectKind.NETWORK)) {
+            JsonObject own = present.of(ObjectKind.NETWORK).get(network.text("Name"));
+            if (own != null) {
+                network(network, own, refusals);
+            }
+        }
+        for (JsonObject spec : target.services()) {
+            JsonObject service = present.services().get(spec.text("Name"));
+            if (service != null) {
+                mode(spec, service, refusals);
+            }
+        }
+        target.pins().forEach(pin -> pin(pin, present, refusals));
+        return refusals;
+    }
+
+    /// A deployment from another node would start the service there, without the data that it has written.
+    private static void pin(StackPlan.Pin pin, CurrentStack present, List<String> refusals) {
+        JsonObject task = present.services()
+                .getOrDefault(pin.service(), JsonObject.empty())
+                .tree("Spec.TaskTemplate");
+        Optional<String> former = task.texts("Placement.Constraints").stream()
+                .filter(constraint -> constraint.startsWith("node.id==") && !constraint.equals(pin.constraint()))
+                .findFirst();
+        for (JsonObject mount : task.trees("ContainerSpec.Mounts")) {
+            if (former.isPresent()
+                    && mount.text("Type").equals("bind")
+                    && pin.data().equals(Optional.of(mount.text("Target")))) {
+                refusals.add(("%s: service %s has its data in %s on another node (%s): deploy on that node; or remove"
+                                + " the service with `panal service rm %2$s`, copy the data here, and deploy again")
+                        .formatted(pin.place(), pin.service(), mount.text("Source"), former.get()));
+            }
+        }
+    }
+
+    /// Finds the services that need rights on their hosts which the swarm does not allow.
+    ///
+    /// @return a line for each, and one command that allows all; empty if nothing is missing
+    static List<String> rights(ParallelRequests requests, List<DeploymentStep> services) throws IOException {
+        Map<String, Set<String>> needed = new TreeMap<>();
+        for (DeploymentStep step : services) {
+            ServiceExtensions.of(step.spec().strings("Labels"))
+                    .ofTask()
+                    .ifPresent(task -> needed.put(step.subject(), task.needed()));
+        }
+        if (needed.isEmpty()) {
+            return List.of();
+        }
+        ParallelRequests.Work<JsonObject> swarm = engine -> engine.get("/swarm");
+        Set<String> allowed = ClusterSpec.allowed(
+                requests.<JsonObject>all(List.of(swarm)).getFirst().strings("Spec.Labels"));
+        Set<String> all = new TreeSet<>(allowed);
+        List<String> refusals = new ArrayList<>();
+        needed.forEach((service, rights) -> {
+            rights.removeAll(allowed);
+            all.addAll(rights);
+            if (!rights.isEmpty()) {
+                refusals.add(service + ": this swarm does not allow services to use " + String.join(", ", rights));
+            }
+        });
+        if (!refusals.isEmpty()) {
+            refusals.add("To allow it, type: panal swarm update --allow " + String.join(",", all));
+        }
+        return refusals;
+    }
+
+    /// Finds the ports that services outside the stack already publish. Within the stack, ports may change hands.
+    ///
+    /// @return a line for each
+    static List<String> ports(ParallelRequests requests, CurrentStack present, List<DeploymentStep> services)
+            throws IOException {
+        if (services.stream().noneMatch(step -> step.spec().has("EndpointSpec.Ports"))) {
+            return List.of();
+        }
+        ParallelRequests.Work<List<JsonObject>> all = engine -> engine.list("/services");
+        List<String> refusals = new ArrayList<>();
+        for (JsonObject other : requests.<List<JsonObject>>all(List.of(all)).getFirst()) {
+            String name = other.text("Spec.Name");
+            List<PortConfig> taken = present.services().containsKey(name) ? List.of() : ports(other, "Endpoint.Ports");
+            for (DeploymentStep step : services) {
+                ports(step.spec(), "EndpointSpec.Ports").stream()
+                        .filter(port -> taken.stream().anyMatch(port::excludes))
+                        .forEach(port -> refusals.add(
+                                "%s: port %d is already in use by service %s; publish another port, or remove it there"
+                                        .formatted(step.subject(), port.publishedPort(), name)));
+            }
+        }
+        return refusals;
+    }
+
+    private static List<PortConfig> ports(JsonObject object, String path) {
+        return object.trees(path).stream()
+                .map(port -> new PortConfig(
+                        port.text("Name"),
+                        PortConfig.Protocol.of(port.text("Protocol")),
+                        (int) port.number("TargetPort"),
+                        (int) port.number("PublishedPort"),
+                        PortConfig.PublishMode.of(port.text("PublishMode"))))
+                .toList();
+    }
+
+    /// Harmless differences that cannot be applied.
+    static List<String> remarks(CurrentStack present, TargetStack target) {
+        List<String> remarks = new ArrayList<>();
+        for (JsonObject network : target.of(ObjectKind.NETWORK)) {
+            JsonObject own = present.of(ObjectKind.NETWORK).get(network.text("Name"));
+            if (own != null && !own.strings("Labels").equals(network.strings("Labels"))) {
+                remarks.add("network %s keeps its labels %s: a network cannot be changed"
+                        .formatted(network.text("Name"), own.strings("Labels")));
+            }
+        }
+        return remarks;
+    }
+
+    private static String missing(TargetStack.Outside other) {
+        String create = switch (other.kind()) {
+            case NETWORK -> "network create --driver overlay " + other.name();
+            case SECRET -> "secret create " + other.name() + " FILE";
+            case CONFIG -> "config create " + other.name() + " FILE";
+        };
+        return "%s: external %s %s does not exist; create it with `panal %s`"
+                .formatted(other.place(), other.kind().word(), other.name(), create);
+    }
+
+    private static void size(ObjectKind kind, JsonObject file, List<String> refusals) {
+        int bytes = Base64.getDecoder().decode(file.text("Data")).length;
+        boolean hasDriver = file.has("Driver.Name");
+        if (bytes >= kind.limitBytes()) {
+            refusals.add("%s %s has %d bytes; the limit is %d"
+                    .formatted(kind.word(), file.text("Name"), bytes, kind.limitBytes()));
+        } else if (bytes == 0 && !hasDriver) {
+            refusals.add("%s %s is empty; a swarm does not store empty ones".formatted(kind.word(), file.text("Name")));
+        }
+    }
+
+    /// Networks are immutable.
+    private static void network(JsonObject wanted, JsonObject own, List<String> refusals) {
+        Map<String, String> differences = new HashMap<>();
+        for (String member : List.of("Internal", "Attachable", "EnableIPv6")) {
+            compare(member, Boolean.toString(wanted.isTrue(member)), Boolean.toString(own.isTrue(member)), differences);
+        }
+        compare("Driver", driver(wanted), driver(own), differences);
+        Map<String, String> options = new TreeMap<>(own.strings("Options"));
+        Map<String, String> wantedOptions = new TreeMap<>(wanted.strings("Options"));
+        options.remove(VXLAN);
+        wantedOptions.remove(VXLAN);
+        compare("Options", wantedOptions.toString(), options.toString(), differences);
+        Set<String> subnets = new HashSet<>();
+        own.trees("IPAM.Config").forEach(subnet -> subnets.add(subnet.text("Subnet")));
+        for (JsonObject subnet : wanted.trees("IPAM.Config")) {
+            if (subnet.has("Subnet") && !subnets.contains(subnet.text("Subnet"))) {
+                differences.put("Subnet", "%s, and the file says %s".formatted(subnets, subnet.text("Subnet")));
+            }
+        }
+        differences.forEach((member, words) -> refusals.add(
+                "network %s cannot be changed: its %s is %s; use another name, or remove the stack first with `panal stack rm`"
+                        .formatted(wanted.text("Name"), member, words)));
+    }
+
+    private static String driver(JsonObject network) {
+        return network.text("Driver").isEmpty() ? "overlay" : network.text("Driver");
+    }
+
+    private static void compare(String member, String wanted, String own, Map<String, String> differences) {
+        if (!wanted.equals(own)) {
+            differences.put(member, own + ", and the file says " + wanted);
+        }
+    }
+
+    private static void mode(JsonObject spec, JsonObject service, List<String> refusals) {
+        String wanted = modeOf(spec);
+        String own = modeOf(service.tree("Spec"));
+        if (!wanted.equals(own)) {
+            refusals.add("service %1$s cannot change from %2$s to %3$s; remove it first with `panal service rm %1$s`"
+                    .formatted(spec.text("Name"), own, wanted));
+        }
+    }
+
+    private static String modeOf(JsonObject spec) {
+        JsonObject mode = spec.tree("Mode");
+        for (String name : List.of("Global", "GlobalJob", "ReplicatedJob")) {
+            if (mode.has(name)) {
+                return name;
+            }
+        }
+        return "Replicated";
+    }
+}

@@ -1,0 +1,134 @@
+package io.panal.client.deploy;
+
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.ParallelRequests;
+import io.panal.client.engine.RefusedException;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.Json;
+import io.panal.client.json.JsonObject;
+import io.panal.core.Hashes;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/// The secret or config that contains each file of a stack.
+///
+/// Secrets and configs are immutable, so a changed file becomes a new object. The first has the plain name that the
+/// docker client also uses; later ones have a hash of the content appended.
+///
+/// @param held versions by the name in the compose file
+record FileVersions(Map<ObjectKind, Map<String, FileVersion>> held) {
+    /// Label with the plain name, on objects whose name has a hash.
+    static final String VERSION_OF = "io.panal.version-of";
+
+    private static final int LONGEST_NAME = 64;
+    private static final int HASH_DIGITS = 8;
+
+    /// The object for a file.
+    sealed interface FileVersion {
+        /// Its name in the swarm.
+        String name();
+
+        /// It exists.
+        record There(String name, JsonObject object) implements FileVersion {}
+
+        /// It must be created.
+        ///
+        /// @param former the newest object with other content; empty if there is none
+        record ToMake(String name, JsonObject body, JsonObject former) implements FileVersion {}
+    }
+
+    static FileVersions read(ParallelRequests requests, TargetStack target, CurrentStack present) throws IOException {
+        List<ParallelRequests.Work<FileVersion>> works = new ArrayList<>();
+        for (ObjectKind kind : ObjectKind.FILES) {
+            for (JsonObject file : target.of(kind)) {
+                works.add(engine -> holder(engine, kind, file, present.of(kind)));
+            }
+        }
+        List<FileVersion> found = requests.all(works);
+        Map<ObjectKind, Map<String, FileVersion>> held = new EnumMap<>(ObjectKind.class);
+        int at = 0;
+        for (ObjectKind kind : ObjectKind.FILES) {
+            Map<String, FileVersion> named = new TreeMap<>();
+            for (JsonObject file : target.of(kind)) {
+                named.put(file.text("Name"), found.get(at));
+                at++;
+            }
+            held.put(kind, named);
+        }
+        return new FileVersions(held);
+    }
+
+    Map<String, FileVersion> of(ObjectKind kind) {
+        return held.getOrDefault(kind, Map.of());
+    }
+
+    /// The plain name of an object.
+    static String fileOf(JsonObject object) {
+        String file = object.strings("Spec.Labels").getOrDefault(VERSION_OF, "");
+        return file.isEmpty() ? object.text("Spec.Name") : file;
+    }
+
+    private static FileVersion holder(
+            EngineClient engine, ObjectKind kind, JsonObject file, Map<String, JsonObject> there) throws IOException {
+        String name = file.text("Name");
+        JsonObject former = JsonObject.empty();
+        for (JsonObject object : there.values()) {
+            if (fileOf(object).equals(name)) {
+                if (object.text("CreatedAt").compareTo(former.text("CreatedAt")) > 0) {
+                    former = object;
+                }
+                if (holds(engine, kind, object, file)) {
+                    return new FileVersion.There(object.text("Spec.Name"), object);
+                }
+            }
+        }
+        if (!there.containsKey(name)) {
+            return new FileVersion.ToMake(name, file, former);
+        }
+        String hash = hash(kind == ObjectKind.SECRET ? engine.get("/swarm").text("ID") : "", file);
+        String version = name.substring(0, Math.min(name.length(), LONGEST_NAME - HASH_DIGITS - 1)) + "_" + hash;
+        JsonObject body = file.copy().put("Name", version);
+        body.make("Labels").put(VERSION_OF, name);
+        return new FileVersion.ToMake(version, body, former);
+    }
+
+    private static boolean holds(EngineClient engine, ObjectKind kind, JsonObject object, JsonObject file)
+            throws IOException {
+        boolean sameDrivers = object.text("Spec.Templating.Name").equals(file.text("Templating.Name"))
+                && object.text("Spec.Driver.Name").equals(file.text("Driver.Name"));
+        if (!sameDrivers || kind == ObjectKind.CONFIG) {
+            return sameDrivers && object.text("Spec.Data").equals(file.text("Data"));
+        }
+        return file.text("Data").isEmpty() || isSecretOf(engine, object, file);
+    }
+
+    /// The API never returns a secret's content, but it refuses an update that would change it. The outdated
+    /// version number makes sure that nothing is updated.
+    private static boolean isSecretOf(EngineClient engine, JsonObject secret, JsonObject file) throws IOException {
+        RequestPath query = RequestPath.of("/secrets/", secret.text("ID"), "/update")
+                .with("version", Math.max(0, secret.number("Version.Index") - 1));
+        JsonObject body = secret.tree("Spec").copy().put("Data", file.text("Data"));
+        try {
+            engine.post(query.toString(), body.map());
+            return true;
+        } catch (RefusedException refused) {
+            if (refused.kind() == RefusedException.Kind.CONTENT_CHANGED) {
+                return false;
+            }
+            if (refused.kind() == RefusedException.Kind.OUT_OF_SEQUENCE) {
+                return true;
+            }
+            throw refused;
+        }
+    }
+
+    /// A secret's hash includes the swarm's id, so that its name alone does not let anybody guess the content.
+    private static String hash(String swarm, JsonObject file) {
+        String all = String.join("\n", swarm, Json.plain(file.at("Templating")), file.text("Name"), file.text("Data"));
+        return Hashes.hex(all).substring(0, HASH_DIGITS);
+    }
+}

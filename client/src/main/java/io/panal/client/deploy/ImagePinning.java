@@ -1,0 +1,126 @@
+package io.panal.client.deploy;
+
+import io.panal.client.engine.ParallelRequests;
+import io.panal.client.engine.RegistryLogin;
+import io.panal.client.json.JsonObject;
+import io.panal.core.text.ImageNames;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Pins images to their current digests.
+///
+/// @param resolution which digests to request
+/// @param configuration directory with the docker client's logins
+/// @param sendsLogins whether the nodes get the logins
+/// @param built the stack's own images by name, for which no registry is asked; empty for one that is not built yet
+public record ImagePinning(
+        Resolution resolution, Path configuration, boolean sendsLogins, Map<String, Optional<Registry>> built) {
+    public ImagePinning {
+        built = Map.copyOf(built);
+    }
+
+    public ImagePinning(Resolution resolution, Path configuration, boolean sendsLogins) {
+        this(resolution, configuration, sendsLogins, Map.of());
+    }
+
+    public ImagePinning withBuilt(Map<String, Optional<Registry>> images) {
+        return new ImagePinning(resolution, configuration, sendsLogins, images);
+    }
+
+    /// The values of `--resolve-image`.
+    public enum Resolution {
+        ALWAYS,
+        CHANGED,
+        NEVER
+    }
+
+    /// @param specs all services with their pinned images
+    record Pinned(List<JsonObject> specs, List<String> warnings) {}
+
+    /// The header with a service's registry credentials, or empty.
+    String header(JsonObject spec) throws IOException {
+        return sendsLogins ? RegistryLogin.header(configuration, image(spec)) : "";
+    }
+
+    Pinned pin(ParallelRequests requests, List<JsonObject> services, Map<String, JsonObject> there) throws IOException {
+        List<String> asked = services.stream()
+                .filter(spec -> isAsked(spec, there) && !built.containsKey(image(spec)))
+                .map(ImagePinning::image)
+                .distinct()
+                .toList();
+        List<ParallelRequests.Work<Optional<Registry>>> works = new ArrayList<>();
+        for (String image : asked) {
+            String header = sendsLogins ? RegistryLogin.header(configuration, image) : "";
+            works.add(engine -> Registry.ask(engine, image, header));
+        }
+        List<Optional<Registry>> answers = requests.all(works);
+        Map<String, Registry> found = new LinkedHashMap<>();
+        built.forEach((image, own) -> own.ifPresent(registry -> found.put(image, registry)));
+        for (int i = 0; i < asked.size(); i++) {
+            String image = asked.get(i);
+            answers.get(i).ifPresent(registry -> found.put(image, registry));
+        }
+        List<JsonObject> specs = new ArrayList<>();
+        List<String> warnings = new ArrayList<>();
+        for (JsonObject service : services) {
+            JsonObject spec = service.copy();
+            String image = image(spec);
+            container(spec).put("Image", image);
+            Registry registry = found.get(image);
+            if (registry != null) {
+                pin(spec, image, registry);
+            } else if (isRunning(image, spec, there)) {
+                keep(spec, there.getOrDefault(spec.text("Name"), JsonObject.empty()));
+            } else if (asked.contains(image) && !warnings.contains(Registry.unknown(image))) {
+                warnings.add(Registry.unknown(image));
+            }
+            specs.add(spec);
+        }
+        return new Pinned(specs, warnings);
+    }
+
+    private boolean isAsked(JsonObject spec, Map<String, JsonObject> there) {
+        return switch (resolution) {
+            case ALWAYS -> true;
+            case CHANGED -> !isRunning(image(spec), spec, there);
+            case NEVER -> false;
+        };
+    }
+
+    private static String image(JsonObject spec) {
+        return Registry.asked(spec.text("TaskTemplate.ContainerSpec.Image"));
+    }
+
+    private static JsonObject container(JsonObject spec) {
+        return spec.make("TaskTemplate.ContainerSpec");
+    }
+
+    /// Whether the service uses this image already, with any digest.
+    private static boolean isRunning(String image, JsonObject spec, Map<String, JsonObject> there) {
+        String own =
+                there.getOrDefault(spec.text("Name"), JsonObject.empty()).text("Spec.TaskTemplate.ContainerSpec.Image");
+        return !own.isEmpty()
+                && (own.equals(image) || ImageNames.withoutDigest(own).equals(image));
+    }
+
+    private static void pin(JsonObject spec, String image, Registry registry) {
+        Object wanted = spec.at("TaskTemplate.Placement.Platforms");
+        registry.pin(spec.make("TaskTemplate"), image);
+        if (wanted != null) {
+            spec.make("TaskTemplate.Placement").put("Platforms", wanted);
+        }
+    }
+
+    private static void keep(JsonObject spec, JsonObject service) {
+        container(spec).put("Image", service.text("Spec.TaskTemplate.ContainerSpec.Image"));
+        Object platforms = service.at("Spec.TaskTemplate.Placement.Platforms");
+        if (platforms != null && !spec.has("TaskTemplate.Placement.Platforms")) {
+            spec.make("TaskTemplate.Placement").put("Platforms", platforms);
+        }
+    }
+}

@@ -1,0 +1,89 @@
+package io.panal.client.deploy;
+
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
+import io.panal.core.model.PortConfig;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// The result of a step.
+///
+/// @param answer of the daemon to a step that creates an object or updates a service, otherwise empty
+/// @param failure the error if it failed
+record Outcome(DeploymentStep step, JsonObject answer, Optional<IOException> failure) {
+    /// @param ids of newly created secrets and configs, by kind and name
+    /// @param header registry credentials for a service
+    static Outcome of(DeploymentStep step, EngineClient engine, Map<String, String> ids, String header) {
+        try {
+            return new Outcome(step, done(step, engine, ids, header), Optional.empty());
+        } catch (IOException failure) {
+            return new Outcome(step, JsonObject.empty(), Optional.of(failure));
+        }
+    }
+
+    /// What the daemon says about the addresses of a service's ports. [VolumeNotes] has told its other warnings.
+    List<String> portWarnings() {
+        List<String> addresses = step.spec().trees("EndpointSpec.Ports").stream()
+                .map(port -> PortConfig.addressIn(port.text("Name")))
+                .filter(address -> !address.isEmpty())
+                .toList();
+        return answer.texts("Warnings").stream()
+                .filter(warning -> addresses.stream().anyMatch(warning::contains))
+                .map(warning -> "Warning: " + step.subject() + ": " + warning)
+                .toList();
+    }
+
+    Optional<FailureKind> trouble() {
+        return failure.map(FailureKind::of);
+    }
+
+    private static JsonObject done(DeploymentStep step, EngineClient engine, Map<String, String> ids, String header)
+            throws IOException {
+        switch (step) {
+            case DeploymentStep.Make(ObjectKind kind, JsonObject body, JsonObject _) -> {
+                return engine.post(kind.path() + "/create", body.map());
+            }
+            case DeploymentStep.Relabel(ObjectKind kind, JsonObject object, JsonObject labels) -> {
+                JsonObject spec = object.tree("Spec").copy().put("Labels", labels);
+                engine.post(update(kind.path() + "/", object).toString(), spec.map());
+            }
+            case DeploymentStep.Create(JsonObject spec) -> {
+                return engine.post("/services/create", named(spec, ids).map(), header);
+            }
+            case DeploymentStep.Update update -> {
+                RequestPath query = update("/services/", update.service());
+                if (header.isEmpty()) {
+                    query.with("registryAuthFrom", "spec");
+                }
+                return engine.post(query.toString(), named(update.spec(), ids).map(), header);
+            }
+            case DeploymentStep.RemoveService(JsonObject service) ->
+                engine.delete(RequestPath.of("/services/", service.text("ID")).toString());
+            case DeploymentStep.RemovePart(ObjectKind kind, JsonObject object) ->
+                engine.delete(
+                        RequestPath.of(kind.path() + "/", kind.idOf(object)).toString());
+        }
+        return JsonObject.empty();
+    }
+
+    private static RequestPath update(String path, JsonObject object) {
+        return RequestPath.of(path, object.text("ID"), "/update").with("version", object.number("Version.Index"));
+    }
+
+    /// The spec with the ids of its configs and secrets filled in.
+    private static JsonObject named(JsonObject spec, Map<String, String> ids) {
+        JsonObject filled = spec.copy();
+        for (ObjectKind kind : ObjectKind.FILES) {
+            for (JsonObject reference : filled.trees("TaskTemplate.ContainerSpec." + kind.references())) {
+                String id = ids.get(kind.word() + " " + reference.text(kind.nameMember()));
+                if (id != null) {
+                    reference.put(kind.idMember(), id);
+                }
+            }
+        }
+        return filled;
+    }
+}

@@ -1,0 +1,312 @@
+package io.panal.client.deploy;
+
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
+import io.panal.client.progress.Display;
+import io.panal.client.progress.ProgressState;
+import io.panal.client.progress.Reasons;
+import io.panal.client.progress.Watch;
+import io.panal.client.session.ClientSession;
+import io.panal.client.session.CommandFailure;
+import io.panal.client.text.Text;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Waits until all tasks of a stack run, and watches changed services for their monitoring period.
+public final class Rollout {
+    private static final Duration MONITOR = Duration.ofSeconds(5);
+    private static final Duration WITHOUT_ANSWER = Duration.ofSeconds(60);
+    private static final int MOST_LINES = 20;
+    private static final int LONGEST_ERROR = 75;
+    private static final int CRASH_LOOP = 3;
+    private static final int INTERRUPTED = 130;
+    private static final Pattern WAITS = Pattern.compile("waits for service (\\S+)");
+
+    private final ClientSession session;
+    private final EngineClient engine;
+    private final String stack;
+    private final Set<String> changed;
+    private final Duration deadline;
+    private final Display display;
+    private final Map<String, String> shown = new HashMap<>();
+    private final Map<String, Duration> doneSince = new HashMap<>();
+    /// The canonical specifications of changed services when they were first seen.
+    private final Map<String, JsonObject> deployed = new TreeMap<>();
+
+    private Duration answered;
+
+    /// A service has failed when so many tasks of one of its slots have.
+    private int mostFailures = Integer.MAX_VALUE;
+
+    private Rollout(ClientSession session, String stack, Set<String> changed, Duration patience, Display display)
+            throws CommandFailure {
+        this.session = session;
+        this.engine = session.engine();
+        this.stack = stack;
+        this.changed = new HashSet<>(changed);
+        this.answered = session.elapsed();
+        this.deadline = answered.plus(patience);
+        this.display = display;
+    }
+
+    /// @param changed names of the services that this deployment created or updated
+    /// @param patience the longest time to wait
+    /// @throws CommandFailure with the reason of each task that does not run
+    public static void await(ClientSession session, String stack, Set<String> changed, Duration patience, boolean quiet)
+            throws CommandFailure, IOException {
+        var display = new Display(session.out(), session.isTerminal(), quiet);
+        var rollout = new Rollout(session, stack, changed, patience, display);
+        Watch.until(session, rollout::look, INTERRUPTED, rollout::interrupted);
+    }
+
+    /// Like [#await], inside a server: it looks less often, and a crash loop ends the waiting, since nobody can
+    /// press Ctrl-C.
+    public static void follow(ClientSession session, String stack, Set<String> changed, Duration patience)
+            throws CommandFailure, IOException, InterruptedException {
+        var rollout = new Rollout(session, stack, changed, patience, new Display(session.out(), false, false));
+        rollout.mostFailures = CRASH_LOOP;
+        while (!rollout.look()) {
+            session.pause(Duration.ofSeconds(1));
+        }
+    }
+
+    private void interrupted() {
+        display.message(
+                "",
+                "The deployment continues in the background. Use `panal stack ps " + stack + "` to check progress.");
+    }
+
+    /// All services by name, with their progress.
+    private record Seen(Map<String, JsonObject> services, Map<String, ProgressState> standings) {
+        long running() {
+            return standings.values().stream().mapToLong(ProgressState::running).sum();
+        }
+
+        long wanted() {
+            return standings.values().stream().mapToLong(ProgressState::wanted).sum();
+        }
+
+        /// Whether the service has failed for good, or waits for one that has.
+        boolean isLost(String name) {
+            Set<String> visited = new HashSet<>();
+            for (String at = name; standings.containsKey(at) && visited.add(at); ) {
+                ProgressState standing = standings.get(at);
+                if (!standing.failure().isEmpty()) {
+                    return true;
+                }
+                at = awaited(services.getOrDefault(at, JsonObject.empty()), standing);
+            }
+            return false;
+        }
+
+        /// The name of the service for which its tasks or its update wait; empty if there is none.
+        private static String awaited(JsonObject service, ProgressState standing) {
+            Matcher waits = WAITS.matcher(
+                    standing.lacking().isEmpty()
+                            ? service.text("UpdateStatus.Message")
+                            : standing.lacking().getFirst().getFirst().text("Status.Err"));
+            return waits.lookingAt() ? waits.group(1) : "";
+        }
+    }
+
+    private boolean look() throws CommandFailure, IOException {
+        Seen seen;
+        try {
+            seen = see();
+            answered = session.elapsed();
+        } catch (IOException failure) {
+            boolean passes = FailureKind.of(failure) == FailureKind.NOBODY_THERE
+                    && session.elapsed().minus(answered).compareTo(WITHOUT_ANSWER) < 0;
+            if (passes) {
+                return false;
+            }
+            throw failure;
+        }
+        refuseReplaced(seen.services());
+        boolean isOver = true;
+        boolean isWell = true;
+        for (Map.Entry<String, ProgressState> entry : seen.standings().entrySet()) {
+            ProgressState standing = entry.getValue();
+            boolean isStable = isStable(seen.services().getOrDefault(entry.getKey(), JsonObject.empty()), standing);
+            isWell &= standing.isDone();
+            isOver &= isStable || seen.isLost(entry.getKey());
+        }
+        // If everything runs already, the last line is enough.
+        if (!isOver || !isWell || !shown.isEmpty()) {
+            show(seen);
+        }
+        if (isOver && isWell) {
+            display.message(
+                    "",
+                    "Stack %s runs: %s, %s."
+                            .formatted(
+                                    stack,
+                                    counted(seen.services().size(), "service"),
+                                    counted(seen.running(), "task")));
+            return true;
+        }
+        if (isOver || session.elapsed().compareTo(deadline) > 0) {
+            throw CommandFailure.because(reasons(seen));
+        }
+        return false;
+    }
+
+    /// Tasks that somebody else has asked for in the meantime say nothing about this deployment.
+    private void refuseReplaced(Map<String, JsonObject> services) throws CommandFailure {
+        for (String name : changed) {
+            JsonObject service = services.get(name);
+            if (service == null) {
+                throw CommandFailure.because(
+                        "another client removed service %s during this deployment".formatted(name));
+            }
+            JsonObject now = CanonicalSpec.of(service.tree("Spec"), Map.of());
+            JsonObject first = deployed.computeIfAbsent(name, _ -> now);
+            if (!isRolledBack(service) && !first.tree("TaskTemplate").equals(now.tree("TaskTemplate"))) {
+                throw StackDeployment.overtaken(service, first, now);
+            }
+        }
+    }
+
+    private static boolean isRolledBack(JsonObject service) {
+        return service.text("UpdateStatus.State").startsWith("rollback");
+    }
+
+    private static boolean isUpdating(JsonObject service) {
+        return service.text("UpdateStatus.State").equals("updating");
+    }
+
+    private static String counted(long count, String thing) {
+        return count + " " + thing + (count == 1 ? "" : "s");
+    }
+
+    private Seen see() throws IOException {
+        Map<String, JsonObject> services = new TreeMap<>(Text.NATURAL);
+        Map<String, List<JsonObject>> tasks = new HashMap<>();
+        for (JsonObject service : engine.list(
+                CurrentStack.labelled("/services", stack).with("status", true).toString())) {
+            services.put(service.text("Spec.Name"), service);
+            // An interrupted deployment may have begun this update.
+            if (isUpdating(service)) {
+                changed.add(service.text("Spec.Name"));
+            }
+        }
+        var filters = Map.of("label", List.of(CurrentStack.LABEL + "=" + stack), "_up-to-date", List.of("true"));
+        for (JsonObject task :
+                engine.list(RequestPath.of("/tasks").filters(filters).toString())) {
+            tasks.computeIfAbsent(task.text("ServiceID"), _ -> new ArrayList<>())
+                    .add(task);
+        }
+        Set<String> active = ProgressState.activeNodes(engine);
+        Map<String, ProgressState> standings = new TreeMap<>(Text.NATURAL);
+        services.forEach((name, service) ->
+                standings.put(name, standing(service, tasks.getOrDefault(service.text("ID"), List.of()), active)));
+        return new Seen(services, standings);
+    }
+
+    /// A service that was rolled back runs, but not as the file describes it.
+    private ProgressState standing(JsonObject service, List<JsonObject> tasks, Set<String> active) {
+        ProgressState standing = ProgressState.of(service, tasks, active);
+        if (standing.failure().isEmpty()
+                && !standing.isDone()
+                && standing.lacking().stream().anyMatch(this::keepsFailing)) {
+            standing = new ProgressState(
+                    standing.running(),
+                    standing.wanted(),
+                    standing.lacking(),
+                    "its tasks fail again and again; the swarm goes on trying");
+        }
+        return changed.contains(service.text("Spec.Name")) && isRolledBack(service)
+                ? new ProgressState(
+                        standing.running(),
+                        standing.wanted(),
+                        standing.lacking(),
+                        "rolled back: " + service.text("UpdateStatus.Message"))
+                : standing;
+    }
+
+    private boolean keepsFailing(List<JsonObject> place) {
+        return place.stream()
+                        .filter(task -> List.of("failed", "rejected").contains(task.text("Status.State")))
+                        .count()
+                >= mostFailures;
+    }
+
+    /// Whether all its tasks run; for a changed service also whether they did for its monitoring period.
+    private boolean isStable(JsonObject service, ProgressState standing) {
+        String name = service.text("Spec.Name");
+        if (!standing.isDone()) {
+            doneSince.remove(name);
+            return false;
+        }
+        boolean isJob = service.has("JobStatus") && standing.running() > 0;
+        if (isJob || !changed.contains(name)) {
+            return true;
+        }
+        long monitor = service.number("Spec.UpdateConfig.Monitor");
+        Duration period = monitor == 0 ? MONITOR : Duration.ofNanos(monitor);
+        Duration since = doneSince.computeIfAbsent(name, _ -> session.elapsed());
+        return !isUpdating(service) && session.elapsed().minus(since).compareTo(period) >= 0;
+    }
+
+    private void show(Seen seen) {
+        seen.standings().forEach(this::show);
+        if (seen.services().size() > MOST_LINES) {
+            line(stack, seen.running() + " of " + seen.wanted() + " tasks run", true);
+        }
+    }
+
+    private void show(String name, ProgressState standing) {
+        String error = standing.lacking().stream()
+                // A failed task is replaced at once, so its error is seldom that of the newest task.
+                .flatMap(List::stream)
+                .map(task -> task.text("Status.Err"))
+                .filter(text -> !text.isEmpty())
+                .findFirst()
+                .map(text -> ": " + shortened(text.replace('\n', ' ')))
+                .orElse("");
+        String text = standing.running() + " of " + standing.wanted() + " tasks run" + error;
+        // Without a terminal every change is a new line, so print only results and errors.
+        boolean matters = session.isTerminal() || standing.isDone() || !error.isEmpty();
+        line(name, text, matters && (shown.containsKey(name) || shown.size() < MOST_LINES));
+    }
+
+    /// A line of a terminal is redrawn, so it must not wrap. Elsewhere the end of an error may say what to do.
+    private String shortened(String error) {
+        return session.isTerminal() ? Text.cut(error, LONGEST_ERROR) : error;
+    }
+
+    private void line(String name, String text, boolean matters) {
+        if (matters && !text.equals(shown.put(name, text))) {
+            display.line(name, text);
+        }
+    }
+
+    private String reasons(Seen seen) throws IOException {
+        var reasons = new Reasons(engine, session.now());
+        List<String> lines = new ArrayList<>();
+        lines.add(
+                "stack %s does not run completely: %d of %d tasks run".formatted(stack, seen.running(), seen.wanted()));
+        for (Map.Entry<String, ProgressState> entry : seen.standings().entrySet()) {
+            JsonObject service = seen.services().getOrDefault(entry.getKey(), JsonObject.empty());
+            if (!entry.getValue().isDone()) {
+                lines.addAll(reasons.of(service, entry.getValue()));
+                if (changed.contains(entry.getKey()) && isRolledBack(service)) {
+                    reasons.ofRollback(service).ifPresent(lines::add);
+                }
+            } else if (!isStable(service, entry.getValue())) {
+                lines.add(entry.getKey() + ": its tasks run, but their monitoring period has not ended");
+            }
+        }
+        return String.join("\n", lines);
+    }
+}

@@ -1,0 +1,67 @@
+package io.panal.client.deploy;
+
+import io.panal.client.engine.RefusedException;
+import io.panal.client.json.JsonObject;
+import io.panal.core.model.ServiceExtensions;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// The services that remain to be created or updated, each after those on which it depends.
+///
+/// The leader checks `depends_on` against the specifications that it has. If it got the application first, the
+/// former migration would count as completed.
+final class ServiceOrder {
+    private final Map<String, Open> open = new LinkedHashMap<>();
+
+    private record Open(DeploymentStep step, Set<String> dependencies) {}
+
+    ServiceOrder(List<DeploymentStep> steps) {
+        for (DeploymentStep step : steps) {
+            JsonObject spec = step.spec();
+            ServiceExtensions extensions = ServiceExtensions.of(spec.strings("Labels"));
+            open.put(spec.text("Name"), new Open(step, extensions.dependsOn().keySet()));
+        }
+    }
+
+    boolean isEmpty() {
+        return open.isEmpty();
+    }
+
+    /// The steps that wait for no other. In a circle these are all, so that the swarm refuses it.
+    List<DeploymentStep> next() {
+        List<DeploymentStep> ready = open.values().stream()
+                .filter(one -> one.dependencies().stream().noneMatch(open::containsKey))
+                .map(Open::step)
+                .toList();
+        return ready.isEmpty() ? open.values().stream().map(Open::step).toList() : ready;
+    }
+
+    /// The steps of services that still have the ports for which others were refused.
+    List<DeploymentStep> portHolders(List<Outcome> outcomes) {
+        List<String> holders = outcomes.stream()
+                .flatMap(outcome -> outcome.failure().stream())
+                .flatMap(failure ->
+                        failure instanceof RefusedException refused ? refused.portHolder().stream() : Stream.empty())
+                .toList();
+        return open.entrySet().stream()
+                .filter(one -> holders.contains(one.getKey()))
+                .map(one -> one.getValue().step())
+                .toList();
+    }
+
+    /// Removes the steps that succeeded.
+    ///
+    /// @return whether there was one
+    boolean advance(List<Outcome> outcomes) {
+        int before = open.size();
+        for (Outcome outcome : outcomes) {
+            if (outcome.failure().isEmpty()) {
+                open.remove(outcome.step().spec().text("Name"));
+            }
+        }
+        return open.size() < before;
+    }
+}

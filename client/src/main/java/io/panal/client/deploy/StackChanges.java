@@ -1,0 +1,61 @@
+package io.panal.client.deploy;
+
+import io.panal.client.engine.ParallelRequests;
+import io.panal.client.json.JsonObject;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// The current stack and the changes that a deployment would make.
+///
+/// @param refusals reasons why the swarm would refuse them
+/// @param warnings messages for the user
+/// @param volumes where the volumes of changed services are
+record StackChanges(
+        CurrentStack present, Changes changes, List<String> refusals, List<String> warnings, Set<String> volumes) {
+    private static final Changes NONE = new Changes(List.of(), List.of(), List.of(), List.of(), List.of(), List.of());
+
+    /// @param prune whether to remove objects that are no longer in the file
+    static StackChanges of(ParallelRequests requests, TargetStack target, ImagePinning pinning, boolean prune)
+            throws IOException {
+        CurrentStack present = CurrentStack.read(requests, target);
+        List<String> refusals = EarlyRefusals.of(present, target);
+        if (!refusals.isEmpty()) {
+            return new StackChanges(present, NONE, refusals, List.of(), Set.of());
+        }
+        FileVersions holders = FileVersions.read(requests, target, present);
+        ImagePinning.Pinned pinned = pinning.pin(requests, target.services(), present.services());
+        pinned.specs().forEach(spec -> settle(spec, present, holders));
+        List<String> warnings = new ArrayList<>(EarlyRefusals.remarks(present, target));
+        warnings.addAll(pinned.warnings());
+        Changes changes = Changes.between(present, target, holders, pinned.specs(), prune);
+        VolumeNotes volumes = VolumeNotes.of(requests, target, changes);
+        warnings.addAll(volumes.warnings());
+        List<String> ofServices = new ArrayList<>(EarlyRefusals.ports(requests, present, changes.services()));
+        ofServices.addAll(EarlyRefusals.rights(requests, changes.services()));
+        return new StackChanges(present, changes, ofServices, warnings, volumes.facts());
+    }
+
+    /// Fills in the secrets and configs, and keeps the counter of `service update --force`.
+    private static void settle(JsonObject spec, CurrentStack present, FileVersions holders) {
+        JsonObject there = present.services().getOrDefault(spec.text("Name"), JsonObject.empty());
+        spec.make("TaskTemplate").put("ForceUpdate", there.number("Spec.TaskTemplate.ForceUpdate"));
+        LabelledSecrets.settle(spec, holders.of(ObjectKind.SECRET));
+        for (ObjectKind kind : ObjectKind.FILES) {
+            Map<String, JsonObject> outside = present.outside(kind);
+            for (JsonObject reference : spec.trees("TaskTemplate.ContainerSpec." + kind.references())) {
+                String name = reference.text(kind.nameMember());
+                switch (holders.of(kind).get(name)) {
+                    case FileVersions.FileVersion.There(String held, JsonObject object) ->
+                        reference.put(kind.nameMember(), held).put(kind.idMember(), kind.idOf(object));
+                    case FileVersions.FileVersion.ToMake(String held, JsonObject _, JsonObject _) ->
+                        reference.put(kind.nameMember(), held);
+                    case null ->
+                        reference.put(kind.idMember(), kind.idOf(outside.getOrDefault(name, JsonObject.empty())));
+                }
+            }
+        }
+    }
+}

@@ -1,0 +1,272 @@
+package io.panal.client.deploy;
+
+import io.panal.client.engine.ParallelRequests;
+import io.panal.client.engine.RefusedException;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.ClientSession;
+import io.panal.client.session.CommandFailure;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// Deploys a stack.
+///
+/// Each pass reads the current state and applies the remaining changes. So another pass completes an interrupted one,
+/// for example after a change of the leader or a conflict with another client.
+public final class StackDeployment {
+    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration PAUSE = Duration.ofMillis(300);
+    private static final int MOST_PASSES = 20;
+
+    private final ClientSession session;
+    private final ParallelRequests requests;
+    private final TargetStack target;
+    private final ImagePinning pinning;
+    private final boolean prune;
+    private final Map<String, String> ids = new HashMap<>();
+    private final Set<String> changed = new HashSet<>();
+    private String trouble = "";
+
+    /// @param prune whether to remove objects that are no longer in the file
+    public StackDeployment(ClientSession session, TargetStack target, ImagePinning pinning, boolean prune)
+            throws CommandFailure {
+        this.session = session;
+        this.requests = session.requests();
+        this.target = target;
+        this.pinning = pinning;
+        this.prune = prune;
+    }
+
+    /// Describes what [#run] would change; empty if nothing.
+    public String preview() throws CommandFailure, IOException {
+        Prospect prospect = prospect();
+        warn(prospect.warnings());
+        return prospect.difference();
+    }
+
+    /// @param difference empty if nothing would change
+    /// @param kept objects that are no longer in the file, and stay
+    public record Prospect(String difference, List<String> warnings, List<String> kept) {}
+
+    /// What [#run] would do.
+    public Prospect prospect() throws CommandFailure, IOException {
+        StackChanges now = look();
+        return new Prospect(
+                Preview.of(now.changes(), now.volumes()),
+                now.warnings(),
+                now.changes().kept());
+    }
+
+    /// @return names of the services that were created or updated
+    public Set<String> run() throws CommandFailure, IOException {
+        StackChanges first = look();
+        first.volumes().forEach(session.out()::println);
+        warn(first.warnings());
+        StackChanges now = first;
+        for (int pass = 0; pass < MOST_PASSES; pass++) {
+            if (now.changes().isEmpty() || apply(now.changes())) {
+                return changed;
+            }
+            pause();
+            now = look();
+            refuseToOverwrite(first.present(), now);
+        }
+        throw CommandFailure.because("stack %s could not be finished: %s".formatted(target.stack(), trouble));
+    }
+
+    /// @throws CommandFailure if the swarm would refuse something
+    private StackChanges look() throws CommandFailure, IOException {
+        Duration deadline = session.elapsed().plus(PATIENCE);
+        while (true) {
+            try {
+                StackChanges prospect = StackChanges.of(requests, target, pinning, prune);
+                if (!prospect.refusals().isEmpty()) {
+                    throw CommandFailure.because(String.join("\n", prospect.refusals()));
+                }
+                return prospect;
+            } catch (IOException failure) {
+                boolean passes = FailureKind.of(failure) != FailureKind.REFUSED;
+                if (!passes || !mayPass(failure) || session.elapsed().compareTo(deadline) > 0) {
+                    throw failure;
+                }
+                remember("Waiting", failure);
+                pause();
+            }
+        }
+    }
+
+    /// If the very first connection fails, the address is probably wrong.
+    private boolean mayPass(IOException failure) {
+        return !changed.isEmpty() || !ids.isEmpty() || failure instanceof RefusedException;
+    }
+
+    /// Prints a new obstacle once.
+    private void remember(String subject, IOException failure) {
+        String told = subject + ": " + failure.getMessage();
+        if (!told.equals(trouble)) {
+            trouble = told;
+            warn(List.of(told));
+        }
+    }
+
+    private void warn(List<String> warnings) {
+        session.out().flush();
+        warnings.forEach(session.err()::println);
+    }
+
+    private void pause() throws CommandFailure {
+        try {
+            session.pause(PAUSE);
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw CommandFailure.because("interrupted");
+        }
+    }
+
+    /// @return whether everything is done; otherwise another pass is needed
+    private boolean apply(Changes changes) throws CommandFailure, IOException {
+        for (List<DeploymentStep> steps : List.of(changes.parts(), changes.gone())) {
+            List<Outcome> outcomes = all(steps);
+            refuse(outcomes);
+            if (needsAnotherPass(outcomes)) {
+                return false;
+            }
+        }
+        return send(new ServiceOrder(changes.services())) && tidy(changes.unused());
+    }
+
+    /// Repeats refused steps as long as others succeed: a service may need a port that another one releases.
+    ///
+    /// @return whether all are done; otherwise another pass is needed
+    private boolean send(ServiceOrder services) throws CommandFailure, IOException {
+        while (!services.isEmpty()) {
+            List<Outcome> outcomes = all(services.next());
+            if (needsAnotherPass(outcomes)) {
+                return false;
+            }
+            if (!services.advance(outcomes) && !services.advance(all(services.portHolders(outcomes)))) {
+                refuse(outcomes);
+            }
+        }
+        return true;
+    }
+
+    private List<Outcome> all(List<DeploymentStep> steps) throws IOException {
+        List<ParallelRequests.Work<Outcome>> works = new ArrayList<>();
+        for (DeploymentStep step : steps) {
+            String header = switch (step) {
+                case DeploymentStep.Create(JsonObject spec) -> pinning.header(spec);
+                case DeploymentStep.Update update -> pinning.header(update.spec());
+                case DeploymentStep.Make _,
+                        DeploymentStep.Relabel _,
+                        DeploymentStep.RemoveService _,
+                        DeploymentStep.RemovePart _ -> "";
+            };
+            works.add(engine -> Outcome.of(step, engine, ids, header));
+        }
+        List<Outcome> outcomes = requests.all(works);
+        for (Outcome outcome : outcomes) {
+            outcome.failure()
+                    .ifPresentOrElse(
+                            failure -> trouble = outcome.step().subject() + ": " + failure.getMessage(),
+                            () -> tell(outcome));
+        }
+        session.out().flush();
+        return outcomes;
+    }
+
+    private void tell(Outcome done) {
+        DeploymentStep step = done.step();
+        String verb = switch (step) {
+            case DeploymentStep.Make make -> {
+                ids.put(step.subject(), make.kind().idOf(done.answer()));
+                yield "Creating ";
+            }
+            case DeploymentStep.Create(JsonObject spec) -> {
+                changed.add(spec.text("Name"));
+                yield "Creating ";
+            }
+            case DeploymentStep.Update update -> {
+                changed.add(update.spec().text("Name"));
+                yield "Updating ";
+            }
+            case DeploymentStep.Relabel _ -> "Updating ";
+            case DeploymentStep.RemoveService _, DeploymentStep.RemovePart _ -> "Removing ";
+        };
+        session.out().println(verb + step.subject());
+        warn(done.portWarnings());
+    }
+
+    private static boolean needsAnotherPass(List<Outcome> outcomes) {
+        return outcomes.stream()
+                .flatMap(outcome -> outcome.trouble().stream())
+                .anyMatch(kind -> kind != FailureKind.REFUSED);
+    }
+
+    private static List<DeploymentStep> refused(List<Outcome> outcomes) {
+        return outcomes.stream()
+                .filter(outcome ->
+                        outcome.trouble().filter(FailureKind.REFUSED::equals).isPresent())
+                .map(Outcome::step)
+                .toList();
+    }
+
+    private static void refuse(List<Outcome> outcomes) throws CommandFailure {
+        List<String> reasons = new ArrayList<>();
+        for (Outcome outcome : outcomes) {
+            if (outcome.trouble().filter(FailureKind.REFUSED::equals).isPresent()) {
+                reasons.add(outcome.step().subject() + ": "
+                        + outcome.failure().map(IOException::getMessage).orElse(""));
+            }
+        }
+        if (!reasons.isEmpty()) {
+            throw CommandFailure.because(String.join("\n", reasons));
+        }
+    }
+
+    /// Removes unused objects. Those still in use, such as a network with stopping tasks, remain until the next
+    /// deployment.
+    ///
+    /// @return whether no other pass is needed
+    private boolean tidy(List<DeploymentStep> unused) throws IOException {
+        List<Outcome> outcomes = all(unused);
+        for (DeploymentStep step : refused(outcomes)) {
+            session.out().println("Keeping " + step.subject() + ", which is still in use");
+        }
+        return outcomes.stream()
+                .noneMatch(outcome -> outcome.trouble()
+                        .filter(FailureKind.NOBODY_THERE::equals)
+                        .isPresent());
+    }
+
+    /// Clients that deploy the same stack at once complete each other's work, but none undoes another change.
+    private void refuseToOverwrite(CurrentStack first, StackChanges now) throws CommandFailure {
+        for (DeploymentStep step : now.changes().services()) {
+            if (step instanceof DeploymentStep.Update update) {
+                String name = update.spec().text("Name");
+                JsonObject before = first.services().getOrDefault(name, JsonObject.empty());
+                JsonObject former = before.map().isEmpty()
+                        ? before
+                        : CanonicalSpec.of(before.tree("Spec"), now.present().networks());
+                if (!former.equals(update.former())) {
+                    throw overtaken(update.service(), former, update.former());
+                }
+            }
+        }
+    }
+
+    /// Says what another client has changed, between two canonical specifications.
+    static CommandFailure overtaken(JsonObject service, JsonObject former, JsonObject now) {
+        return CommandFailure.because(
+                "another client changed service %s at %s during this deployment:\n%s\nDeploy again to apply the compose file."
+                        .formatted(
+                                service.text("Spec.Name"),
+                                service.text("UpdatedAt"),
+                                String.join("\n", Differences.ofServices(former, now))));
+    }
+}

@@ -1,0 +1,49 @@
+package io.panal.client.deploy;
+
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.RefusedException;
+import io.panal.client.json.JsonObject;
+import io.panal.core.text.Sizes;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+/// The swarm's pinned volumes, as the commands of stacks see them.
+public final class SwarmVolumes {
+    private SwarmVolumes() {}
+
+    /// Those that a node has.
+    ///
+    /// @return empty if the daemon pins no volumes, as Docker's
+    public static Optional<List<JsonObject>> list(EngineClient engine) throws IOException {
+        try {
+            return Optional.of(engine.list("/panal/volumes").stream()
+                    .filter(volume -> !volume.text("NodeID").isEmpty())
+                    .toList());
+        } catch (RefusedException refused) {
+            if (refused.isNotFound()) {
+                return Optional.empty();
+            }
+            throw refused;
+        }
+    }
+
+    /// Such as `volume shop_db is on worker-2 (12MB)`.
+    public static String place(JsonObject volume) {
+        long bytes = volume.number("SizeBytes");
+        return "volume %s is on %s%s"
+                .formatted(
+                        volume.text("Name"),
+                        volume.text("Hostname"),
+                        bytes == 0 ? "" : " (" + Sizes.decimal(bytes) + ")");
+    }
+
+    /// The names of the volumes that a service's specification mounts, with their placeholders.
+    public static List<String> named(JsonObject spec) {
+        return spec.trees("TaskTemplate.ContainerSpec.Mounts").stream()
+                .filter(mount -> mount.text("Type").equals("volume"))
+                .map(mount -> mount.text("Source"))
+                .filter(name -> !name.isEmpty())
+                .toList();
+    }
+}

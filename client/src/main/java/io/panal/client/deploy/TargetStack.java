@@ -1,0 +1,74 @@
+package io.panal.client.deploy;
+
+import io.panal.client.json.Json;
+import io.panal.client.json.JsonObject;
+import io.panal.compose.stack.StackPlan;
+import io.panal.core.codec.Codec;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.VolumeUse;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/// A stack as it should be, as request bodies of the Engine API.
+///
+/// @param parts networks, secrets and configs with their full names, such as `shop_back`
+/// @param services that refer to networks, secrets and configs by name
+/// @param outside external objects that must exist
+/// @param volumes named local ones, by the service that mounts them
+public record TargetStack(
+        String stack,
+        Map<ObjectKind, List<JsonObject>> parts,
+        List<JsonObject> services,
+        List<Outside> outside,
+        List<StackPlan.Pin> pins,
+        Map<String, List<VolumeUse>> volumes) {
+    public TargetStack {
+        parts = Map.copyOf(parts);
+        services = List.copyOf(services);
+        outside = List.copyOf(outside);
+        pins = List.copyOf(pins);
+        volumes = Map.copyOf(volumes);
+    }
+
+    /// @param place the position in the compose file
+    public record Outside(ObjectKind kind, String name, String place) {}
+
+    public static TargetStack of(StackPlan plan) throws IOException {
+        Map<ObjectKind, List<JsonObject>> parts = new EnumMap<>(ObjectKind.class);
+        parts.put(ObjectKind.NETWORK, bodies(plan.networks()));
+        parts.put(ObjectKind.SECRET, bodies(plan.secrets()));
+        parts.put(ObjectKind.CONFIG, bodies(plan.configs()));
+        List<Outside> outside = new ArrayList<>();
+        for (StackPlan.Outside other : plan.outside()) {
+            ObjectKind kind = switch (other.kind()) {
+                case NETWORK -> ObjectKind.NETWORK;
+                case SECRET -> ObjectKind.SECRET;
+                case CONFIG -> ObjectKind.CONFIG;
+            };
+            outside.add(new Outside(kind, other.name(), other.place().toString()));
+        }
+        return new TargetStack(
+                plan.name(),
+                parts,
+                bodies(plan.services()),
+                outside,
+                plan.pins(),
+                plan.services().stream().collect(Collectors.toMap(ServiceSpec::name, StackPlan::volumes)));
+    }
+
+    private static List<JsonObject> bodies(List<? extends Record> specs) throws IOException {
+        List<JsonObject> bodies = new ArrayList<>();
+        for (Record spec : specs) {
+            bodies.add(JsonObject.of(Json.read(Codec.JSON.write(spec))));
+        }
+        return bodies;
+    }
+
+    List<JsonObject> of(ObjectKind kind) {
+        return parts.getOrDefault(kind, List.of());
+    }
+}

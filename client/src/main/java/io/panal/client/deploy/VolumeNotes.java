@@ -1,0 +1,167 @@
+package io.panal.client.deploy;
+
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.ParallelRequests;
+import io.panal.client.json.JsonObject;
+import io.panal.compose.stack.StackPlan;
+import io.panal.core.manager.scheduler.Constraint;
+import io.panal.core.model.Node;
+import io.panal.core.model.VolumeUse;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// What the changes of a deployment mean for pinned volumes.
+///
+/// @param facts where the volumes of changed services are
+/// @param warnings about services that will wait for a volume or leave its data behind
+record VolumeNotes(Set<String> facts, Set<String> warnings) {
+    static VolumeNotes none() {
+        return new VolumeNotes(new LinkedHashSet<>(), new LinkedHashSet<>());
+    }
+
+    /// @param volumes by name
+    private record Swarm(Map<String, JsonObject> volumes, List<Node> nodes) {}
+
+    static VolumeNotes of(ParallelRequests requests, TargetStack target, Changes changes) throws IOException {
+        List<DeploymentStep> steps = new ArrayList<>(changes.gone());
+        steps.addAll(changes.services());
+        steps.removeIf(step -> SwarmVolumes.named(step.spec()).isEmpty()
+                && SwarmVolumes.named(former(step)).isEmpty());
+        VolumeNotes notes = none();
+        if (steps.isEmpty()) {
+            return notes;
+        }
+        ParallelRequests.Work<Optional<Swarm>> reading = VolumeNotes::read;
+        requests.all(List.of(reading)).getFirst().ifPresent(swarm -> {
+            for (DeploymentStep step : steps) {
+                List<VolumeUse> uses = target.volumes().getOrDefault(step.spec().text("Name"), List.of());
+                uses.forEach(use -> notes.mounted(step, use, swarm));
+                notes.apart(step, uses, swarm);
+                notes.leftBehind(step, uses, swarm);
+            }
+        });
+        return notes;
+    }
+
+    private static Optional<Swarm> read(EngineClient engine) throws IOException {
+        Optional<List<JsonObject>> listed = SwarmVolumes.list(engine);
+        if (listed.isEmpty()) {
+            return Optional.empty();
+        }
+        Map<String, JsonObject> volumes = new TreeMap<>();
+        listed.get().forEach(volume -> volumes.put(volume.text("Name"), volume));
+        return Optional.of(new Swarm(volumes, volumes.isEmpty() ? List.of() : SwarmNodes.list(engine)));
+    }
+
+    private static JsonObject former(DeploymentStep step) {
+        return switch (step) {
+            case DeploymentStep.Update update -> update.service().tree("Spec");
+            case DeploymentStep.RemoveService(JsonObject service) -> service.tree("Spec");
+            case DeploymentStep.Create _,
+                    DeploymentStep.Make _,
+                    DeploymentStep.Relabel _,
+                    DeploymentStep.RemovePart _ -> JsonObject.empty();
+        };
+    }
+
+    private void mounted(DeploymentStep step, VolumeUse use, Swarm swarm) {
+        JsonObject volume = swarm.volumes().get(use.name());
+        if (use.isPinned()
+                && use.isWritable()
+                && step.spec().text("UpdateConfig.Order").equals("start-first")) {
+            warn(step, "is updated stop-first, not start-first: two tasks would write to volume " + use.name());
+        }
+        if (volume == null) {
+            boolean isNew = !SwarmVolumes.named(former(step)).contains(use.name())
+                    && !use.name().contains(StackPlan.UNKNOWN_ID);
+            if (use.isPinned() && isNew) {
+                facts.add(
+                        "volume %s is new: it starts empty, unless a node has one of this name".formatted(use.name()));
+            }
+        } else if (use.isPinned()) {
+            facts.add(SwarmVolumes.place(volume));
+            obstacle(step.spec(), volume, swarm).ifPresent(why -> warn(step, "will wait: " + why));
+        } else if (VolumeUse.allowsPinning(use.labels())
+                || volume.texts("PinnedServices").contains(step.spec().text("Name"))) {
+            warn(
+                    step,
+                    "is not pinned to its data: %s, and tasks on other nodes get an empty one"
+                            .formatted(SwarmVolumes.place(volume)));
+        }
+    }
+
+    private static Optional<String> obstacle(JsonObject spec, JsonObject volume, Swarm swarm) {
+        if (!volume.text("Problem").isEmpty()) {
+            return Optional.of(volume.text("Problem"));
+        }
+        return swarm.nodes().stream()
+                .filter(node -> node.id().value().equals(volume.text("NodeID")) && !volume.has("Transfer"))
+                .findFirst()
+                .flatMap(owner -> lack(spec, owner))
+                .map(lack -> "volume %1$s is on %2$s, which %3$s; move it with `panal volume move %1$s NODE`"
+                        .formatted(volume.text("Name"), volume.text("Hostname"), lack));
+    }
+
+    private static Optional<String> lack(JsonObject spec, Node owner) {
+        for (String constraint : spec.texts("TaskTemplate.Placement.Constraints")) {
+            try {
+                if (!Constraint.parse(constraint).isMetBy(owner)) {
+                    return Optional.of("does not meet " + constraint);
+                }
+            } catch (Constraint.Malformed malformed) {
+                throw new IllegalStateException("the plan has the constraint " + constraint, malformed);
+            }
+        }
+        return Optional.of(owner.spec().availability())
+                .filter(availability -> availability != Node.Availability.ACTIVE)
+                .map(availability -> "has the availability " + availability.word());
+    }
+
+    /// All tasks mount the volumes without a slot in their names, so those must be on one node.
+    private void apart(DeploymentStep step, List<VolumeUse> uses, Swarm swarm) {
+        List<JsonObject> volumes = uses.stream()
+                .filter(use -> use.isPinned() && !use.isOfSlot())
+                .flatMap(use -> Optional.ofNullable(swarm.volumes().get(use.name())).stream())
+                .toList();
+        for (JsonObject other : volumes) {
+            JsonObject first = volumes.getFirst();
+            if (!other.text("NodeID").equals(first.text("NodeID"))) {
+                warn(
+                        step,
+                        "will wait: %s, but %s; bring them together with `panal volume move %s %s`"
+                                .formatted(
+                                        SwarmVolumes.place(first),
+                                        SwarmVolumes.place(other),
+                                        other.text("Name"),
+                                        first.text("Hostname")));
+            }
+        }
+    }
+
+    private void leftBehind(DeploymentStep step, List<VolumeUse> uses, Swarm swarm) {
+        JsonObject former = former(step);
+        List<String> kept = uses.stream()
+                .map(use -> use.name()
+                        .replace(
+                                StackPlan.UNKNOWN_ID,
+                                step instanceof DeploymentStep.Update update
+                                        ? update.service().text("ID")
+                                        : ""))
+                .toList();
+        swarm.volumes().forEach((name, volume) -> {
+            if (volume.texts("PinnedServices").contains(former.text("Name")) && !kept.contains(name)) {
+                warn(step, "leaves its data behind: %s, and stays there".formatted(SwarmVolumes.place(volume)));
+            }
+        });
+    }
+
+    private void warn(DeploymentStep step, String what) {
+        warnings.add("Warning: " + step.subject() + " " + what);
+    }
+}

@@ -1,0 +1,159 @@
+package io.panal.client.engine;
+
+import io.panal.client.json.Json;
+import io.panal.client.json.JsonObject;
+import java.io.FilterInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/// The Docker Engine API of one daemon.
+public final class EngineClient implements AutoCloseable {
+    /// The newest supported version. With an older daemon, the client uses the daemon's version.
+    public static final String NEWEST = "1.50";
+
+    private static final byte[] EMPTY = new byte[0];
+
+    private final Supplier<EngineTransport> dial;
+    private final EngineTransport connection;
+    private final String wanted;
+    private String version = "";
+
+    /// @param dial connects to the daemon
+    /// @param wantedVersion the API version to use; empty to negotiate one with the daemon
+    public EngineClient(Supplier<EngineTransport> dial, String wantedVersion) {
+        this.dial = dial;
+        this.connection = dial.get();
+        this.wanted = wantedVersion;
+    }
+
+    /// Another connection to the same daemon.
+    EngineClient another(String agreedVersion) {
+        return new EngineClient(dial, agreedVersion);
+    }
+
+    /// The negotiated API version, such as `1.41`.
+    public String version() throws IOException {
+        if (version.isEmpty()) {
+            version = wanted.isEmpty() ? agreed() : wanted;
+        }
+        return version;
+    }
+
+    /// Whether the negotiated version is at least this one.
+    public boolean isAtLeast(String other) throws IOException {
+        return number(version()) >= number(other);
+    }
+
+    private String agreed() throws IOException {
+        Response answer = connection.send("HEAD", "/_ping", "", EMPTY);
+        answer.bytes();
+        String offered = answer.header("api-version");
+        return offered.isEmpty() || number(offered) > number(NEWEST) ? NEWEST : offered;
+    }
+
+    private static int number(String version) {
+        int dot = version.indexOf('.');
+        try {
+            return Integer.parseInt(version.substring(0, Math.max(dot, 0))) * 1000
+                    + Integer.parseInt(version.substring(dot + 1));
+        } catch (NumberFormatException _) {
+            return 0;
+        }
+    }
+
+    /// Reads one object.
+    public JsonObject get(String path) throws IOException {
+        return JsonObject.of(json(send("GET", path, "", EMPTY)));
+    }
+
+    /// @param headers additional header lines, each with its line end
+    public JsonObject get(String path, String headers) throws IOException {
+        return JsonObject.of(json(send("GET", path, headers, EMPTY)));
+    }
+
+    /// Reads a list of objects.
+    public List<JsonObject> list(String path) throws IOException {
+        return JsonObject.list(json(send("GET", path, "", EMPTY)));
+    }
+
+    /// Sends JSON and reads an object; an empty answer counts as an empty object.
+    public JsonObject post(String path, @Nullable Object body) throws IOException {
+        return post(path, body, "");
+    }
+
+    /// @param headers additional header lines, each with its line end
+    public JsonObject post(String path, @Nullable Object body, String headers) throws IOException {
+        if (body == null) {
+            return JsonObject.of(json(send("POST", path, headers, EMPTY)));
+        }
+        byte[] bytes = Json.compact(body).getBytes(StandardCharsets.UTF_8);
+        return JsonObject.of(json(send("POST", path, "Content-Type: application/json\r\n" + headers, bytes)));
+    }
+
+    /// Sends JSON and reads a text, such as a node's id.
+    public String postText(String path, Object body) throws IOException {
+        byte[] bytes = Json.compact(body).getBytes(StandardCharsets.UTF_8);
+        return json(send("POST", path, "Content-Type: application/json\r\n", bytes)) instanceof String text ? text : "";
+    }
+
+    public void delete(String path) throws IOException {
+        send("DELETE", path, "", EMPTY).bytes();
+    }
+
+    /// Deletes something, and reads the list of everything that was deleted.
+    public List<JsonObject> deleteList(String path) throws IOException {
+        return JsonObject.list(json(send("DELETE", path, "", EMPTY)));
+    }
+
+    /// Sends a request without a body and opens a streamed answer.
+    public InputStream postStream(String path, String headers) throws IOException {
+        return send("POST", path, headers, EMPTY).body();
+    }
+
+    /// Opens an answer of unlimited length, on its own connection.
+    public InputStream stream(String path) throws IOException {
+        EngineTransport own = dial.get();
+        Response answer = checked(own.send("GET", "/v" + version() + path, "", EMPTY));
+        return new FilterInputStream(answer.body()) {
+            @Override
+            public void close() throws IOException {
+                own.close();
+            }
+        };
+    }
+
+    private static @Nullable Object json(Response answer) throws IOException {
+        byte[] bytes = answer.bytes();
+        return bytes.length == 0 ? null : Json.read(bytes);
+    }
+
+    private Response send(String method, String path, String headers, byte[] body) throws IOException {
+        return checked(connection.send(method, "/v" + version() + path, headers, body));
+    }
+
+    /// @throws RefusedException with the daemon's reason, if the status is an error
+    public static Response checked(Response answer) throws IOException {
+        if (answer.status() < 400) {
+            return answer;
+        }
+        throw new RefusedException(answer.status(), reason(answer));
+    }
+
+    private static String reason(Response answer) throws IOException {
+        byte[] bytes = answer.bytes();
+        String text = new String(bytes, StandardCharsets.UTF_8).strip();
+        if (text.startsWith("{")) {
+            return JsonObject.of(Json.read(bytes)).text("message").strip();
+        }
+        return text.isEmpty() ? "request returned " + answer.status() : text;
+    }
+
+    @Override
+    public void close() throws IOException {
+        connection.close();
+    }
+}

@@ -1,0 +1,13 @@
+package io.panal.client.engine;
+
+import java.io.IOException;
+
+/// Sends requests to a daemon, over a connection or to a simulated cluster.
+public interface EngineTransport extends AutoCloseable {
+    /// @param headers additional header lines, each with its line end
+    /// @throws UnreachableException if there is no daemon
+    Response send(String method, String path, String headers, byte[] body) throws IOException;
+
+    @Override
+    void close() throws IOException;
+}

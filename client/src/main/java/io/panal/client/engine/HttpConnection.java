@@ -1,0 +1,199 @@
+package io.panal.client.engine;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Locale;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// HTTP/1.1 over one connection that stays open between requests.
+public final class HttpConnection implements EngineTransport {
+    private static final int PART = 65_536;
+
+    private final DaemonAddress endpoint;
+    private @Nullable Wire wire;
+
+    public HttpConnection(DaemonAddress endpoint) {
+        this.endpoint = endpoint;
+    }
+
+    @Override
+    public Response send(String method, String path, String headers, byte[] body) throws IOException {
+        boolean isKept = wire != null;
+        try {
+            return sendOnce(method, path, headers, body);
+        } catch (EOFException closed) {
+            if (!isKept) {
+                throw closed;
+            }
+            // The daemon may have closed an idle connection, so try once with a new one.
+            return sendOnce(method, path, headers, body);
+        }
+    }
+
+    /// A connection is never used again after a failure.
+    private Response sendOnce(String method, String path, String headers, byte[] body) throws IOException {
+        Wire current = wire == null ? Wire.open(endpoint) : wire;
+        wire = current;
+        try {
+            return exchange(current, method, path, headers, body);
+        } catch (IOException failed) {
+            try {
+                close();
+            } catch (IOException unclosed) {
+                failed.addSuppressed(unclosed);
+            }
+            throw failed;
+        }
+    }
+
+    /// Sends a request with a streamed body, on its own connection.
+    ///
+    /// @param headers additional header lines, each with its line end
+    /// @param length of the body in bytes; negative if unknown
+    /// @return the daemon's answer, which may arrive before it has read the whole body
+    public Response send(String method, String path, String headers, InputStream body, long length) throws IOException {
+        close();
+        Wire fresh = Wire.open(endpoint);
+        wire = fresh;
+        String framing = length < 0 ? "Transfer-Encoding: chunked\r\n" : "Content-Length: " + length + "\r\n";
+        fresh.out().write(bytes(head(method, path, headers + framing)));
+        fresh.out().flush();
+        try {
+            copy(body, fresh.out(), length < 0);
+        } catch (UnsentException stopped) {
+            return refusedEarly(fresh, stopped);
+        }
+        return answer(fresh.in(), method.equals("HEAD"));
+    }
+
+    /// The daemon has stopped reading the body.
+    private static final class UnsentException extends IOException {
+        private static final long serialVersionUID = 1L;
+
+        UnsentException(IOException cause) {
+            super(cause.getMessage(), cause);
+        }
+    }
+
+    private static Response refusedEarly(Wire wire, UnsentException stopped) throws IOException {
+        try {
+            return answer(wire.in(), false);
+        } catch (IOException silent) {
+            stopped.addSuppressed(silent);
+            throw stopped;
+        }
+    }
+
+    private static void copy(InputStream body, OutputStream out, boolean inChunks) throws IOException {
+        byte[] part = new byte[PART];
+        for (int count = body.read(part); count >= 0; count = body.read(part)) {
+            if (count > 0) {
+                put(out, part, count, inChunks);
+            }
+        }
+        if (inChunks) {
+            put(out, part, 0, true);
+        }
+    }
+
+    private static void put(OutputStream out, byte[] part, int count, boolean inChunks) throws UnsentException {
+        try {
+            if (inChunks) {
+                out.write(bytes(Integer.toHexString(count) + "\r\n"));
+            }
+            out.write(part, 0, count);
+            if (inChunks) {
+                out.write(bytes("\r\n"));
+            }
+            out.flush();
+        } catch (IOException closed) {
+            throw new UnsentException(closed);
+        }
+    }
+
+    private static byte[] bytes(String text) {
+        return text.getBytes(StandardCharsets.ISO_8859_1);
+    }
+
+    private static String head(String method, String path, String headers) {
+        return method + " " + path + " HTTP/1.1\r\nHost: api.panal\r\nUser-Agent: Panal-Client/0.2.0 (linux)\r\n"
+                + headers + "\r\n";
+    }
+
+    private static Response exchange(Wire wire, String method, String path, String headers, byte[] body)
+            throws IOException {
+        String length = body.length > 0 || method.equals("POST") ? "Content-Length: " + body.length + "\r\n" : "";
+        byte[] start = bytes(head(method, path, headers + length));
+        byte[] all = new byte[start.length + body.length];
+        System.arraycopy(start, 0, all, 0, start.length);
+        System.arraycopy(body, 0, all, start.length, body.length);
+        wire.out().write(all);
+        wire.out().flush();
+        return answer(wire.in(), method.equals("HEAD"));
+    }
+
+    private static Response answer(InputStream in, boolean headOnly) throws IOException {
+        String line = line(in);
+        if (!line.startsWith("HTTP/1.") || line.length() < 12) {
+            throw new IOException("error during connect: the program that answers is not a Docker daemon");
+        }
+        int status = Integer.parseInt(line.substring(9, 12));
+        Map<String, String> headers = new HashMap<>();
+        for (String header = line(in); !header.isEmpty(); header = line(in)) {
+            int colon = header.indexOf(':');
+            if (colon > 0) {
+                headers.put(
+                        header.substring(0, colon).toLowerCase(Locale.ROOT),
+                        header.substring(colon + 1).strip());
+            }
+        }
+        return new Response(status, headers, body(in, status, headers, headOnly));
+    }
+
+    private static InputStream body(InputStream in, int status, Map<String, String> headers, boolean headOnly) {
+        if (headOnly || status == 204 || status == 304) {
+            return InputStream.nullInputStream();
+        }
+        if ("chunked".equalsIgnoreCase(headers.get("transfer-encoding"))) {
+            return new Body(in, Body.CHUNKED);
+        }
+        String length = headers.get("content-length");
+        return new Body(in, length == null ? Body.TO_THE_END : Long.parseLong(length));
+    }
+
+    static String line(InputStream in) throws IOException {
+        var out = new StringBuilder();
+        while (true) {
+            int next = in.read();
+            if (next < 0) {
+                throw new EOFException("error during connect: the daemon closed the connection");
+            }
+            if (next == '\n') {
+                int end = out.length() - 1;
+                return end >= 0 && out.charAt(end) == '\r' ? out.substring(0, end) : out.toString();
+            }
+            out.append((char) next);
+        }
+    }
+
+    @Override
+    public void close() throws IOException {
+        Wire current = wire;
+        wire = null;
+        if (current == null) {
+            return;
+        }
+        try {
+            current.closing().close();
+        } catch (IOException unclosed) {
+            throw unclosed;
+        } catch (Exception unexpected) {
+            throw new IllegalStateException(unexpected);
+        }
+    }
+}

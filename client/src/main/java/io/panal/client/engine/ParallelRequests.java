@@ -1,0 +1,101 @@
+package io.panal.client.engine;
+
+import io.panal.kernel.system.Workers;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.ConcurrentLinkedDeque;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/// Sends several requests to one daemon in parallel, over a few reused connections.
+public final class ParallelRequests implements AutoCloseable {
+    /// How many connections to a real daemon a client opens.
+    public static final int CONNECTIONS = 4;
+
+    private final EngineClient first;
+    private final int connections;
+    private final ConcurrentLinkedDeque<EngineClient> idle = new ConcurrentLinkedDeque<>();
+
+    /// @param first used alone if one connection is enough; stays open
+    /// @param connections the largest number of connections
+    public ParallelRequests(EngineClient first, int connections) {
+        this.first = first;
+        this.connections = connections;
+    }
+
+    /// One or more requests.
+    @FunctionalInterface
+    public interface Work<T> {
+        T on(EngineClient engine) throws IOException;
+    }
+
+    /// Runs all of them, in any order.
+    ///
+    /// @return the results in the given order
+    /// @throws IOException the first failure, after all have ended
+    public <T> List<T> all(List<? extends Work<? extends T>> works) throws IOException {
+        int helpers = Math.min(connections, works.size()) - 1;
+        if (helpers <= 0) {
+            var results = new ArrayList<T>(works.size());
+            for (Work<? extends T> work : works) {
+                results.add(work.on(first));
+            }
+            return results;
+        }
+        // Negotiate the version once, before other connections need it.
+        String version = first.version();
+        var next = new AtomicInteger();
+        var tasks = new ArrayList<FutureTask<T>>(works.size());
+        for (Work<? extends T> work : works) {
+            tasks.add(new FutureTask<>(() -> lent(work, version)));
+        }
+        try (var threads = Workers.perTask()) {
+            for (int i = 0; i <= helpers; i++) {
+                threads.execute(() -> {
+                    for (int at = next.getAndIncrement(); at < tasks.size(); at = next.getAndIncrement()) {
+                        tasks.get(at).run();
+                    }
+                });
+            }
+        }
+        return outcomes(tasks);
+    }
+
+    private <T> T lent(Work<? extends T> work, String version) throws IOException {
+        EngineClient free = idle.pollFirst();
+        EngineClient engine = free == null ? first.another(version) : free;
+        try {
+            return work.on(engine);
+        } finally {
+            idle.addFirst(engine);
+        }
+    }
+
+    private static <T> List<T> outcomes(List<? extends Future<T>> futures) throws IOException {
+        var results = new ArrayList<T>(futures.size());
+        for (Future<T> future : futures) {
+            try {
+                results.add(future.get());
+            } catch (ExecutionException failed) {
+                if (failed.getCause() instanceof IOException refused) {
+                    throw refused;
+                }
+                throw new IllegalStateException(failed.getCause());
+            } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
+                throw new IOException("interrupted", interrupted);
+            }
+        }
+        return results;
+    }
+
+    @Override
+    public void close() throws IOException {
+        for (EngineClient engine : idle) {
+            engine.close();
+        }
+    }
+}

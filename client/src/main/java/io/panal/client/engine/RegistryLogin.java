@@ -1,0 +1,58 @@
+package io.panal.client.engine;
+
+import io.panal.client.json.Json;
+import io.panal.client.json.JsonObject;
+import io.panal.core.text.ImageNames;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Base64;
+
+/// Credentials from the client's configuration, where `docker login` stores them.
+public final class RegistryLogin {
+    private static final String HUB = "https://index.docker.io/v1/";
+
+    private RegistryLogin() {}
+
+    /// The header with the credentials for an image's registry; anonymous without any.
+    public static String header(Path configuration, String image) throws IOException {
+        String domain = ImageNames.domain(image);
+        JsonObject login = login(configuration, domain.equals(ImageNames.DEFAULT_DOMAIN) ? HUB : domain);
+        byte[] json = Json.compact(login.map()).getBytes(StandardCharsets.UTF_8);
+        return "X-Registry-Auth: " + Base64.getUrlEncoder().encodeToString(json) + "\r\n";
+    }
+
+    /// The header of a build, with the credentials for all registries: a Dockerfile may name any of them.
+    public static String headerOfAll(Path configuration) throws IOException {
+        JsonObject all = JsonObject.empty();
+        for (String registry : stored(configuration).map().keySet()) {
+            all.map().put(registry, login(configuration, registry).map());
+        }
+        byte[] json = Json.compact(all.map()).getBytes(StandardCharsets.UTF_8);
+        return "X-Registry-Config: " + Base64.getUrlEncoder().encodeToString(json) + "\r\n";
+    }
+
+    private static JsonObject stored(Path configuration) throws IOException {
+        Path file = configuration.resolve("config.json");
+        return Files.exists(file)
+                ? JsonObject.of(Json.read(Files.readAllBytes(file))).tree("auths")
+                : JsonObject.empty();
+    }
+
+    private static JsonObject login(Path configuration, String registry) throws IOException {
+        JsonObject login = JsonObject.empty();
+        JsonObject kept = JsonObject.of(stored(configuration).map().get(registry));
+        String secret = kept.text("auth");
+        if (!secret.isEmpty()) {
+            String pair = new String(Base64.getDecoder().decode(secret), StandardCharsets.UTF_8);
+            int colon = Math.max(0, pair.indexOf(':'));
+            login.put("username", pair.substring(0, colon)).put("password", pair.substring(colon + 1));
+            login.put("serveraddress", registry);
+        }
+        if (!kept.text("identitytoken").isEmpty()) {
+            login.put("identitytoken", kept.text("identitytoken"));
+        }
+        return login;
+    }
+}

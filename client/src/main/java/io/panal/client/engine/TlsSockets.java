@@ -1,0 +1,41 @@
+package io.panal.client.engine;
+
+import io.panal.kernel.crypto.Pem;
+import io.panal.kernel.crypto.TlsContexts;
+import io.panal.kernel.crypto.TrialHandshake;
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.file.Files;
+import java.util.Optional;
+import javax.net.ssl.SSLContext;
+
+/// Encrypts connections with the client's certificate and the trusted authority, from PEM files.
+final class TlsSockets {
+
+    private TlsSockets() {}
+
+    static Socket over(Socket plain, DaemonAddress.Place.Tcp address, DaemonAddress.Tls tls) throws IOException {
+        if (tls.verify() && !Files.exists(tls.authority())) {
+            throw new UnreachableException("Failed to initialize: unable to resolve docker endpoint: open "
+                    + tls.authority() + ": no such file or directory");
+        }
+        SSLContext context = context(tls);
+        return tls.verify()
+                ? TrialHandshake.with(context, plain, address.host())
+                : TrialHandshake.withAnyone(context, plain, address.host());
+    }
+
+    private static SSLContext context(DaemonAddress.Tls tls) throws UnreachableException {
+        try {
+            boolean hasKey = Files.exists(tls.certificate()) && Files.exists(tls.key());
+            return TlsContexts.of(
+                    hasKey ? Optional.of(TlsContexts.keys(tls.certificate(), tls.key())) : Optional.empty(),
+                    tls.verify()
+                            ? TlsContexts.trusting(Pem.certificates(tls.authority()))
+                            : TlsContexts.trustingAnyone());
+        } catch (IOException unusable) {
+            throw new UnreachableException(
+                    "Failed to initialize: could not use the TLS files: " + unusable.getMessage());
+        }
+    }
+}

@@ -1,0 +1,92 @@
+package io.panal.client.json;
+
+import io.panal.core.codec.JsonTrees;
+import io.panal.core.codec.JsonWriter;
+import java.io.IOException;
+import java.io.InputStream;
+import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
+import tools.jackson.core.JsonParser;
+import tools.jackson.core.ObjectReadContext;
+import tools.jackson.core.json.JsonFactory;
+
+/// Reads and writes JSON trees: `Map`, `List`, `String`, `Long`, `Double`, `Boolean`, null.
+public final class Json {
+    private static final JsonFactory FACTORY = new JsonFactory();
+
+    private Json() {}
+
+    /// @throws IOException if the text is not JSON
+    public static @Nullable Object read(byte[] text) throws IOException {
+        try (JsonParser parser = FACTORY.createParser(ObjectReadContext.empty(), text)) {
+            parser.nextToken();
+            return JsonTrees.value(parser);
+        } catch (JacksonException unreadable) {
+            throw new IOException(unreadable.getOriginalMessage(), unreadable);
+        }
+    }
+
+    /// Reads a stream of JSON values, such as events, one at a time. Waits for the first bytes.
+    public static Sequence sequence(InputStream stream) throws IOException {
+        try {
+            return new Sequence(FACTORY.createParser(ObjectReadContext.empty(), stream));
+        } catch (JacksonException unreadable) {
+            throw new IOException(unreadable.getOriginalMessage(), unreadable);
+        }
+    }
+
+    /// A sequence of JSON values.
+    public static final class Sequence implements AutoCloseable {
+        private final JsonParser parser;
+
+        private Sequence(JsonParser parser) {
+            this.parser = parser;
+        }
+
+        /// @return null at the end of the stream
+        /// @throws IOException if the input is not JSON
+        public @Nullable Object next() throws IOException {
+            try {
+                return parser.nextToken() == null ? null : JsonTrees.value(parser);
+            } catch (JacksonException unreadable) {
+                throw new IOException(unreadable.getOriginalMessage(), unreadable);
+            }
+        }
+
+        @Override
+        public void close() {
+            parser.close();
+        }
+    }
+
+    /// On one line without blanks, like Go's `json.Marshal`.
+    public static String compact(@Nullable Object value) {
+        return new JsonWriter("", true).write(value);
+    }
+
+    /// Like [#compact(Object)], but without escaping `<`, `>` and `&`.
+    public static String plain(@Nullable Object value) {
+        return new JsonWriter("", false).write(value);
+    }
+
+    /// On several lines with this indentation, like Go's `json.MarshalIndent`.
+    public static String indented(@Nullable Object value, String indentation) {
+        return new JsonWriter(indentation, true).write(value);
+    }
+
+    /// A text in double quotes, like Go's `strconv.Quote`, which does not escape markup.
+    public static String quoted(String text) {
+        var out = new StringBuilder("\"");
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            switch (c) {
+                case '"', '\\' -> out.append('\\').append(c);
+                case '\n' -> out.append("\\n");
+                case '\r' -> out.append("\\r");
+                case '\t' -> out.append("\\t");
+                default -> out.append(c);
+            }
+        }
+        return out.append('"').toString();
+    }
+}

@@ -1,0 +1,125 @@
+package io.panal.client.progress;
+
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.ClientSession;
+import io.panal.client.session.CommandFailure;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+
+/// Watches a service until its tasks match its spec and have been stable for the monitoring period.
+public final class Convergence {
+    private static final Duration MONITOR = Duration.ofSeconds(5);
+
+    private final ClientSession session;
+    private final EngineClient engine;
+    private final Display display;
+    private final String service;
+    private @Nullable ServiceProgress progress;
+    private @Nullable Duration convergedAt;
+    private boolean converged;
+    private boolean rollback;
+    private Duration monitor = MONITOR;
+    private String lastWord = "";
+
+    private Convergence(ClientSession session, Display display, String service) throws CommandFailure {
+        this.session = session;
+        this.engine = session.engine();
+        this.display = display;
+        this.service = service;
+    }
+
+    /// @param service its id or name, for requests and messages
+    /// @throws CommandFailure if the service's update was paused
+    public static void await(ClientSession session, String service, boolean quiet) throws CommandFailure, IOException {
+        var display = new Display(session.out(), session.isTerminal(), quiet);
+        var watched = new Convergence(session, display, service);
+        Watch.until(session, watched::look, watched::interrupted);
+    }
+
+    private void interrupted() {
+        if (!converged) {
+            display.message("", "Operation continuing in background.");
+            display.message("", "Use `panal service ps " + service + "` to check progress.");
+        }
+    }
+
+    private boolean look() throws CommandFailure, IOException {
+        JsonObject found = engine.get(RequestPath.of("/services/", service)
+                .with("insertDefaults", false)
+                .toString());
+        long period = found.number("Spec.UpdateConfig.Monitor");
+        monitor = period == 0 ? monitor : Duration.ofNanos(period);
+        ServiceProgress current = progress;
+        if (current == null) {
+            current = ServiceProgress.of(found, display);
+            progress = current;
+        }
+        update(found.tree("UpdateStatus"));
+        Duration since = convergedAt;
+        if (converged && since != null && session.elapsed().compareTo(since.plus(monitor)) >= 0) {
+            display.line("verify", "Service " + service + " converged");
+            if (!lastWord.isEmpty()) {
+                display.message("rollback", lastWord);
+            }
+            return true;
+        }
+        List<JsonObject> tasks = engine.list(RequestPath.of("/tasks")
+                .filters(Map.of("service", List.of(found.text("ID")), "_up-to-date", List.of("true")))
+                .toString());
+        converged = current.update(found, tasks, ProgressState.activeNodes(engine), rollback);
+        return converged ? settle(found) : unsettle();
+    }
+
+    private void update(JsonObject status) throws CommandFailure {
+        String message = status.text("Message");
+        switch (status.text("State")) {
+            case "updating" -> rollback = false;
+            case "paused" -> throw CommandFailure.because("service update paused: " + message);
+            case "rollback_started" -> {
+                if (!rollback && !message.isEmpty()) {
+                    display.line("rollback", message);
+                }
+                rollback = true;
+            }
+            case "rollback_paused" -> throw CommandFailure.because("service rollback paused: " + message);
+            case "rollback_completed" -> {
+                lastWord = converged ? lastWord : message;
+                rollback = true;
+            }
+            default -> {}
+        }
+    }
+
+    private boolean settle(JsonObject found) {
+        if (found.has("JobStatus")) {
+            // A completed job stays completed.
+            display.message("", "job complete");
+            return true;
+        }
+        Duration now = session.elapsed();
+        Duration since = convergedAt;
+        if (since == null) {
+            since = now;
+            convergedAt = now;
+        }
+        Duration left = since.plus(monitor).minus(now);
+        if (!left.isNegative()) {
+            long seconds = (left.toNanos() + 999_999_999) / 1_000_000_000;
+            display.line("verify", "Waiting " + seconds + " seconds to verify that tasks are stable...");
+        }
+        return false;
+    }
+
+    private boolean unsettle() {
+        if (convergedAt != null) {
+            display.line("verify", "Detected task failure");
+        }
+        convergedAt = null;
+        return false;
+    }
+}

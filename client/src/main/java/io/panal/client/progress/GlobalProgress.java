@@ -1,0 +1,51 @@
+package io.panal.client.progress;
+
+import io.panal.client.json.JsonObject;
+import io.panal.client.text.Text;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/// A line for each node with a task.
+final class GlobalProgress implements ServiceProgress {
+    private final Display display;
+    private boolean started;
+    private boolean done;
+
+    GlobalProgress(Display display) {
+        this.display = display;
+    }
+
+    @Override
+    public boolean update(JsonObject service, List<JsonObject> tasks, Set<String> activeNodes, boolean rollback) {
+        Map<String, JsonObject> byNode = States.chosen(tasks.stream(), task -> task.text("NodeID"), States.BY_WISH);
+        int nodes = byNode.size();
+        if (!started) {
+            if (nodes == 0) {
+                // There are no tasks yet, or no node fits. In both cases, wait.
+                display.line("overall progress", "waiting for new tasks");
+                return false;
+            }
+            States.overall(display, 0, nodes, rollback);
+            started = true;
+        }
+        for (JsonObject task : byNode.values()) {
+            done &= States.actual(task) == States.RUNNING;
+        }
+        int running = 0;
+        for (Map.Entry<String, JsonObject> entry : byNode.entrySet()) {
+            if (!activeNodes.contains(entry.getKey())) {
+                continue;
+            }
+            running += States.isRunning(entry.getValue()) ? 1 : 0;
+            if (!done && nodes <= MOST_BARS) {
+                States.show(display, Text.shortId(entry.getKey()), entry.getValue(), false);
+            }
+        }
+        if (!done) {
+            States.overall(display, running, nodes, rollback);
+            done = running == nodes;
+        }
+        return running == nodes;
+    }
+}

@@ -1,0 +1,157 @@
+package io.panal.client.progress;
+
+import io.panal.client.engine.EngineClient;
+import io.panal.client.json.JsonObject;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// A service's progress.
+///
+/// @param running tasks that run or have finished successfully
+/// @param wanted tasks that should run
+/// @param lacking slots or nodes without such a task, each with its tasks, newest first
+/// @param failure why the remaining tasks will never run; empty if they still may
+public record ProgressState(long running, long wanted, List<List<JsonObject>> lacking, String failure) {
+    private static final String SCHEDULE = "io.panal.schedule";
+
+    private static final String RUNS_ONCE =
+            "its command ends with status 0, and the swarm starts it again and again: to"
+                    + " run it once, write `restart: on-failure` in the compose file, or use `--restart-condition on-failure`";
+
+    public ProgressState {
+        lacking = List.copyOf(lacking);
+    }
+
+    /// @param tasks of the current specification, including ended ones
+    /// @param activeNodes ids of nodes that are not down
+    public static ProgressState of(JsonObject service, List<JsonObject> tasks, Set<String> activeNodes) {
+        JsonObject mode = service.tree("Spec.Mode");
+        if (mode.has("ReplicatedJob") || mode.has("GlobalJob")) {
+            return job(service, tasks);
+        }
+        Map<String, List<JsonObject>> places = places(tasks, mode.has("Global"));
+        // During an update, some nodes have no task of the current specification yet.
+        long wanted = mode.has("Global")
+                ? Math.max(
+                        service.number("ServiceStatus.DesiredTasks"),
+                        places.values().stream().filter(ProgressState::isWanted).count())
+                : mode.has("Replicated.Replicas") ? mode.number("Replicated.Replicas") : 1;
+        long running = 0;
+        List<List<JsonObject>> lacking = new ArrayList<>();
+        String failure = paused(service);
+        for (List<JsonObject> place : places.values()) {
+            boolean runs = place.stream()
+                    .anyMatch(task -> States.isRunning(task) && activeNodes.contains(task.text("NodeID")));
+            if (runs || isFinished(place)) {
+                running++;
+            } else if (isWanted(place)) {
+                lacking.add(place);
+                failure = keepsCompleting(service, place) ? RUNS_ONCE : failure;
+            } else if (hasFailed(place)) {
+                lacking.add(place);
+                failure = "a task failed, and its restart policy allows no other";
+            }
+        }
+        return new ProgressState(Math.min(running, wanted), wanted, lacking, running >= wanted ? "" : failure);
+    }
+
+    /// Ids of nodes that are not down. Whether tasks on other nodes run is unknown.
+    public static Set<String> activeNodes(EngineClient engine) throws IOException {
+        var active = new HashSet<String>();
+        for (JsonObject node : engine.list("/nodes")) {
+            if (!node.text("Status.State").equals("down")) {
+                active.add(node.text("ID"));
+            }
+        }
+        return active;
+    }
+
+    /// Whether all wanted tasks run.
+    public boolean isDone() {
+        return running >= wanted && failure.isEmpty();
+    }
+
+    private static String paused(JsonObject service) {
+        String state = service.text("UpdateStatus.State");
+        boolean paused = state.equals("paused") || state.equals("rollback_paused");
+        return paused ? state.replace('_', ' ') + ": " + service.text("UpdateStatus.Message") : "";
+    }
+
+    /// A job needs completed tasks; a scheduled job runs later.
+    private static ProgressState job(JsonObject service, List<JsonObject> tasks) {
+        if (service.strings("Spec.Labels").containsKey(SCHEDULE)) {
+            return new ProgressState(0, 0, List.of(), "");
+        }
+        long iteration = service.number("JobStatus.JobIteration.Index");
+        boolean isGlobal = service.has("Spec.Mode.GlobalJob");
+        Map<String, List<JsonObject>> places = places(
+                tasks.stream()
+                        .filter(task -> task.number("JobIteration.Index") == iteration)
+                        .toList(),
+                isGlobal);
+        JsonObject job = service.tree("Spec.Mode.ReplicatedJob");
+        long total = job.has("TotalCompletions") ? job.number("TotalCompletions") : 1;
+        long wanted = isGlobal ? places.size() : total;
+        long completed = 0;
+        List<List<JsonObject>> lacking = new ArrayList<>();
+        String failure = "";
+        for (List<JsonObject> place : places.values()) {
+            if (place.stream().anyMatch(task -> States.actual(task) == States.COMPLETE)) {
+                completed++;
+            } else {
+                lacking.add(place);
+                boolean isOver = place.stream().allMatch(task -> States.actual(task) > States.COMPLETE);
+                failure = isOver ? "a task failed, and its restart policy allows no other" : failure;
+            }
+        }
+        return new ProgressState(completed, wanted, lacking, completed >= wanted ? "" : failure);
+    }
+
+    /// Tasks by slot, or by node for global services, newest first.
+    private static Map<String, List<JsonObject>> places(List<JsonObject> tasks, boolean isGlobal) {
+        Map<String, List<JsonObject>> places = new TreeMap<>();
+        for (JsonObject task : tasks) {
+            if (States.isKnown(task)) {
+                String place = isGlobal ? task.text("NodeID") : "%09d".formatted(task.number("Slot"));
+                places.computeIfAbsent(place, _ -> new ArrayList<>()).add(task);
+            }
+        }
+        Comparator<JsonObject> age = Comparator.comparing((JsonObject task) -> task.text("CreatedAt"));
+        places.values().forEach(place -> place.sort(age.reversed()));
+        return places;
+    }
+
+    /// Whether the service looks like one that is meant to run once, as it would under compose. Some programs end
+    /// once after their setup, and a service with a condition or delay of its own repeats on purpose.
+    private static boolean keepsCompleting(JsonObject service, List<JsonObject> place) {
+        List<JsonObject> ended = place.stream()
+                .filter(task -> States.actual(task) > States.RUNNING)
+                .limit(2)
+                .toList();
+        return service.tree("Spec.TaskTemplate.RestartPolicy").map().isEmpty()
+                && ended.size() == 2
+                && ended.stream().allMatch(task -> States.actual(task) == States.COMPLETE);
+    }
+
+    /// Whether one of the tasks should run.
+    private static boolean isWanted(List<JsonObject> place) {
+        return place.stream().anyMatch(task -> States.wanted(task) <= States.RUNNING);
+    }
+
+    /// Whether the last task completed and will not be replaced.
+    private static boolean isFinished(List<JsonObject> place) {
+        return !isWanted(place) && States.actual(place.getFirst()) == States.COMPLETE;
+    }
+
+    private static boolean hasFailed(List<JsonObject> place) {
+        return !isWanted(place)
+                && (place.getFirst().text("Status.State").equals("failed")
+                        || place.getFirst().text("Status.State").equals("rejected"));
+    }
+}

@@ -1,0 +1,114 @@
+package io.panal.client.route;
+
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.RefusedException;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.ClientSession;
+import io.panal.client.session.CommandFailure;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/// The swarm's routes, as commands and the dashboard see them.
+public final class SwarmRoutes {
+    /// No authority sends reminders any more.
+    private static final Duration LEAST_LIFE_OF_OWN = Duration.ofDays(14);
+
+    private SwarmRoutes() {}
+
+    /// What the leader and the nodes know.
+    ///
+    /// @param routes objects of [io.panal.core.route.RouteStatus], with `ClosedPort` if a task does not listen
+    /// @param nodes those that do not serve the routes, with `Hostname` and `Problem`
+    public record Survey(List<JsonObject> routes, List<JsonObject> nodes) {
+        /// A sentence for each of the nodes.
+        public List<String> nodeProblems() {
+            return nodes.stream().flatMap(node -> problem(node).stream()).toList();
+        }
+    }
+
+    /// Asks every node if there are routes; a silent one takes 5 s. Docker's daemon has none.
+    public static Survey survey(EngineClient engine) throws IOException {
+        return survey(engine, list(engine));
+    }
+
+    public static Survey survey(EngineClient engine, List<JsonObject> routes) throws IOException {
+        List<JsonObject> nodes = routes.isEmpty() ? List.of() : engine.list("/panal/proxies");
+        Map<String, String> closed = new HashMap<>();
+        for (JsonObject node : nodes) {
+            node.trees("ClosedPorts").forEach(port -> closed.putIfAbsent(port.text("Route"), port.text("Problem")));
+        }
+        routes.forEach(route -> route.put("ClosedPort", closed.get(route.text("Name"))));
+        return new Survey(
+                routes, nodes.stream().filter(node -> problem(node).isPresent()).toList());
+    }
+
+    private static List<JsonObject> list(EngineClient engine) throws IOException {
+        try {
+            return engine.list("/panal/routes");
+        } catch (RefusedException refused) {
+            if (refused.isNotFound()) {
+                return List.of();
+            }
+            throw refused;
+        }
+    }
+
+    public static Optional<String> problem(JsonObject node) {
+        return Optional.of(node.text("Problem"))
+                .filter(text -> !text.isEmpty())
+                .map(text -> "node %s: %s".formatted(node.text("Hostname"), text));
+    }
+
+    /// What needs a person's attention; a certificate that is on its way does not, nor a service without tasks.
+    public static Optional<String> trouble(JsonObject route, Instant now) {
+        return certificateTrouble(route, now).or(() -> closedPort(route));
+    }
+
+    /// Which task does not listen on the route's port.
+    public static Optional<String> closedPort(JsonObject route) {
+        return Optional.of(route.text("ClosedPort")).filter(text -> !text.isEmpty());
+    }
+
+    /// Why the route has no certificate, or needs another one.
+    public static Optional<String> certificateTrouble(JsonObject route, Instant now) {
+        if (!route.text("Problem").isEmpty()) {
+            return Optional.of(route.text("Problem"));
+        }
+        if (route.has("End")) {
+            Instant end = Instant.parse(route.text("End"));
+            if (end.isBefore(now)) {
+                return Optional.of("the certificate has expired");
+            }
+            if (route.isTrue("Own") && end.isBefore(now.plus(LEAST_LIFE_OF_OWN))) {
+                return Optional.of(
+                        "your certificate expires soon: create a new secret, and name it in the service's label");
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// Prints the addresses of some services, each with the reason if it does not answer.
+    public static void printAddresses(ClientSession session, Predicate<String> isWanted) throws CommandFailure, IOException {
+        for (JsonObject route : survey(session.engine()).routes()) {
+            String service = route.text("Service");
+            String problem = route.text("Problem");
+            if (!isWanted.test(service)) {
+                continue;
+            }
+            if (route.text("Name").isEmpty()) {
+                session.err().println("Warning: service %s gets no route: %s".formatted(service, problem));
+            } else {
+                String note = route.has("End")
+                        ? closedPort(route).map(" (but %s)"::formatted).orElse("")
+                        : " (no certificate yet: %s)".formatted(problem.isEmpty() ? "see `panal route ls`" : problem);
+                session.out().println("https://%s leads to %s%s".formatted(route.text("Name"), service, note));
+            }
+        }
+    }
+}

@@ -1,0 +1,73 @@
+package io.panal.client.session;
+
+import io.panal.client.engine.DaemonAddress;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.HttpConnection;
+import io.panal.client.engine.ParallelRequests;
+import java.io.IOException;
+import java.io.PrintStream;
+import java.time.Duration;
+import java.time.Instant;
+
+/// For work that a server does for others: it has one daemon, and prints results and warnings to one stream.
+public final class ServerSession implements ClientSession, AutoCloseable {
+    private final EngineClient engine;
+    private final ParallelRequests requests;
+    private final PrintStream output;
+
+    public ServerSession(DaemonAddress daemon, PrintStream output) {
+        this.engine = new EngineClient(() -> new HttpConnection(daemon), "");
+        this.requests = new ParallelRequests(engine, ParallelRequests.CONNECTIONS);
+        this.output = output;
+    }
+
+    @Override
+    public EngineClient engine() {
+        return engine;
+    }
+
+    @Override
+    public ParallelRequests requests() {
+        return requests;
+    }
+
+    @Override
+    public PrintStream out() {
+        return output;
+    }
+
+    @Override
+    public PrintStream err() {
+        return output;
+    }
+
+    @Override
+    public boolean isTerminal() {
+        return false;
+    }
+
+    @Override
+    public Instant now() {
+        return Instant.now();
+    }
+
+    @Override
+    public Duration elapsed() {
+        return Duration.ofNanos(System.nanoTime());
+    }
+
+    @Override
+    public void pause(Duration duration) throws InterruptedException {
+        Thread.sleep(duration);
+    }
+
+    @Override
+    public void close() {
+        try (engine;
+                requests) {
+            output.flush();
+        } catch (IOException unclosed) {
+            output.println(unclosed.getMessage());
+        }
+    }
+}

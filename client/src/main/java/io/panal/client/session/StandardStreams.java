@@ -1,0 +1,93 @@
+package io.panal.client.session;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+
+/// Whether the standard streams are connected to a terminal.
+public final class StandardStreams {
+    private static final int DEFAULT_WIDTH = 80;
+
+    private StandardStreams() {}
+
+    /// Whether a stream of this process is a terminal.
+    ///
+    /// @param stream 0 for input, 1 for output, 2 for errors
+    public static boolean isTerminal(int stream) {
+        try {
+            String target =
+                    Files.readSymbolicLink(Path.of("/proc/self/fd/" + stream)).toString();
+            return target.startsWith("/dev/pts/") || target.startsWith("/dev/tty") || target.equals("/dev/console");
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
+    /// The width of the terminal at standard input; 80 without one.
+    public static int width() {
+        if (!isTerminal(0)) {
+            return DEFAULT_WIDTH;
+        }
+        try {
+            Process process = new ProcessBuilder("stty", "size")
+                    .redirectInput(ProcessBuilder.Redirect.INHERIT)
+                    .start();
+            String answer = new String(process.getInputStream().readAllBytes(), StandardCharsets.US_ASCII).strip();
+            int blank = answer.indexOf(' ');
+            int width = blank < 0 ? 0 : Integer.parseInt(answer.substring(blank + 1));
+            return width > 0 ? width : DEFAULT_WIDTH;
+        } catch (IOException | NumberFormatException _) {
+            return DEFAULT_WIDTH;
+        }
+    }
+
+    /// Reads a line of input. On a terminal it prints a prompt and hides the input.
+    public static String secret(InputStream in, PrintStream err, String prompt) throws IOException {
+        boolean hidden = isTerminal(0);
+        if (hidden) {
+            err.print(prompt);
+            echo(false);
+        }
+        try {
+            var line = new StringBuilder();
+            int next = in.read();
+            while (next >= 0 && next != '\n') {
+                line.append((char) next);
+                next = in.read();
+            }
+            return line.toString().strip();
+        } finally {
+            if (hidden) {
+                echo(true);
+                err.println();
+            }
+        }
+    }
+
+    private static void echo(boolean on) throws IOException {
+        try {
+            new ProcessBuilder("stty", on ? "echo" : "-echo")
+                    .redirectInput(ProcessBuilder.Redirect.INHERIT)
+                    .start()
+                    .waitFor();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// Runs a program with this process's streams.
+    ///
+    /// @return its exit code
+    public static int handTo(List<String> command) throws CommandFailure, IOException {
+        try {
+            return new ProcessBuilder(command).inheritIO().start().waitFor();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw CommandFailure.exiting(130, "interrupted");
+        }
+    }
+}

@@ -1,0 +1,130 @@
+package io.panal.client.stack;
+
+import io.panal.client.deploy.ImagePinning;
+import io.panal.client.deploy.KeptFile;
+import io.panal.client.deploy.Rollout;
+import io.panal.client.deploy.RunningStack;
+import io.panal.client.deploy.StackDeployment;
+import io.panal.client.deploy.TargetStack;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.ClientSession;
+import io.panal.client.session.CommandFailure;
+import io.panal.client.stack.TypedFile.Note;
+import io.panal.compose.stack.StackPlan;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/// `stack diff`, `deploy` and `rm` for the dashboard. They print to the session as the commands do.
+public record StackEditing(ClientSession session) {
+    private static final Duration PATIENCE = Duration.ofMinutes(10);
+
+    /// A stack's file, to be edited.
+    ///
+    /// @param origin `kept` if the page deployed it, `written` from the services, or `none` if there is no such
+    ///   stack
+    /// @param revision see [RunningStack#revision]
+    public record Source(String origin, String text, String variables, String revision) {}
+
+    /// @param prune whether to remove what the file no longer has
+    /// @param pull whether to look for newer images under unchanged names
+    public record Change(TypedFile file, boolean prune, boolean pull) {}
+
+    /// @param problems why it cannot be deployed
+    /// @param difference as `stack diff` prints it
+    /// @param kept what the file no longer has, and stays
+    /// @param revision of the stack that was compared
+    public record Review(
+            List<Note> problems, List<Note> warnings, String difference, List<String> kept, String revision) {}
+
+    /// A change whose file the swarm keeps.
+    public record Accepted(StackPlan plan, Change change) {}
+
+    public Source source(String stack) throws CommandFailure, IOException {
+        RunningStack running = RunningStack.read(session.engine(), stack);
+        if (running.file().isPresent()) {
+            KeptFile kept = running.file().get();
+            return new Source("kept", kept.text(), kept.variables(), running.revision());
+        }
+        return running.services().isEmpty() ? new Source("none", "", "", "") : written(running);
+    }
+
+    /// The file as the services run, also if another one is kept.
+    public Source written(String stack) throws CommandFailure, IOException {
+        return written(RunningStack.read(session.engine(), stack));
+    }
+
+    private Source written(RunningStack running) throws CommandFailure, IOException {
+        JsonObject project = running.project(session.engine());
+        return new Source("written", Yaml.of(project), "", running.revision());
+    }
+
+    public Review review(Change change) throws CommandFailure, IOException {
+        RunningStack running = RunningStack.read(session.engine(), change.file().stack());
+        TypedFile.Planned planned = change.file().plan(running);
+        if (planned.plan().isEmpty()) {
+            return new Review(planned.problems(), planned.warnings(), "", List.of(), running.revision());
+        }
+        List<Note> warnings = new ArrayList<>(planned.warnings());
+        try {
+            StackDeployment.Prospect prospect =
+                    deployment(planned.plan().get(), change).prospect();
+            prospect.warnings().forEach(warning -> warnings.add(TypedFile.noteOf(warning)));
+            return new Review(List.of(), warnings, prospect.difference(), prospect.kept(), running.revision());
+        } catch (CommandFailure refused) {
+            List<Note> problems = refused.text().lines().map(TypedFile::noteOf).toList();
+            return new Review(problems, warnings, "", List.of(), running.revision());
+        }
+    }
+
+    /// Keeps the file in the swarm; nothing else changes until [#apply].
+    ///
+    /// @param revision that of the [Review] which the user has seen
+    /// @return empty if somebody has changed the stack since
+    /// @throws CommandFailure if the file cannot be deployed
+    public Optional<Accepted> accept(Change change, String revision) throws CommandFailure, IOException {
+        TypedFile file = change.file();
+        RunningStack running = RunningStack.read(session.engine(), file.stack());
+        if (!running.revision().equals(revision)) {
+            return Optional.empty();
+        }
+        TypedFile.Planned planned = file.plan(running);
+        if (planned.plan().isEmpty()) {
+            throw CommandFailure.because(
+                    planned.problems().stream().map(Note::text).collect(Collectors.joining("\n")));
+        }
+        long number = running.file().map(KeptFile::number).orElse(0L) + 1;
+        var kept = new KeptFile(number, file.text(), planned.keptVariables(), "");
+        return kept.store(session.engine(), file.stack())
+                ? planned.plan().map(plan -> new Accepted(plan, change))
+                : Optional.empty();
+    }
+
+    /// @return names of the services that were created or updated
+    public Set<String> apply(Accepted accepted) throws CommandFailure, IOException {
+        return deployment(accepted.plan(), accepted.change()).run();
+    }
+
+    /// Returns when all tasks run.
+    ///
+    /// @throws CommandFailure with the reason of each task that does not
+    public void await(Accepted accepted, Set<String> changed) throws CommandFailure, IOException, InterruptedException {
+        Rollout.follow(session, accepted.plan().name(), changed, PATIENCE);
+    }
+
+    public void remove(String stack) throws CommandFailure, IOException {
+        StackRemoval.remove(List.of(stack), session);
+    }
+
+    private StackDeployment deployment(StackPlan plan, Change change) throws CommandFailure, IOException {
+        var resolution = change.pull() ? ImagePinning.Resolution.ALWAYS : ImagePinning.Resolution.CHANGED;
+        // Without logins, nothing reads the directory.
+        var pinning = new ImagePinning(resolution, Path.of("/nonexistent"), false);
+        return new StackDeployment(session, TargetStack.of(plan), pinning, change.prune());
+    }
+}

@@ -1,0 +1,114 @@
+package io.panal.client.stack;
+
+import io.panal.client.deploy.SwarmVolumes;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.RefusedException;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.ClientSession;
+import io.panal.client.session.CommandFailure;
+import io.panal.client.text.Text;
+import io.panal.compose.stack.StackPlan;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Removes stacks: services first, since they hold the rest.
+public final class StackRemoval {
+    private static final List<String> ASKED = List.of("service", "network", "secret", "config");
+    private static final List<String> REMOVED = List.of("service", "secret", "config", "network");
+
+    private StackRemoval() {}
+
+    /// Prints each object that it removes, and the volumes that stay.
+    ///
+    /// @throws CommandFailure if the swarm refused to remove an object; the others are removed
+    public static void remove(List<String> stacks, ClientSession session) throws CommandFailure, IOException {
+        List<String> errors = new ArrayList<>();
+        for (String stack : stacks) {
+            Map<String, List<JsonObject>> found = new HashMap<>();
+            boolean any = false;
+            for (String kind : ASKED) {
+                List<JsonObject> objects = session.engine()
+                        .list(StackPaths.labelled("/" + kind + "s", stack, Map.of())
+                                .toString());
+                objects.sort((one, other) -> Text.NATURAL.compare(name(one), name(other)));
+                any |= !objects.isEmpty();
+                found.put(kind, objects);
+            }
+            if (!any) {
+                session.err().println("Nothing found in stack: " + stack);
+                continue;
+            }
+            List<String> kept = kept(session.engine(), stack, found.getOrDefault("service", List.of()));
+            boolean complete = true;
+            for (String kind : REMOVED) {
+                for (JsonObject object : found.getOrDefault(kind, List.of())) {
+                    complete &= remove(session, kind, object);
+                }
+            }
+            kept.forEach(session.out()::println);
+            if (!complete) {
+                errors.add("Failed to remove some resources from stack: " + stack);
+            }
+        }
+        if (!errors.isEmpty()) {
+            throw CommandFailure.because(String.join("\n", errors));
+        }
+    }
+
+    /// Says which volumes stay, and how to remove them.
+    private static List<String> kept(EngineClient engine, String stack, List<JsonObject> services) throws IOException {
+        Optional<List<JsonObject>> volumes = SwarmVolumes.list(engine);
+        if (volumes.isEmpty()) {
+            return List.of();
+        }
+        List<String> names = services.stream().map(StackRemoval::name).toList();
+        Set<String> unpinned = new TreeSet<>();
+        services.forEach(service -> unpinned.addAll(SwarmVolumes.named(service.tree("Spec"))));
+        unpinned.removeIf(name -> name.contains("{{"));
+        List<String> lines = new ArrayList<>();
+        List<String> unused = new ArrayList<>();
+        for (JsonObject volume : volumes.get()) {
+            List<String> others = new ArrayList<>(volume.texts("Services"));
+            boolean isMounted = others.removeAll(names);
+            if (isMounted || stack.equals(volume.strings("Labels").get(StackPlan.LABEL))) {
+                unpinned.remove(name(volume));
+                lines.add("Keeping data: " + SwarmVolumes.place(volume)
+                        + (others.isEmpty() ? "" : ", in use by " + String.join(", ", others)));
+                if (others.isEmpty()) {
+                    unused.add(name(volume));
+                }
+            }
+        }
+        if (!unused.isEmpty()) {
+            lines.add("To delete the data, type: panal volume rm " + String.join(" ", unused));
+        }
+        unpinned.forEach(name -> lines.add(
+                "Keeping data: volume %1$s is on each node that ran a task; `docker volume rm %1$s` there removes it"
+                        .formatted(name)));
+        return lines;
+    }
+
+    private static String name(JsonObject object) {
+        return object.has("Spec.Name") ? object.text("Spec.Name") : object.text("Name");
+    }
+
+    private static boolean remove(ClientSession session, String kind, JsonObject object) throws CommandFailure, IOException {
+        session.out().println("Removing " + kind + " " + name(object));
+        String id = object.has("ID") ? object.text("ID") : object.text("Id");
+        try {
+            session.engine().delete(RequestPath.of("/" + kind + "s/", id).toString());
+            return true;
+        } catch (RefusedException refused) {
+            session.out().flush();
+            session.err().println("Failed to remove " + kind + " " + id + ": " + refused.getMessage());
+            return false;
+        }
+    }
+}

@@ -1,0 +1,113 @@
+package io.panal.client.stack;
+
+import io.panal.client.json.Json;
+import io.panal.client.json.JsonObject;
+import io.panal.compose.tree.Mapping;
+import io.panal.compose.tree.Place;
+import io.panal.compose.tree.Scalar;
+import io.panal.compose.tree.Sequence;
+import io.panal.compose.tree.Tree;
+import java.util.List;
+import java.util.Map;
+import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
+
+/// Writes a project as YAML that versions 1.1 and 1.2 read alike.
+public final class Yaml {
+    /// Texts that need no quotes.
+    private static final Pattern PLAIN = Pattern.compile("[A-Za-z/][A-Za-z0-9_./@+=-]*(?::[A-Za-z0-9_./@+=-]+)*");
+
+    /// Unquoted values that are safe to write as they were; variables may contain anything.
+    private static final Pattern TYPED = Pattern.compile("[A-Za-z0-9./][A-Za-z0-9._/+-]*|[+-][0-9.]+");
+
+    /// Texts that YAML reads as a number, boolean or null.
+    private static final Pattern WORD =
+            Pattern.compile("(?i)y|n|yes|no|on|off|true|false|null|\\.nan|[.+-]*inf|[0-9.+-].*");
+
+    private static final Place NOWHERE = new Place("", 1, 1);
+
+    private final StringBuilder out = new StringBuilder();
+
+    private Yaml() {}
+
+    public static String of(Mapping project) {
+        var yaml = new Yaml();
+        yaml.mapping(project, 0, 0);
+        return yaml.out.toString();
+    }
+
+    public static String of(JsonObject project) {
+        return of(mappingOf(project));
+    }
+
+    private static Mapping mappingOf(JsonObject object) {
+        Mapping mapping = Mapping.empty(NOWHERE);
+        for (var member : object.map().entrySet()) {
+            mapping = mapping.plus(member.getKey(), tree(member.getValue()));
+        }
+        return mapping;
+    }
+
+    private static Tree tree(@Nullable Object value) {
+        return switch (value) {
+            case null -> Scalar.ofNull(NOWHERE);
+            case Map<?, ?> members -> mappingOf(JsonObject.of(members));
+            case List<?> items ->
+                new Sequence(NOWHERE, items.stream().map(Yaml::tree).toList());
+            case String text -> Scalar.quoted(NOWHERE, text);
+            case Object other -> Scalar.plain(NOWHERE, other.toString());
+        };
+    }
+
+    /// @param firstIndent spaces before the first key; none after the dash of a list
+    private void mapping(Mapping mapping, int firstIndent, int depth) {
+        int indent = firstIndent;
+        for (var entry : mapping.entries().entrySet()) {
+            out.repeat(' ', indent).append(text(entry.getKey())).append(':');
+            value(entry.getValue().value(), depth + 1);
+            indent = depth * 2;
+        }
+    }
+
+    private void value(Tree value, int depth) {
+        switch (value) {
+            case Mapping mapping when mapping.entries().isEmpty() -> out.append(" {}\n");
+            case Sequence sequence when sequence.items().isEmpty() -> out.append(" []\n");
+            case Mapping mapping -> {
+                out.append('\n');
+                mapping(mapping, depth * 2, depth);
+            }
+            case Sequence sequence -> {
+                out.append('\n');
+                sequence(sequence, depth);
+            }
+            case Scalar scalar -> out.append(' ').append(scalar(scalar)).append('\n');
+        }
+    }
+
+    private void sequence(Sequence sequence, int depth) {
+        for (Tree item : sequence.items()) {
+            out.repeat(' ', depth * 2).append('-');
+            if (item instanceof Mapping mapping && !mapping.entries().isEmpty()) {
+                out.append(' ');
+                mapping(mapping, 0, depth + 1);
+            } else {
+                value(item, depth + 1);
+            }
+        }
+    }
+
+    /// A dollar is written twice: read again, the file means the same.
+    private static String scalar(Scalar scalar) {
+        String text = scalar.text().replace("$", "$$");
+        return switch (scalar.form()) {
+            case NULL -> "null";
+            case PLAIN -> TYPED.matcher(text).matches() ? text : Json.plain(text);
+            case QUOTED -> text(text);
+        };
+    }
+
+    private static String text(String text) {
+        return PLAIN.matcher(text).matches() && !WORD.matcher(text).matches() ? text : Json.plain(text);
+    }
+}

@@ -1,0 +1,109 @@
+package io.panal.client.text;
+
+import io.panal.client.json.JsonObject;
+import io.panal.core.model.PortConfig;
+import io.panal.core.text.Durations;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.format.DateTimeParseException;
+import java.util.Comparator;
+
+/// Small conversions for all lists.
+public final class Text {
+    private static final int SHORT_ID = 12;
+
+    private Text() {}
+
+    /// A port's address as it stands before its number: `127.0.0.1`, `[::1]`, or `*` for all addresses.
+    public static String address(JsonObject port) {
+        String address = PortConfig.addressIn(port.text("Name"));
+        if (address.isEmpty()) {
+            return "*";
+        }
+        return address.contains(":") ? "[" + address + "]" : address;
+    }
+
+    /// The first 12 characters, docker's short form of ids.
+    public static String shortId(String id) {
+        String bare = id.startsWith("sha256:") ? id.substring(7) : id;
+        return bare.length() > SHORT_ID ? bare.substring(0, SHORT_ID) : bare;
+    }
+
+    /// With a capital letter: `running` becomes `Running`.
+    public static String capital(String word) {
+        return word.isEmpty() ? word : Character.toUpperCase(word.charAt(0)) + word.substring(1);
+    }
+
+    /// At most this number of characters, the last one an ellipsis if the text was longer.
+    public static String cut(String text, int most) {
+        int length = text.codePointCount(0, text.length());
+        return length <= most ? text : text.substring(0, text.offsetByCodePoints(0, most - 1)) + "…";
+    }
+
+    /// The age of an API timestamp: `5 seconds ago`; empty if it is invalid.
+    public static String ago(String timestamp, Instant now) {
+        try {
+            long seconds = Duration.between(Instant.parse(timestamp), now).toSeconds();
+            return Durations.human(seconds) + " ago";
+        } catch (DateTimeParseException _) {
+            return "";
+        }
+    }
+
+    /// Whether an API timestamp is set; Go writes the year 1 if it is not.
+    public static boolean isTime(String timestamp) {
+        return !timestamp.isEmpty() && !timestamp.startsWith("0001-01-01");
+    }
+
+    /// Orders names so that `web.2` comes before `web.10`.
+    public static final Comparator<String> NATURAL = Text::compare;
+
+    private static int compare(String left, String right) {
+        int i = 0;
+        int j = 0;
+        while (i < left.length() && j < right.length()) {
+            boolean digits = isDigit(left.charAt(i)) && isDigit(right.charAt(j));
+            if (!digits) {
+                if (left.charAt(i) != right.charAt(j)) {
+                    return Character.compare(left.charAt(i), right.charAt(j));
+                }
+                i++;
+                j++;
+                continue;
+            }
+            int endLeft = end(left, i);
+            int endRight = end(right, j);
+            String one = withoutZeros(left, i, endLeft);
+            String other = withoutZeros(right, j, endRight);
+            int order = one.length() != other.length()
+                    ? Integer.compare(one.length(), other.length())
+                    : one.compareTo(other);
+            if (order != 0) {
+                return order;
+            }
+            i = endLeft;
+            j = endRight;
+        }
+        return Integer.compare(left.length() - i, right.length() - j);
+    }
+
+    private static boolean isDigit(char c) {
+        return c >= '0' && c <= '9';
+    }
+
+    private static int end(String text, int from) {
+        int at = from;
+        while (at < text.length() && isDigit(text.charAt(at))) {
+            at++;
+        }
+        return at;
+    }
+
+    private static String withoutZeros(String text, int from, int to) {
+        int at = from;
+        while (at < to - 1 && text.charAt(at) == '0') {
+            at++;
+        }
+        return text.substring(at, to);
+    }
+}

@@ -1,0 +1,61 @@
+package io.panal.client.progress;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.client.json.Json;
+import io.panal.client.json.JsonObject;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ProgressStateTest {
+    private static JsonObject tree(String json) throws IOException {
+        return JsonObject.of(Json.read(json.getBytes(StandardCharsets.UTF_8)));
+    }
+
+    /// @param words slot, node, wanted state and state of each task, the oldest first
+    private static List<JsonObject> tasks(String words) throws IOException {
+        List<JsonObject> tasks = new ArrayList<>();
+        for (String task : words.isBlank() ? new String[0] : words.strip().split(", *", -1)) {
+            String[] parts = task.split(" ", -1);
+            tasks.add(tree("{\"Slot\": %s, \"NodeID\": \"%s\", \"DesiredState\": \"%s\", \"CreatedAt\": \"%d\", "
+                            .formatted(parts[0], parts[1], parts[2], tasks.size())
+                    + "\"Status\": {\"State\": \"%s\"}, \"JobIteration\": {\"Index\": 1}}".formatted(parts[3])));
+        }
+        return tasks;
+    }
+
+    @ParameterizedTest(name = "{0} with {1}: {2} of {3}, {4}")
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            {"Replicated": {"Replicas": 2}} | 1 a running running, 2 b running starting     | 1 | 2 | false | false
+            {"Replicated": {"Replicas": 2}} | 1 a running running, 2 a running running      | 2 | 2 | true  | false
+            {"Replicated": {"Replicas": 1}} | 1 gone running running                        | 0 | 1 | false | false
+            {"Replicated": {"Replicas": 0}} | ``                                            | 0 | 0 | true  | false
+            {"Replicated": {"Replicas": 1}} | 1 a shutdown failed, 1 b ready ready          | 0 | 1 | false | false
+            {"Replicated": {"Replicas": 1}} | 1 a shutdown complete                         | 1 | 1 | true  | false
+            {"Replicated": {"Replicas": 1}} | 1 a shutdown failed                           | 0 | 1 | false | true
+            {"Replicated": {"Replicas": 1}} | 1 a shutdown complete, 1 a ready ready        | 0 | 1 | false | false
+            {"Replicated": {"Replicas": 1}} | 1 a shutdown complete, 1 a shutdown complete, 1 a ready ready | 0 | 1 | false | true
+            {"Global": {}}                  | 0 a running running, 0 b running preparing    | 1 | 2 | false | false
+            {"ReplicatedJob": {"TotalCompletions": 2}} | 1 a complete complete, 2 a complete running | 1 | 2 | false | false
+            {"ReplicatedJob": {"TotalCompletions": 1}} | 1 a complete failed                | 0 | 1 | false | true
+            {"ReplicatedJob": {"TotalCompletions": 1}} | 0 a shutdown failed, 0 b complete running | 0 | 1 | false | false
+            {"ReplicatedJob": {"TotalCompletions": 0}} | ``                                 | 0 | 0 | true  | false
+            """)
+    void aServiceIsDoneWhenAllThatIsWantedRunsOrIsFinished(
+            String mode, String tasks, long running, long wanted, boolean isDone, boolean isLost) throws IOException {
+        JsonObject service =
+                tree("{\"Spec\": {\"Mode\": %s}, \"JobStatus\": {\"JobIteration\": {\"Index\": 1}}}".formatted(mode));
+
+        ProgressState standing = ProgressState.of(service, tasks(tasks), Set.of("a", "b"));
+
+        assertThat(standing.running()).isEqualTo(running);
+        assertThat(standing.wanted()).isEqualTo(wanted);
+        assertThat(standing.isDone()).isEqualTo(isDone);
+        assertThat(!standing.failure().isEmpty()).isEqualTo(isLost);
+    }
+}

@@ -1,0 +1,63 @@
+package io.panal.program.web;
+
+import io.panal.cli.command.Arguments;
+import io.panal.cli.command.CommandUsage;
+import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
+import io.panal.client.session.CommandFailure;
+import io.panal.web.play.PlaySession;
+import io.panal.web.play.Playground;
+import io.panal.web.play.SessionTemplate;
+import io.panal.web.play.Templates;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+
+/// `panal play create`: creates a session from a template, waits until it is ready, and prints its number.
+record CreateSession(Playground playground) implements Subcommand.Action {
+    private static final String OPTIONS = """
+            --name string          Name of the session (default "session N")
+            -q, --quiet            Print only the session's number
+            -t, --template string   Name of a template, or a YAML file (default "3-managers-2-workers")
+            """;
+
+    static Subcommand command(Playground playground) {
+        return new Subcommand.Leaf(
+                PlayProgram.usage(
+                        "create", "[OPTIONS]", "Create a session of machines", OPTIONS, CommandUsage.Arity.NONE),
+                new CreateSession(playground));
+    }
+
+    @Override
+    public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
+        SessionTemplate template = template(arguments.text("template", "3-managers-2-workers"));
+        boolean isQuiet = arguments.isOn("quiet");
+        PlaySession made = playground.add(arguments.text("name", ""));
+        try {
+            made.setUp(template);
+            made.await(note -> {
+                if (!isQuiet) {
+                    session.err().println(note);
+                }
+            });
+        } catch (IOException failed) {
+            playground.close(made);
+            throw CommandFailure.because("the session could not be created:\n" + failed.getMessage());
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw CommandFailure.exiting(130, "interrupted");
+        }
+        session.out().println(made.record().number());
+        return 0;
+    }
+
+    private SessionTemplate template(String text) throws IOException {
+        Path file = Path.of(text);
+        if (text.matches(".*\\.ya?ml") && !Files.exists(file)) {
+            throw new IOException("the template's file %s does not exist".formatted(text));
+        }
+        return Files.exists(file)
+                ? Templates.parse(Files.readString(file))
+                : playground.templates().named(text);
+    }
+}

@@ -1,0 +1,54 @@
+package io.panal.program.web;
+
+import io.panal.cli.command.Arguments;
+import io.panal.cli.command.Session;
+import io.panal.client.engine.DaemonAddress;
+import io.panal.client.session.CommandFailure;
+import io.panal.web.cluster.DockerClient;
+import io.panal.web.http.Guard;
+import io.panal.web.http.PageFiles;
+import io.panal.web.server.DashboardServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+
+/// `panal dashboard`: serves the page of one cluster until it is interrupted.
+public final class DashboardProgram {
+    private DashboardProgram() {}
+
+    public static int run(Arguments arguments, Session session) throws CommandFailure, IOException {
+        List<DaemonAddress> managers = session.endpoints(arguments);
+        var cluster = new DashboardServer.Cluster(
+                managers, arguments.isOn("read-only"), new DockerClient(session.variable("PATH")));
+        Path directory = Files.createDirectories(Path.of(session.variable("HOME"), ".panal", "dashboard"));
+        var address = PageAddress.address(arguments, "127.0.0.1:8881");
+        var entrance = PageAddress.of(address, directory, Optional.empty());
+        PageFiles pages = PageFiles.of(Path.of(session.variable("PANAL_HOME"), "page"));
+        var over = new CountDownLatch(1);
+        Runtime.getRuntime().addShutdownHook(new Thread(over::countDown, "interrupted"));
+        try (var server = new DashboardServer(cluster, entrance.guard(), pages)) {
+            server.prepare();
+            int port = server.listen(address, entrance.tls()).getPort();
+            greet(session, entrance, port, managers);
+            over.await();
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+        }
+        return 0;
+    }
+
+    private static void greet(Session session, PageAddress entrance, int port, List<DaemonAddress> managers)
+            throws IOException {
+        Guard.Tokens tokens = entrance.guard().tokens();
+        String names =
+                String.join(", ", managers.stream().map(DaemonAddress::name).toList());
+        session.out()
+                .println("The dashboard of %s is open: %s".formatted(names, entrance.link(port, tokens.teacher())));
+        session.out().println("  only to view it: " + entrance.link(port, tokens.student()));
+        session.out().println("Press Ctrl-C to end it.");
+        session.out().flush();
+    }
+}

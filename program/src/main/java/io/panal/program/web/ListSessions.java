@@ -1,0 +1,63 @@
+package io.panal.program.web;
+
+import io.panal.cli.command.Arguments;
+import io.panal.cli.command.CommandUsage;
+import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
+import io.panal.cli.table.Columns;
+import io.panal.web.play.PlaySession;
+import io.panal.web.play.Playground;
+import io.panal.web.play.SessionView;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+
+/// `panal play ls`: lists sessions and their machines.
+record ListSessions(Playground playground) implements Subcommand.Action {
+    static Subcommand command(Playground playground) {
+        return new Subcommand.Leaf(
+                PlayProgram.usage(
+                        "ls",
+                        "[OPTIONS]",
+                        "List sessions",
+                        "-q, --quiet   Only display numbers\n",
+                        CommandUsage.Arity.NONE),
+                new ListSessions(playground));
+    }
+
+    @Override
+    public int run(Arguments arguments, Session session) throws IOException {
+        var table = new StringBuilder("SESSION\tNAME\tENDS IN\tMACHINES\n");
+        for (PlaySession each : playground.all()) {
+            int number = each.record().number();
+            if (arguments.isOn("quiet")) {
+                session.out().println(number);
+                continue;
+            }
+            each.look();
+            SessionView view = each.view();
+            Duration left = Duration.between(Instant.now(), view.endsAt());
+            table.append("%d\t%s\t%d:%02d h\t%s\n"
+                    .formatted(
+                            number,
+                            view.name(),
+                            Math.max(0, left.toHours()),
+                            Math.max(0, left.toMinutesPart()),
+                            String.join(
+                                    ", ",
+                                    view.machines().stream()
+                                            .map(ListSessions::shown)
+                                            .toList())));
+        }
+        if (!arguments.isOn("quiet")) {
+            session.out().print(Columns.align(table.toString()));
+        }
+        return 0;
+    }
+
+    private static String shown(SessionView.MachineView machine) {
+        String role = machine.leader() ? "leader" : machine.role();
+        String state = machine.state().equals("running") ? role : machine.state();
+        return state.isEmpty() ? machine.name() : "%s (%s)".formatted(machine.name(), state);
+    }
+}

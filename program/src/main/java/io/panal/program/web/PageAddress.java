@@ -1,0 +1,123 @@
+package io.panal.program.web;
+
+import io.panal.cli.command.Arguments;
+import io.panal.client.session.CommandFailure;
+import io.panal.http.Tls;
+import io.panal.machines.store.MachineStorage;
+import io.panal.machines.tls.MachineAuthority;
+import io.panal.web.http.Guard;
+import io.panal.web.http.JsonRecords;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.UnknownHostException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.SecureRandom;
+import java.util.Base64;
+import java.util.List;
+import java.util.Optional;
+
+/// The address of a page, and who may use it: everybody who has a link with a token.
+///
+/// @param tls present if browsers reach the address through a network
+record PageAddress(InetSocketAddress address, Guard guard, Optional<Tls> tls) {
+    private static final int TOKEN_BYTES = 16;
+
+    /// @param arguments with the option `listen`, and optionally `forwarded`, or `tlscert` and `tlskey`
+    /// @param usual the default address
+    /// @param directory for tokens and a certificate
+    static PageAddress of(Arguments arguments, String usual, Path directory) throws CommandFailure, IOException {
+        if (arguments.has("tlscert") != arguments.has("tlskey")) {
+            throw CommandFailure.because("--tlscert and --tlskey must be given together");
+        }
+        if (arguments.isOn("forwarded")) {
+            if (arguments.has("tlscert")) {
+                throw CommandFailure.because("--forwarded uses no TLS: leave it out, or --tlscert and --tlskey");
+            }
+            return plain(address(arguments, usual));
+        }
+        Optional<Tls> own = arguments.has("tlscert")
+                ? Optional.of(new Tls(
+                        Optional.empty(), Path.of(arguments.text("tlscert")), Path.of(arguments.text("tlskey"))))
+                : Optional.empty();
+        return of(address(arguments, usual), directory, own);
+    }
+
+    /// @param own the user's server certificate, instead of a self-signed one
+    static PageAddress of(InetSocketAddress address, Path directory, Optional<Tls> own) throws IOException {
+        if (address.getAddress().isLoopbackAddress()) {
+            return plain(address);
+        }
+        Tls tls = own.isPresent() ? own.orElseThrow() : certified(directory.resolve("tls"), address);
+        return new PageAddress(address, new Guard(tokens(directory), true), Optional.of(tls));
+    }
+
+    /// For browsers that connect to their own loopback; the guard refuses all others.
+    private static PageAddress plain(InetSocketAddress address) {
+        // Any user can take this port when the server has ended, and then gets the token from open pages.
+        return new PageAddress(address, new Guard(new Guard.Tokens(token(), token()), false), Optional.empty());
+    }
+
+    /// The URL for a browser that has this token.
+    ///
+    /// @param port on which the server listens, because the address may leave the choice to it
+    String link(int port, String token) throws UnknownHostException {
+        return "%s://%s:%d/?token=%s".formatted(guard.isTls() ? "https" : "http", host(), port, token);
+    }
+
+    private String host() throws UnknownHostException {
+        if (!guard.isTls() && !address.getAddress().isLoopbackAddress()) {
+            return "127.0.0.1";
+        }
+        return address.getAddress().isAnyLocalAddress()
+                ? InetAddress.getLocalHost().getHostName()
+                : address.getHostString();
+    }
+
+    static InetSocketAddress address(Arguments arguments, String usual) throws CommandFailure {
+        String text = arguments.text("listen", usual);
+        int colon = text.lastIndexOf(':');
+        String port = text.substring(colon + 1);
+        if (!port.matches("\\d{1,5}") || Integer.parseInt(port) > 65535) {
+            throw arguments.invalid("listen", text, "ADDRESS:PORT, such as " + usual);
+        }
+        try {
+            return new InetSocketAddress(
+                    InetAddress.getByName(colon <= 0 ? "127.0.0.1" : text.substring(0, colon)), Integer.parseInt(port));
+        } catch (UnknownHostException unknown) {
+            throw arguments.invalid("listen", text, "no host has this name");
+        }
+    }
+
+    private static Tls certified(Path directory, InetSocketAddress address) throws IOException {
+        Files.createDirectories(directory);
+        MachineAuthority.in(directory)
+                .certify(
+                        Files.createDirectories(directory.resolve("server")),
+                        "Panal play",
+                        List.of(
+                                address.getAddress().getHostAddress(),
+                                InetAddress.getLocalHost().getHostName(),
+                                "localhost",
+                                "127.0.0.1"));
+        return new Tls(
+                Optional.empty(), directory.resolve("server/server.pem"), directory.resolve("server/server-key.pem"));
+    }
+
+    /// Uses the previous tokens, so that links stay valid after a restart.
+    private static Guard.Tokens tokens(Path directory) throws IOException {
+        Path file = directory.resolve("tokens.json");
+        if (!Files.exists(file)) {
+            MachineStorage.writeWhole(
+                    file, JsonRecords.JSON.writeValueAsString(new Guard.Tokens(token(), token())) + "\n");
+        }
+        return JsonRecords.JSON.readValue(Files.readAllBytes(file), Guard.Tokens.class);
+    }
+
+    private static String token() {
+        var bytes = new byte[TOKEN_BYTES];
+        new SecureRandom().nextBytes(bytes);
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(bytes);
+    }
+}

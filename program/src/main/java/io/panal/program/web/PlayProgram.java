@@ -1,0 +1,88 @@
+package io.panal.program.web;
+
+import io.panal.cli.command.Arguments;
+import io.panal.cli.command.CommandLine;
+import io.panal.cli.command.CommandUsage;
+import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
+import io.panal.client.session.CommandFailure;
+import io.panal.core.text.Durations;
+import io.panal.machines.model.MachineLimits;
+import io.panal.web.play.Allowance;
+import io.panal.web.play.Playground;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.List;
+import java.util.Optional;
+
+/// `panal play`: serves the page, or runs a subcommand.
+public final class PlayProgram {
+    private static final List<String> WORDS = List.of("create", "ls", "exec", "cp", "rm");
+
+    private PlayProgram() {}
+
+    public static int run(Arguments arguments, Session session) throws CommandFailure, IOException {
+        Playground playground = playground(arguments, session);
+        if (arguments.operands().isEmpty()) {
+            return new Serving(playground, arguments, session).run();
+        }
+        var sections = new CommandLine.Sections(List.of("Commands"), List.of(WORDS));
+        return new CommandLine(arguments.usage(), sections, word -> find(word, playground))
+                .run(arguments.operands(), session);
+    }
+
+    private static Optional<Subcommand> find(String word, Playground playground) {
+        return switch (word) {
+            case "create" -> Optional.of(CreateSession.command(playground));
+            case "ls" -> Optional.of(ListSessions.command(playground));
+            case "exec" -> Optional.of(ExecuteInSession.command(playground));
+            case "cp" -> Optional.of(CopyFile.command(playground));
+            case "rm" -> Optional.of(RemoveSession.command(playground));
+            default -> Optional.empty();
+        };
+    }
+
+    private static Playground playground(Arguments arguments, Session session) throws CommandFailure, IOException {
+        String home = session.variable("PANAL_HOME");
+        if (home.isEmpty()) {
+            throw CommandFailure.because("PANAL_HOME is not set: start this program with its launcher, panal");
+        }
+        var share = MachineLimits.parse(arguments.text("cpus", ""), arguments.text("memory", ""), "")
+                .within(Runtime.getRuntime().availableProcessors());
+        var allowance = new Allowance(
+                count(arguments, "machines", "5"),
+                lifetime(arguments),
+                MachineLimits.parse("", "", arguments.text("disk-size", "8g")),
+                share,
+                count(arguments, "sessions", "2"));
+        return new Playground(
+                Path.of(arguments.text("directory", Playground.DIRECTORY.toString())),
+                Path.of(home),
+                allowance,
+                InstantSource.system());
+    }
+
+    private static int count(Arguments arguments, String option, String usual) throws CommandFailure {
+        String text = arguments.text(option, usual);
+        if (!text.matches("[1-9]\\d?")) {
+            throw arguments.invalid(option, text, "a number from 1 to 99");
+        }
+        return Integer.parseInt(text);
+    }
+
+    private static Duration lifetime(Arguments arguments) throws CommandFailure {
+        String text = arguments.text("duration", "4h");
+        Duration lifetime = Durations.parse(text).orElseThrow();
+        if (lifetime.compareTo(Duration.ofMinutes(1)) < 0) {
+            throw arguments.invalid("duration", text, "at least 1m");
+        }
+        return lifetime;
+    }
+
+    /// The usage of a subcommand.
+    static CommandUsage usage(String word, String operands, String summary, String options, CommandUsage.Arity arity) {
+        return CommandUsage.of("panal play " + word, operands, summary, options, arity);
+    }
+}

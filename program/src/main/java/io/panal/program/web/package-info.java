@@ -1,0 +1,7 @@
+/// `panal dashboard`, `panal play` and its subcommands.
+///
+/// **Invariant:** each subcommand works without a running server, on the files in the playground's directory.
+@NullMarked
+package io.panal.program.web;
+
+import org.jspecify.annotations.NullMarked;
