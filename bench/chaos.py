@@ -694,7 +694,7 @@ def play_round(swarm, clients, nemesis, options):
     except RuntimeError as error:
         trouble = f"the nemesis failed: {error}"
     clients.deploying.clear()
-    times, complaint = recover(swarm, options.patience, [check_managers]) if options.quick else recover(swarm, options.patience)
+    times, complaint = recover(swarm, options.timeout, [check_managers]) if options.quick else recover(swarm, options.timeout)
     requests = [entry for entry in of(clients.history, "mesh") if entry["start"] > start]
     result = {"faults": names, "title": title, "hold": hold, "start": start, "end": now(), "recovery": times, "complaint": complaint or trouble,
               "without_writes": longest_gap(clients.history, start, now()), "load": round(os.getloadavg()[0], 1),
@@ -742,7 +742,7 @@ def parse():
     parser.add_argument("--minutes", type=float, default=60, help="ends after so many minutes at the latest")
     parser.add_argument("--faults", type=lambda text: text.split(","), default=Nemesis.names(), help="some of " + ",".join(Nemesis.names()))
     parser.add_argument("--pace", type=float, default=0.5, help="a client's mean pause, in seconds")
-    parser.add_argument("--patience", type=float, default=150, help="seconds that the swarm has to become whole")
+    parser.add_argument("--timeout", type=float, default=150, help="seconds that the swarm has to become whole")
     parser.add_argument("--quick", action="store_true", help="for a busy host: no service updates, and between rounds wait only for writes")
     parser.add_argument("--disk-size", default="3g")
     parser.add_argument("--mirror", help="a mirror of the public registry that has busybox, such as http://10.0.0.1:5000")
@@ -767,18 +767,18 @@ def main():
         swarm.open()
         clients = Clients(swarm, tag, options)
         swarm.deploy(tag, clients.listener)
-        _, complaint = recover(swarm, options.patience)
+        _, complaint = recover(swarm, options.timeout)
         expect(not complaint, f"not whole before any fault: {complaint}")
         say("the swarm is whole; the clients start")
         clients.start()
         nemesis, end = Nemesis(swarm, random.Random(options.seed)), now() + 60 * options.minutes
         while now() < end and sum(len(each["faults"]) for each in rounds) < options.count and not interrupted.is_set():
             rounds.append(play_round(swarm, clients, nemesis, options))
-            if rounds[-1]["complaint"] and recover(swarm, options.patience)[1]:
+            if rounds[-1]["complaint"] and recover(swarm, options.timeout)[1]:
                 say("the swarm stays broken; no more faults")
                 break
         clients.stop()
-        _, complaint = recover(swarm, options.patience)
+        _, complaint = recover(swarm, options.timeout)
         summary = summarise(swarm, clients, rounds)
         summary["not_whole"] += [f"at the end: {complaint}"] if complaint else []
     finally:

@@ -19,7 +19,7 @@ import argparse, concurrent.futures, difflib, glob, io, json, os, re, shutil, si
 
 HERE = os.path.join(os.path.dirname(os.path.abspath(__file__)), "compare")
 RECORDED = os.path.join(HERE, "recorded")
-PATIENCE_SECONDS = 180
+TIMEOUT_SECONDS = 180
 UNSTEADY = re.compile(r" # (host|timing)$")
 # What the lines of commands may use beside the host's programs.
 FUNCTIONS = """
@@ -112,11 +112,11 @@ class Engine:
         running = subprocess.Popen(["sh", "-c", FUNCTIONS + line], cwd=self.work, env=self.environment, stdin=subprocess.DEVNULL,
                                    stdout=subprocess.PIPE, stderr=subprocess.PIPE, start_new_session=True)
         try:
-            out, err = running.communicate(timeout=PATIENCE_SECONDS)
+            out, err = running.communicate(timeout=TIMEOUT_SECONDS)
             code = running.returncode
         except subprocess.TimeoutExpired:
             os.killpg(running.pid, signal.SIGKILL)
-            (out, err), code = running.communicate(), f"none within {PATIENCE_SECONDS} s"
+            (out, err), code = running.communicate(), f"none within {TIMEOUT_SECONDS} s"
         lines = [f"exit code {code}"] if code else []
         return lines + comparable(self, out) + ["stderr: " + each for each in comparable(self, err)]
 

@@ -32,10 +32,10 @@ class FailingSwarm(Swarm):
         self.writes = 0
         self.acknowledged = []
 
-    def write(self, manager, patience=30):
+    def write(self, manager, timeout=30):
         self.writes += 1
         name = f"write-{self.writes}"
-        call(manager.socket, "POST", "/configs/create", {"Name": name, "Data": base64.b64encode(name.encode()).decode()}, patience)
+        call(manager.socket, "POST", "/configs/create", {"Name": name, "Data": base64.b64encode(name.encode()).decode()}, timeout)
         self.acknowledged.append(name)
         return time.monotonic()
 

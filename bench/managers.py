@@ -9,8 +9,8 @@ signal.signal(signal.SIGTERM, lambda *_: sys.exit(143))
 
 
 class Unix(http.client.HTTPConnection):
-    def __init__(self, path, patience):
-        super().__init__("localhost", timeout=patience)
+    def __init__(self, path, timeout):
+        super().__init__("localhost", timeout=timeout)
         self.path = path
 
     def connect(self):
@@ -19,8 +19,8 @@ class Unix(http.client.HTTPConnection):
         self.sock.connect(self.path)
 
 
-def call(path, method, target, body=None, patience=30):
-    connection = Unix(path, patience)
+def call(path, method, target, body=None, timeout=30):
+    connection = Unix(path, timeout)
     try:
         connection.request(method, API + target, None if body is None else json.dumps(body), {"Content-Type": "application/json"})
         answer = connection.getresponse()
@@ -180,8 +180,8 @@ class Nodes:
         for line in self.process.stdout:
             self.connected, self.ended = map(int, line.split())
 
-    def await_all(self, patience):
-        return until("all nodes are connected", lambda: self.connected == self.count, patience)
+    def await_all(self, timeout):
+        return until("all nodes are connected", lambda: self.connected == self.count, timeout)
 
 
 def processor_seconds(process):

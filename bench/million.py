@@ -13,7 +13,7 @@ After all tasks run, these steps follow:
     silence    all nodes end at once, until all are marked as down; not by default, because it doubles the tasks
 
 Needs root, a built tree, nft, a JDK 25 and, for the defaults, 22 GB of memory. Everything runs in network namespaces of its own.
-Ends with 1 if a step fails or takes longer than --patience.
+Ends with 1 if a step fails or takes longer than --timeout.
 """
 import argparse, glob, http.client, ipaddress, itertools, os, statistics, sys, time
 from concurrent.futures import ThreadPoolExecutor
@@ -27,7 +27,7 @@ options.add_argument("--services", type=int, default=10_000)
 options.add_argument("--networks", type=int, default=0)
 options.add_argument("--heap", default="5g", help="of each manager; empty for the daemon's default")
 options.add_argument("--steps", default="lists,snapshot,leader,join")
-options.add_argument("--patience", type=int, default=900, help="seconds for each step")
+options.add_argument("--timeout", type=int, default=900, help="seconds for each step")
 options.add_argument("--keep-log", default="", metavar="DIRECTORY")
 chosen = options.parse_args()
 numbers = itertools.count()
@@ -45,7 +45,7 @@ def timed(work):
 
 def download(manager, target):
     """Reads an answer without parsing it, and returns its size."""
-    connection = Unix(manager.socket, chosen.patience)
+    connection = Unix(manager.socket, chosen.timeout)
     connection.request("GET", API + target)
     answer = connection.getresponse()
     if answer.status != 200:
@@ -87,7 +87,7 @@ def start_tasks(swarm, nodes):
             print(f"  {took:4.0f} s: {count:,} tasks run, {nodes.connected:,} nodes are connected", file=sys.stderr, flush=True)
             for request in filter(lambda request: request.done(), requests):
                 request.result()
-            if took > chosen.patience:
+            if took > chosen.timeout:
                 raise RuntimeError(f"only {count:,} tasks run after {took:.0f} s")
             time.sleep(min(15, max(1, (chosen.tasks - count) / 20_000)))
     finally:
@@ -124,7 +124,7 @@ def snapshot(swarm, nodes):
     write(leader)
     interval(10_000)
     while len(written() - former) < len(swarm.managers):
-        if time.monotonic() - begin > chosen.patience:
+        if time.monotonic() - begin > chosen.timeout:
             raise RuntimeError("not all managers wrote a snapshot")
         writes.append(timed(lambda: write(leader)))
         time.sleep(0.2)
@@ -137,10 +137,10 @@ def leader(swarm, nodes):
     other = next(manager for manager in swarm.managers if manager != killed)
     ended, begin = nodes.ended, time.monotonic()
     killed.kill()
-    until("a write", lambda: write(other), chosen.patience)
+    until("a write", lambda: write(other), chosen.timeout)
     say(f"leader killed: a write succeeds after {time.monotonic() - begin:.1f} s")
     until("the nodes notice it", lambda: nodes.ended >= ended + chosen.nodes)
-    nodes.await_all(chosen.patience)
+    nodes.await_all(chosen.timeout)
     say(f"all nodes are back after {time.monotonic() - begin:.0f} s; {nodes.ended - ended - chosen.nodes} further sessions ended")
     if download(other, '/tasks?filters={"desired-state":["shutdown"]}') > len("[]\n"):
         raise RuntimeError("tasks were replaced")
@@ -161,7 +161,7 @@ def join(swarm, nodes):
     except RuntimeError as late:
         if "continue in the background" not in str(late):
             raise
-    until("the new manager knows all tasks", lambda: running(fresh) >= wanted, chosen.patience)
+    until("the new manager knows all tasks", lambda: running(fresh) >= wanted, chosen.timeout)
     say(f"a new manager has the state after {time.monotonic() - begin:.0f} s")
 
 
@@ -171,7 +171,7 @@ def silence(swarm, nodes):
 
     living = next(manager for manager in swarm.managers if manager.process.poll() is None)
     nodes.process.kill()
-    took = until("all nodes are down", lambda: time.sleep(1) or ready() == 0, chosen.patience)
+    took = until("all nodes are down", lambda: time.sleep(1) or ready() == 0, chosen.timeout)
     say(f"all nodes are down after {took:.0f} s; a write then takes {timed(lambda: write(living)):.2f} s")
 
 
@@ -184,7 +184,7 @@ def main():
         swarm.form()
         swarm.drain()
         nodes = Nodes(swarm, chosen.nodes, ["-Xms3g", "-Xmx3g", "-Xmn400m", "-XX:+UseTransparentHugePages"])
-        say(f"{chosen.nodes:,} nodes joined in {nodes.await_all(chosen.patience):.0f} s")
+        say(f"{chosen.nodes:,} nodes joined in {nodes.await_all(chosen.timeout):.0f} s")
         for step in (start_tasks, *wanted):
             step(swarm, nodes)
     except (OSError, RuntimeError, http.client.HTTPException) as failure:

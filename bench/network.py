@@ -13,10 +13,10 @@ Makes a lab of its own (three managers, three workers, the real nginx), and prin
   endpoints  how long the last task takes to join a network that has --endpoints already: real containers, on all nodes
 
     bench/network.py [--only paths,changes,names,table,endpoints] [--rounds 3] [--seconds 2] [--changes 100] [--services 10000]
-                     [--endpoints 300] [--patience 300] [--keep]
+                     [--endpoints 300] [--timeout 300] [--keep]
 
---patience ends the making of services after as many seconds, with those that there are then. --keep leaves the lab for another run,
-which takes what is there; without it, and after Ctrl-C, all is taken away. Needs root, a built tree, wrk and iperf3; docker-proxy and haproxy are left out where they are not on the path. Takes six minutes, and as long as --patience.
+--timeout ends the making of services after as many seconds, with those that there are then. --keep leaves the lab for another run,
+which takes what is there; without it, and after Ctrl-C, all is taken away. Needs root, a built tree, wrk and iperf3; docker-proxy and haproxy are left out where they are not on the path. Takes six minutes, and as long as --timeout.
 """
 import argparse, collections, concurrent.futures, ctypes, http.client, json, os, re, select, shutil, signal, socket, statistics, struct
 import subprocess, sys, tempfile, threading, time, traceback
@@ -35,7 +35,7 @@ arguments.add_argument("--seconds", type=int, default=2, help="of each measureme
 arguments.add_argument("--changes", type=int, default=100)
 arguments.add_argument("--services", type=int, default=10_000)
 arguments.add_argument("--endpoints", type=int, default=300, help="tasks on one network")
-arguments.add_argument("--patience", type=int, default=300, help="seconds for making them")
+arguments.add_argument("--timeout", type=int, default=300, help="seconds for making them")
 arguments.add_argument("--keep", action="store_true")
 options = arguments.parse_args()
 OUTSIDE = options.cidr.rsplit(".", 1)[0] + ".24"
@@ -535,11 +535,11 @@ def connects(ways, count):
 
 
 def together(work, things, threads=8):
-    """Does something to each of many things, as long as --patience lasts; how many were done."""
+    """Does something to each of many things, as long as --timeout lasts; how many were done."""
     begin = time.monotonic()
 
     def one(thing):
-        if time.monotonic() > begin + options.patience:
+        if time.monotonic() > begin + options.timeout:
             return False
         work(thing)
         return True
@@ -606,7 +606,7 @@ def measure_endpoints():
         api.call("POST", f"/v1.41/services/{MANY}/update?version={service['Version']['Index']}", sleeping(MANY, options.endpoints))
     else:
         api.call("POST", "/v1.41/services/create", sleeping(MANY, options.endpoints))
-    until(f"{options.endpoints} tasks run", lambda: len(running(MANY)) == options.endpoints, options.patience)
+    until(f"{options.endpoints} tasks run", lambda: len(running(MANY)) == options.endpoints, options.timeout)
     told(f"{options.endpoints} tasks after {time.monotonic() - begin:.0f} s")
     network = api.call("GET", f"/v1.41/networks/{FULL}")["Id"]
     places = [f"{node.process}/root/run/panal/network/overlays/{name}" for node in nodes

@@ -19,7 +19,7 @@ DEBIAN, LOGS = CACHE / "debian-13", TREE / "target/release-test"
 WORK = pathlib.Path(f"/var/tmp/panal-it-{os.environ.get('PANAL_TEST_RUN')}release")
 STRANGER, MIRROR = "198.51.100.1", "198.51.100.1:5000"
 # Seconds. An emulated processor that shares its core needs minutes where a real one needs seconds.
-PATIENCE = 600
+TIMEOUT = 600
 
 
 class Failed(Exception):
@@ -39,7 +39,7 @@ def same(found, wanted, what):
     expect(found == wanted, f"{what}: {found!r} instead of {wanted!r}")
 
 
-def run(*words, fails=False, input="", shown=None, timeout=2 * PATIENCE):
+def run(*words, fails=False, input="", shown=None, timeout=2 * TIMEOUT):
     """Returns the command's output; with `fails`, it must fail, and its errors are returned too."""
     words, began = [str(word) for word in words], time.monotonic()
     shown = shown or shlex.join(words)
@@ -65,9 +65,9 @@ def start(name, *words, **settings):
                                 start_new_session=True)
 
 
-def eventually(action, patience=PATIENCE):
+def eventually(action, timeout=TIMEOUT):
     """Repeats an action until it no longer fails."""
-    end = time.monotonic() + patience
+    end = time.monotonic() + timeout
     while True:
         try:
             return action()

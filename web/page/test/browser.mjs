@@ -11,7 +11,7 @@ import { markedBuild, PRESSES } from './controls.mjs';
 
 /** @typedef {import('playwright-core').Page} Page */
 
-const PATIENCE_MS = 60_000;
+const TIMEOUT_MS = 60_000;
 const READY_MS = 300_000;
 
 /** @type {ReturnType<typeof markedBuild> | undefined} */
@@ -43,7 +43,7 @@ export async function openBrowser({ link = process.env.PANAL_PLAY, isAsShipped, 
         args: ['--disable-quic', '--disable-component-update', '--disable-sync', '--disable-gpu'],
     });
     const context = await browser.newContext({ baseURL: origin, locale: 'en-GB', viewport: { width: 1280, height: 720 }, reducedMotion: 'reduce', ...options });
-    context.setDefaultTimeout(PATIENCE_MS);
+    context.setDefaultTimeout(TIMEOUT_MS);
     if (!isAsShipped) await notePresses(context);
     /** @type {string[]} */
     const errors = [];

@@ -3,7 +3,7 @@ import { strict as assert } from 'node:assert';
 import { after, test } from 'node:test';
 import { apiOf, callsTo, eventually, handsOn, openBrowser, sees, type } from './browser.mjs';
 
-const PATIENCE_MS = 180_000;
+const TIMEOUT_MS = 180_000;
 
 /** Its creation ends as the test says in a file. */
 const UNDECIDED = `
@@ -18,7 +18,7 @@ machines:
 const browser = await openBrowser({ permissions: ['clipboard-read', 'clipboard-write'], viewport: { width: 1600, height: 1000 } });
 const { page } = browser;
 const { button, click, follow, confirm, choose } = handsOn(page);
-page.setDefaultTimeout(PATIENCE_MS);
+page.setDefaultTimeout(TIMEOUT_MS);
 await click('Empty session');
 await page.waitForURL(/\/s\//);
 const session = page.url();

@@ -4,7 +4,7 @@ import { strict as assert } from 'node:assert';
 import { after, afterEach, test } from 'node:test';
 import { apiOf, callsTo, eventually, handsOn, hasNoBarriers, openBrowser, type } from './browser.mjs';
 
-const PATIENCE_MS = 300_000;
+const TIMEOUT_MS = 300_000;
 const MACHINES = ['manager1', 'manager2', 'manager3', 'worker1', 'worker2'];
 const PROFILE = '/etc/profile.d/zz-notes.sh';
 /** Makes a terminal's shell note in a file that a command began, whether it failed, and that the prompt is back. */
@@ -15,7 +15,7 @@ const REPEATED = /^docker node ls$|\| grep /;
 const browser = await openBrowser({ viewport: { width: 1366, height: 768 } });
 const { page } = browser;
 const { button, click, choose, confirm } = handsOn(page);
-page.setDefaultTimeout(PATIENCE_MS);
+page.setDefaultTimeout(TIMEOUT_MS);
 await click(/^A swarm of five machines/);
 await page.waitForURL(/\/s\//);
 const api = apiOf(page);

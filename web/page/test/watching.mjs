@@ -5,10 +5,10 @@
 import { createInterface } from 'node:readline';
 import { chromium } from 'playwright-core';
 
-const PATIENCE_MS = 180_000;
+const TIMEOUT_MS = 180_000;
 
-/** Runs in the page. @param {{ selector: string, text: string, patienceMs: number }} wanted */
-async function seen({ selector, text, patienceMs }) {
+/** Runs in the page. @param {{ selector: string, text: string, timeoutMs: number }} wanted */
+async function seen({ selector, text, timeoutMs }) {
     const pattern = new RegExp(text);
     const find = () => [...document.querySelectorAll(selector)].find((each) => pattern.test(each.textContent ?? ''));
     /** @type {Element | undefined} */
@@ -21,7 +21,7 @@ async function seen({ selector, text, patienceMs }) {
             done(element);
         }
         changes.observe(document, { subtree: true, childList: true, characterData: true, attributes: true });
-        setTimeout(done, patienceMs);
+        setTimeout(done, timeoutMs);
         look();
     });
     const shown = found?.textContent;
@@ -36,7 +36,7 @@ let page;
 for await (const line of createInterface({ input: process.stdin })) {
     const { open, selector, text } = JSON.parse(line);
     if (selector) {
-        console.log(JSON.stringify(await page?.evaluate(seen, { selector, text, patienceMs: PATIENCE_MS })));
+        console.log(JSON.stringify(await page?.evaluate(seen, { selector, text, timeoutMs: TIMEOUT_MS })));
         continue;
     }
     await page?.close();

@@ -11,7 +11,7 @@
 /** @typedef {{ what: string, kind: 'bad' | 'warn', reason: string }} Trouble */
 
 /** As in `panal doctor`: a backup may take an hour, and a failed move is told for a day. */
-const BACKUP_PATIENCE_MS = 3_600_000;
+const BACKUP_TIMEOUT_MS = 3_600_000;
 const REMEMBERED_MS = 86_400_000;
 
 const LOST = ['down', 'node removed', 'missing'];
@@ -29,7 +29,7 @@ export function troublesOf({ state, node, moves, backups }, picture, now) {
     const all = [
         [LOST.includes(state), state, 'bad'],
         [backups.last?.result === 'failed', 'backupFailed', 'bad', backups.last?.text],
-        [backups.last?.result !== 'failed' && Date.parse(backups.dueAt) + BACKUP_PATIENCE_MS < now, 'backupLate', 'warn'],
+        [backups.last?.result !== 'failed' && Date.parse(backups.dueAt) + BACKUP_TIMEOUT_MS < now, 'backupLate', 'warn'],
         [state === 'ready' && !moves.current && picture.nodes.get(node)?.availability === 'drain', 'drained', 'warn'],
         [!moves.current && moves.last?.result === 'failed' && Date.parse(moves.last.at) + REMEMBERED_MS > now, 'moveFailed', 'warn', moves.last?.text],
     ];

@@ -33,14 +33,14 @@ final class InboundBytes extends InputStream {
     private boolean paused;
     private boolean ended;
     private boolean readOnce;
-    private long patienceNanos;
+    private long timeoutNanos;
     private @Nullable IOException failure;
 
     /// @param limits a read fails with 408 after the longest pause within a body
     /// @param onFirstRead called once, before the reader first waits
     InboundBytes(Channel channel, ClientLimits limits, Runnable onFirstRead) {
         this.channel = channel;
-        this.patienceNanos = limits.timeouts().body().toNanos();
+        this.timeoutNanos = limits.timeouts().body().toNanos();
         this.isTrusted = limits.connections().areTrusted();
         this.mostBytes = isTrusted ? TRUSTED_BYTES : STRANGERS_BYTES;
         this.onFirstRead = onFirstRead;
@@ -87,7 +87,7 @@ final class InboundBytes extends InputStream {
     /// The request's body has ended, and raw bytes follow; reading them has no time limit.
     synchronized void becomeRaw() {
         ended = false;
-        patienceNanos = 0;
+        timeoutNanos = 0;
     }
 
     synchronized boolean hasEnded() {
@@ -164,15 +164,15 @@ final class InboundBytes extends InputStream {
     }
 
     private synchronized void await() throws IOException {
-        long deadline = System.nanoTime() + patienceNanos;
+        long deadline = System.nanoTime() + timeoutNanos;
         while (arrived.isEmpty() && !ended && failure == null) {
             long left = deadline - System.nanoTime();
-            if (patienceNanos > 0 && left <= 0) {
+            if (timeoutNanos > 0 && left <= 0) {
                 throw new HttpRefusal(408, "the request's body did not arrive in time");
             }
             try {
                 isGathering = isTrusted && pace.isQuick();
-                wait(isGathering ? Pace.GATHERING.toMillis() : patienceNanos > 0 ? left / 1_000_000 + 1 : 0);
+                wait(isGathering ? Pace.GATHERING.toMillis() : timeoutNanos > 0 ? left / 1_000_000 + 1 : 0);
             } catch (InterruptedException interrupted) {
                 Thread.currentThread().interrupt();
                 throw new InterruptedIOException("interrupted while reading the request");

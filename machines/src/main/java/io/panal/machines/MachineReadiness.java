@@ -1,6 +1,6 @@
 package io.panal.machines;
 
-import io.panal.core.Patience;
+import io.panal.core.ProgressTimeout;
 import io.panal.machines.host.LocalHost;
 import io.panal.machines.host.Pause;
 import io.panal.machines.model.Machine;
@@ -50,12 +50,12 @@ final class MachineReadiness {
     /// @throws MachineFailure after a minute in which the machine hardly used the processor, or earlier
     ///     if the daemon keeps crashing
     void await(Consumer<String> waiting) throws IOException {
-        var patience = new Patience(STANDSTILL, System::nanoTime);
+        var timeout = new ProgressTimeout(STANDSTILL, System::nanoTime);
         var engine = new InetSocketAddress(machine.address().toString(), Machine.ENGINE_PORT);
         while (true) {
             try {
                 // A machine that is slow to start is also slow to shake hands.
-                client.ask(engine, "/_ping", ONE_ANSWER.plus(patience.waited().dividedBy(10)));
+                client.ask(engine, "/_ping", ONE_ANSWER.plus(timeout.waited().dividedBy(10)));
                 return;
             } catch (IOException notYet) {
                 var log = log();
@@ -63,20 +63,20 @@ final class MachineReadiness {
                 if (ends >= FAILED_STARTS) {
                     throw refusal("ended %d times".formatted(ends), log, notYet);
                 }
-                if (patience.isOver(cpuSteps())) {
-                    throw refusal("does not answer " + patience.spent(), log, notYet);
+                if (timeout.isOver(cpuSteps())) {
+                    throw refusal("does not answer " + timeout.spent(), log, notYet);
                 }
             }
-            if (patience.isReminderDue()) {
-                waiting.accept(reminder(machine, patience));
+            if (timeout.isReminderDue()) {
+                waiting.accept(reminder(machine, timeout));
             }
             Pause.pause(ASK_AGAIN);
         }
     }
 
-    static String reminder(Machine machine, Patience patience) {
+    static String reminder(Machine machine, ProgressTimeout timeout) {
         return "%s of \"%s\" to answer (%d s)..."
-                .formatted(Machines.WAITING, machine.name(), patience.waited().toSeconds());
+                .formatted(Machines.WAITING, machine.name(), timeout.waited().toSeconds());
     }
 
     /// A machine whose control group is gone makes no progress.

@@ -1,6 +1,6 @@
 package io.panal.machines;
 
-import io.panal.core.Patience;
+import io.panal.core.ProgressTimeout;
 import io.panal.kernel.system.SocketFailure;
 import io.panal.machines.host.Pause;
 import io.panal.machines.model.Machine;
@@ -24,7 +24,7 @@ record ServerAnswer(Server server) implements MachineHost.Answer {
     public void await(Consumer<String> waiting) throws IOException {
         var client = DaemonProbe.with(server.folder().path());
         var engine = new InetSocketAddress(server.machine().address().toString(), Machine.ENGINE_PORT);
-        var patience = new Patience(STANDSTILL, System::nanoTime);
+        var timeout = new ProgressTimeout(STANDSTILL, System::nanoTime);
         var questioned = System.nanoTime();
         var starting = "";
         var isListening = false;
@@ -37,8 +37,8 @@ record ServerAnswer(Server server) implements MachineHost.Answer {
                 if (isListening && isCutOff(notYet)) {
                     throw unreachable(notYet);
                 }
-                if (patience.isOver(starting)) {
-                    throw silent(notYet, patience);
+                if (timeout.isOver(starting)) {
+                    throw silent(notYet, timeout);
                 }
                 if (now - questioned > QUESTION.toNanos()) {
                     isListening = server.isListening(Machine.ENGINE_PORT);
@@ -46,8 +46,8 @@ record ServerAnswer(Server server) implements MachineHost.Answer {
                     questioned = now;
                 }
             }
-            if (patience.isReminderDue()) {
-                waiting.accept(MachineReadiness.reminder(server.machine(), patience));
+            if (timeout.isReminderDue()) {
+                waiting.accept(MachineReadiness.reminder(server.machine(), timeout));
             }
             Pause.pause(ASK_AGAIN);
         }
@@ -66,12 +66,12 @@ record ServerAnswer(Server server) implements MachineHost.Answer {
                 cause);
     }
 
-    private MachineFailure silent(IOException cause, Patience patience) throws IOException {
+    private MachineFailure silent(IOException cause, ProgressTimeout timeout) throws IOException {
         return new MachineFailure(
                 "the daemon at %s does not answer %s (%s). Its log ends with:%n%s"
                         .formatted(
                                 server.machine().address(),
-                                patience.spent(),
+                                timeout.spent(),
                                 cause.getMessage(),
                                 server.log().strip()),
                 cause);

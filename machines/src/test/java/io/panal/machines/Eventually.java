@@ -7,12 +7,12 @@ import java.util.concurrent.Callable;
 
 /// Waits for a condition.
 final class Eventually {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private Eventually() {}
 
     static void is(String wanted, Callable<String> look) throws Exception {
-        var deadline = System.nanoTime() + PATIENCE.toNanos();
+        var deadline = System.nanoTime() + TIMEOUT.toNanos();
         var seen = look.call();
         while (!seen.equals(wanted) && System.nanoTime() < deadline) {
             Thread.sleep(20);

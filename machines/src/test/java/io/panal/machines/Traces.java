@@ -11,14 +11,14 @@ import java.util.List;
 
 /// Checks that machines leave nothing on the host.
 final class Traces {
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private Traces() {}
 
     /// Nothing of a network and its machines is left. The kernel may need a moment to remove network namespaces.
     static void none(String network) throws Exception {
         var hex = Address.parse(network).hex().substring(0, 6);
-        var deadline = System.nanoTime() + PATIENCE.toNanos();
+        var deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (!links(hex).isEmpty() && System.nanoTime() < deadline) {
             Thread.sleep(10);
         }

@@ -1,6 +1,6 @@
 package io.panal.node;
 
-import io.panal.core.Patience;
+import io.panal.core.ProgressTimeout;
 import io.panal.kernel.system.ProcessActivity;
 import io.panal.kernel.system.UnixDatagrams;
 import java.io.IOException;
@@ -54,11 +54,11 @@ record SystemdNotifier(Optional<String> socket, Optional<Duration> watchdog) {
         }
 
         private void extend() {
-            var patience = new Patience(Duration.ZERO, System::nanoTime);
+            var timeout = new ProgressTimeout(Duration.ZERO, System::nanoTime);
             try {
                 while (true) {
                     Thread.sleep(LOOK_AGAIN);
-                    if (!patience.isOver(activity())) {
+                    if (!timeout.isOver(activity())) {
                         send("EXTEND_TIMEOUT_USEC=" + STANDSTILL.toNanos() / 1000);
                     }
                     LOG.log(Level.INFO, () -> "daemon still starts awaited=\"%s\"".formatted(awaited));

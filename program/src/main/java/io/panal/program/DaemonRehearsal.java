@@ -18,7 +18,7 @@ public final class DaemonRehearsal {
     private static final String CABLE = "rehearsal";
     /// Nobody listens on this address, so the image is not found and the task is rejected.
     private static final String IMAGE = "127.0.0.1:1/none";
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private DaemonRehearsal() {}
 
@@ -75,7 +75,7 @@ public final class DaemonRehearsal {
                     "node.role==worker",
                     IMAGE);
             boolean _ = RehearsedDaemon.holds(
-                    PATIENCE, () -> manager.play("service", "ps", "one").contains("Rejected"));
+                    TIMEOUT, () -> manager.play("service", "ps", "one").contains("Rejected"));
             manager.play("service", "rm", "one");
             worker.play("ps");
             worker.play("swarm", "leave");

@@ -22,9 +22,9 @@ import java.util.function.BooleanSupplier;
 
 /// A daemon in its own process and directory, used through docker's commands.
 final class RehearsedDaemon implements AutoCloseable {
-    private static final Duration START_PATIENCE = Duration.ofSeconds(30);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
     /// The daemon writes its class cache when it ends.
-    private static final Duration END_PATIENCE = Duration.ofSeconds(60);
+    private static final Duration END_TIMEOUT = Duration.ofSeconds(60);
     private static final Duration LOOK_AGAIN = Duration.ofMillis(20);
 
     private final Path place;
@@ -54,7 +54,7 @@ final class RehearsedDaemon implements AutoCloseable {
                 "unix://" + socket(place)));
         Process process = new ProcessBuilder(line).inheritIO().start();
         var daemon = new RehearsedDaemon(place, process);
-        boolean _ = holds(START_PATIENCE, () -> Files.exists(socket(place)) || !process.isAlive());
+        boolean _ = holds(START_TIMEOUT, () -> Files.exists(socket(place)) || !process.isAlive());
         return daemon;
     }
 
@@ -81,8 +81,8 @@ final class RehearsedDaemon implements AutoCloseable {
     /// Checks a condition repeatedly.
     ///
     /// @return false if it did not become true in time
-    static boolean holds(Duration patience, BooleanSupplier condition) {
-        Deadline deadline = Deadline.after(patience);
+    static boolean holds(Duration timeout, BooleanSupplier condition) {
+        Deadline deadline = Deadline.after(timeout);
         boolean holds = condition.getAsBoolean();
         while (!holds && !deadline.isOver()) {
             LockSupport.parkNanos(LOOK_AGAIN.toNanos());
@@ -96,7 +96,7 @@ final class RehearsedDaemon implements AutoCloseable {
     public void close() throws IOException {
         process.destroy();
         try {
-            if (!process.waitFor(END_PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+            if (!process.waitFor(END_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                 process.destroyForcibly().waitFor();
             }
         } catch (InterruptedException _) {
@@ -111,7 +111,7 @@ final class RehearsedDaemon implements AutoCloseable {
             Optional<ProcessHandle> containerd =
                     ProcessHandle.of(Long.parseLong(Files.readString(pidFile).strip()));
             if (containerd.isPresent() && containerd.get().destroyForcibly()) {
-                boolean _ = holds(START_PATIENCE, () -> !containerd.get().isAlive());
+                boolean _ = holds(START_TIMEOUT, () -> !containerd.get().isAlive());
             }
         }
     }

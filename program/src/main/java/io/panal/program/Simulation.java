@@ -1,8 +1,8 @@
 package io.panal.program;
 
 import io.panal.cli.command.Session;
-import io.panal.simulator.BrokenLaw;
 import io.panal.simulator.Chaos;
+import io.panal.simulator.InvariantViolation;
 import java.time.Duration;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.LongStream;
@@ -52,8 +52,8 @@ final class Simulation {
         try {
             Chaos.runVoting(seed, steps).forEach(session.out()::println);
             return 0;
-        } catch (BrokenLaw law) {
-            session.out().println(law.getMessage());
+        } catch (InvariantViolation violation) {
+            session.out().println(violation.getMessage());
             return 1;
         }
     }
@@ -61,14 +61,17 @@ final class Simulation {
     private void check(long seed) {
         try {
             Chaos.runVoting(seed, steps);
-        } catch (BrokenLaw law) {
+        } catch (InvariantViolation violation) {
             broken.increment();
             clearLine();
             session.out()
                     .printf(
                             "seed %d: %s%n  to print its history: panal simulate --seed %d --steps %d%n",
                             seed,
-                            String.valueOf(law.getMessage()).lines().findFirst().orElse(""),
+                            String.valueOf(violation.getMessage())
+                                    .lines()
+                                    .findFirst()
+                                    .orElse(""),
                             seed,
                             steps);
         }

@@ -26,7 +26,7 @@ import java.util.function.BooleanSupplier;
 
 /// A daemon built from these classes, with its own process, directory and network. Its mounts end with it.
 public final class DaemonProcess implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     /// The shell is replaced by the daemon, so that signals reach it, even those that the tests' caller ignores.
     private static final String IN_NETWORK = "ip link set lo up; exec env --default-signal=HUP,INT,TERM \"$@\"";
@@ -131,14 +131,14 @@ public final class DaemonProcess implements AutoCloseable {
 
     /// @return empty if it is still running
     Optional<Integer> exitCode() throws InterruptedException {
-        return process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+        return process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                 ? Optional.of(process.exitValue())
                 : Optional.empty();
     }
 
     /// Whether the condition becomes true in time.
     static boolean holds(BooleanSupplier condition) throws InterruptedException {
-        Deadline deadline = Deadline.after(PATIENCE);
+        Deadline deadline = Deadline.after(TIMEOUT);
         while (!condition.getAsBoolean() && !deadline.isOver()) {
             Thread.sleep(50);
         }
@@ -173,7 +173,7 @@ public final class DaemonProcess implements AutoCloseable {
     /// Does not use `onExit`, which has waited for ever here.
     private static void kill(ProcessHandle victim) {
         boolean _ = victim.destroyForcibly();
-        Deadline deadline = Deadline.after(PATIENCE);
+        Deadline deadline = Deadline.after(TIMEOUT);
         while (victim.isAlive()) {
             if (deadline.isOver()) {
                 throw new AssertionError("process %d has not ended".formatted(victim.pid()));

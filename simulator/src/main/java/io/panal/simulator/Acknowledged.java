@@ -25,13 +25,13 @@ final class Acknowledged {
     }
 
     /// @param view the newest committed state
-    /// @throws BrokenLaw if the state is older than the answer
+    /// @throws InvariantViolation if the state is older than the answer
     void add(Command command, Answer answer, View view) {
         if (!(answer instanceof Answer.Done done)) {
             return;
         }
         if (view.version() < done.version()) {
-            throw new BrokenLaw("every acknowledged write is in the log: %s is missing".formatted(command));
+            throw new InvariantViolation("every acknowledged write is in the log: %s is missing".formatted(command));
         }
         newest = Math.max(newest, done.version());
         if (command instanceof Command.CreateService create) {
@@ -52,7 +52,7 @@ final class Acknowledged {
     void check(View view) {
         for (Id<Service> id : created) {
             if (!asked.contains(id) && view.services().find(id).isEmpty()) {
-                throw new BrokenLaw("no acknowledged write is lost: service %s is missing".formatted(id));
+                throw new InvariantViolation("no acknowledged write is lost: service %s is missing".formatted(id));
             }
         }
         updatedFrom.forEach((id, version) -> {
@@ -61,12 +61,13 @@ final class Acknowledged {
                     .filter(service -> service.meta().version().index() <= version)
                     .isPresent();
             if (isAsItWas) {
-                throw new BrokenLaw("no acknowledged write is lost: service %s has its old spec".formatted(id));
+                throw new InvariantViolation(
+                        "no acknowledged write is lost: service %s has its old spec".formatted(id));
             }
         });
         for (Id<Service> id : removed) {
             if (view.services().find(id).isPresent()) {
-                throw new BrokenLaw(
+                throw new InvariantViolation(
                         "no acknowledged write is lost: service %s exists again after its removal".formatted(id));
             }
         }

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
 /// Faults come first, and the rules are checked after every step. Then the faults end, and within a limited time
 /// the cluster must reach the wanted state.
 public final class Chaos {
-    private static final Duration PATIENCE = Duration.ofMinutes(8);
+    private static final Duration TIMEOUT = Duration.ofMinutes(8);
     private static final Duration LEADERLESS = Duration.ofSeconds(15);
     private static final int MOST_SERVICES = 5;
     private static final int ATTEMPTS = 10;
@@ -63,7 +63,7 @@ public final class Chaos {
 
     /// @param steps number of events before the faults end
     /// @return the events in their order
-    /// @throws BrokenLaw with the last events, if a rule is broken or the wanted state is not reached
+    /// @throws InvariantViolation with the last events, if a rule is broken or the wanted state is not reached
     public static List<String> run(long seed, int steps) {
         return run(new Chaos(seed, false), steps);
     }
@@ -84,21 +84,22 @@ public final class Chaos {
             return List.copyOf(chaos.story);
         } catch (RuntimeException broken) {
             List<String> last = chaos.story.subList(Math.max(0, chaos.story.size() - 12), chaos.story.size());
-            BrokenLaw told = new BrokenLaw("%s\nafter %s".formatted(reason(broken), String.join("; ", last)));
+            InvariantViolation told =
+                    new InvariantViolation("%s\nafter %s".formatted(reason(broken), String.join("; ", last)));
             told.initCause(broken);
             throw told;
         }
     }
 
     private static String reason(RuntimeException broken) {
-        return broken instanceof BrokenLaw ? String.valueOf(broken.getMessage()) : broken.toString();
+        return broken instanceof InvariantViolation ? String.valueOf(broken.getMessage()) : broken.toString();
     }
 
     private void rage(int steps) {
         swarm.log().calm(false);
         for (int step = 0; step < steps; step++) {
             if (chance.nextInt(5) < 3) {
-                wish();
+                actAsUser();
             } else {
                 befall();
             }
@@ -106,7 +107,7 @@ public final class Chaos {
                 befallManagers();
             }
             world.advance(Duration.ofMillis(chance.nextLong(LONGEST_PAUSE_MILLIS)));
-            EndpointLaws.check(swarm);
+            EndpointInvariants.check(swarm);
         }
     }
 
@@ -125,7 +126,7 @@ public final class Chaos {
             swarm.images().forget(image);
         }
         if (!world.until(() -> swarm.log().leader().isPresent(), LEADERLESS)) {
-            throw new BrokenLaw("without faults managers soon have a leader: not within %s; the log is %s"
+            throw new InvariantViolation("without faults managers soon have a leader: not within %s; the log is %s"
                     .formatted(LEADERLESS, swarm.log()));
         }
         world.advance(Duration.ofSeconds(20));
@@ -143,24 +144,24 @@ public final class Chaos {
             insist(() -> update(service.id(), spec(service.spec().name(), Whim.NONE, calmly(service))));
         }
         List<String> open = List.of("nothing was looked at");
-        for (int look = 0; look < PATIENCE.toSeconds() / 10 && !open.isEmpty(); look++) {
+        for (int look = 0; look < TIMEOUT.toSeconds() / 10 && !open.isEmpty(); look++) {
             world.advance(Duration.ofSeconds(10));
-            open = Stream.concat(Wishes.open(swarm).stream(), swarm.log().open().stream())
+            open = Stream.concat(ConvergenceChecks.open(swarm).stream(), swarm.log().open().stream())
                     .toList();
         }
         swarm.checkAcknowledged();
         if (!open.isEmpty()) {
-            throw new BrokenLaw("without faults the cluster reaches the state in its specs: %s; the log is %s"
+            throw new InvariantViolation("without faults the cluster reaches the state in its specs: %s; the log is %s"
                     .formatted(open, swarm.log()));
         }
     }
 
     private void disturbMinority() {
-        MajorityLaw law = new MajorityLaw(swarm);
-        for (SimulatedMachine follower : law.minority(chance.nextInt(4))) {
+        MajorityInvariant invariant = new MajorityInvariant(swarm);
+        for (SimulatedMachine follower : invariant.minority(chance.nextInt(4))) {
             disturb(follower);
         }
-        law.checkThrough(Duration.ofMillis(chance.nextLong(LONGEST_FAULT_MILLIS)));
+        invariant.checkThrough(Duration.ofMillis(chance.nextLong(LONGEST_FAULT_MILLIS)));
     }
 
     private void disturb(SimulatedMachine machine) {
@@ -174,7 +175,7 @@ public final class Chaos {
         story.add(Duration.between(World.BEGINNING, world.now()).toMillis() + " ms " + what);
     }
 
-    private void wish() {
+    private void actAsUser() {
         List<Service> services = List.copyOf(swarm.view().services().all());
         Optional<Service> some =
                 services.isEmpty() ? Optional.empty() : Optional.of(services.get(chance.nextInt(services.size())));
@@ -274,20 +275,22 @@ public final class Chaos {
     }
 
     /// Repeats the request until it succeeds, because its data may be outdated when it arrives.
-    private void insist(Supplier<Optional<Command>> wish) {
-        Optional<Command> open = wish.get();
+    private void insist(Supplier<Optional<Command>> request) {
+        Optional<Command> open = request.get();
         for (int attempt = 0; attempt < ATTEMPTS && open.isPresent(); attempt++) {
             Answer answer = swarm.await(swarm.managers().getFirst(), open.get());
-            open = answer instanceof Answer.Done ? Optional.empty() : wish.get();
+            open = answer instanceof Answer.Done ? Optional.empty() : request.get();
         }
         open.ifPresent(command -> {
-            throw new BrokenLaw("without faults requests succeed: %s; the log is %s".formatted(command, swarm.log()));
+            throw new InvariantViolation(
+                    "without faults requests succeed: %s; the log is %s".formatted(command, swarm.log()));
         });
     }
 
     private void ask(Command command) {
-        List<ManagerSeat> up =
-                swarm.managers().stream().filter(seat -> seat.machine().isUp()).toList();
+        List<SimulatedManagerRole> up = swarm.managers().stream()
+                .filter(manager -> manager.machine().isUp())
+                .toList();
         if (!up.isEmpty()) {
             swarm.submit(up.get(chance.nextInt(up.size())), command, _ -> {});
         }
@@ -374,8 +377,8 @@ public final class Chaos {
     }
 
     private void befallManagers() {
-        List<ManagerSeat> managers = swarm.managers();
-        ManagerSeat one = managers.get(chance.nextInt(managers.size()));
+        List<SimulatedManagerRole> managers = swarm.managers();
+        SimulatedManagerRole one = managers.get(chance.nextInt(managers.size()));
         switch (chance.nextInt(9)) {
             case 0 -> {
                 tell("kill the daemon of " + one.machine());
@@ -388,9 +391,9 @@ public final class Chaos {
             }
             case 1 -> {
                 tell("kill all managers' daemons");
-                managers.forEach(seat -> swarm.stopDaemon(seat.machine()));
-                managers.forEach(seat -> world.after(
-                        Duration.ofMillis(chance.nextLong(500, 2_000)), () -> swarm.restart(seat.machine())));
+                managers.forEach(manager -> swarm.stopDaemon(manager.machine()));
+                managers.forEach(manager -> world.after(
+                        Duration.ofMillis(chance.nextLong(500, 2_000)), () -> swarm.restart(manager.machine())));
             }
             case 2 -> {
                 tell("take out and in " + one.machine());
@@ -434,7 +437,7 @@ public final class Chaos {
             }
             case 7 -> {
                 tell("bad network");
-                swarm.ether().disturb(chance.nextLong(5, 800), chance.nextInt(30));
+                swarm.network().disturb(chance.nextLong(5, 800), chance.nextInt(30));
             }
             case 8 -> {
                 tell("slow disk on " + machine);

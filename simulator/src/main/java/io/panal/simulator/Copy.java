@@ -86,7 +86,7 @@ final class Copy {
     /// Replaces uncommitted entries by a leader's.
     ///
     /// @return the number of entries that now match the leader's; empty if some before these are missing
-    /// @throws BrokenLaw if the leader lacks a committed entry
+    /// @throws InvariantViolation if the leader lacks a committed entry
     OptionalInt take(Sent sent) {
         sent.snapshot().filter(given -> given.length() > committed).ifPresent(this::install);
         if (sent.after() > entries.size() || (sent.after() > 0 && termOf(sent.after()) != sent.termBefore())) {
@@ -108,8 +108,8 @@ final class Copy {
 
     private void dropFrom(int place) {
         if (place < committed) {
-            throw new BrokenLaw("committed entries stay: %s must drop entry %d"
-                    .formatted(replica.seat().machine(), place));
+            throw new InvariantViolation("committed entries stay: %s must drop entry %d"
+                    .formatted(replica.manager().machine(), place));
         }
         entries.subList(place, entries.size()).clear();
     }
@@ -126,7 +126,7 @@ final class Copy {
         committed = length;
         applied = length;
         batches = snapshot.batches();
-        replica.seat().applyTo(batches);
+        replica.manager().applyTo(batches);
         tell(Entry.members(snapshot.entries()));
     }
 
@@ -145,23 +145,23 @@ final class Copy {
                 case Entry.Content.Changes(Batch batch) -> {
                     all.commit(batches, batch);
                     batches++;
-                    replica.seat().applyTo(batches);
+                    replica.manager().applyTo(batches);
                 }
                 case Entry.Content.Members named -> {
                     tell(named);
-                    replica.lead().named(named);
+                    replica.leaderState().named(named);
                 }
                 case Entry.Content.Keys keys -> replica.sealing().apply(keys, applied);
                 case Entry.Content.Nothing _ -> {}
             }
-            replica.lead().applied(applied);
+            replica.leaderState().applied(applied);
         }
-        replica.lead().look();
+        replica.leaderState().look();
     }
 
     private void tell(Entry.Content.Members named) {
         if (named.former().isEmpty()) {
-            all.tellMembers(replica.seat(), named.members());
+            all.tellMembers(replica.manager(), named.members());
         }
     }
 }

@@ -63,7 +63,7 @@ final class Followers {
     }
 
     private Stream<MemberId> receivers() {
-        return Stream.concat(replica.members().stream(), replica.lead().replacement().staged().stream())
+        return Stream.concat(replica.members().stream(), replica.leaderState().replacement().staged().stream())
                 .distinct();
     }
 
@@ -86,10 +86,10 @@ final class Followers {
     }
 
     private void call(MemberId to, Replica called, Sent sent) {
-        all.ether()
+        all.network()
                 .<Sent.Answer>call(
-                        replica.seat().machine(),
-                        called.seat().machine(),
+                        replica.manager().machine(),
+                        called.manager().machine(),
                         reply -> called.entrance()
                                 .called(
                                         replica.id().node(),
@@ -119,7 +119,7 @@ final class Followers {
         other.next = Math.min(answer.matched(), replica.copy().length());
         if (answer.isWell()) {
             other.matched = Math.max(other.matched, answer.matched());
-            replica.lead().commit();
+            replica.leaderState().commit();
         }
         send(by, !answer.isWell());
     }

@@ -23,16 +23,16 @@ enum HostFault {
                 .filter(other -> !other.equals(machine))
                 .toList();
         switch (this) {
-            case ISOLATED -> dropBothWays(swarm, one, others, Ether.ALL);
-            case DEAF -> swarm.drop(others, one, Ether.ALL);
-            case MUTE -> swarm.drop(one, others, Ether.ALL);
+            case ISOLATED -> dropBothWays(swarm, one, others, SimulatedNetwork.ALL);
+            case DEAF -> swarm.drop(others, one, SimulatedNetwork.ALL);
+            case MUTE -> swarm.drop(one, others, SimulatedNetwork.ALL);
             case CUT_FROM_LEADER ->
                 dropBothWays(
                         swarm,
                         one,
                         swarm.machine("leader").filter(others::contains).stream()
                                 .toList(),
-                        Ether.ALL);
+                        SimulatedNetwork.ALL);
             case LOSES_PACKETS -> dropBothWays(swarm, one, others, SOME_PER_MILLE);
             case DAEMON_KILLED -> swarm.stopDaemon(machine);
             case POWER_LOST -> swarm.crash(machine);

@@ -17,10 +17,10 @@ final class Kernels {
     private static final Duration GIVEN_UP = Duration.ofSeconds(15);
 
     private final SimulatedSwarm swarm;
-    private final ManagerSeat manager;
+    private final SimulatedManagerRole manager;
     private final Map<Id<Node>, Instant> answered = new TreeMap<>();
 
-    Kernels(SimulatedSwarm swarm, ManagerSeat manager) {
+    Kernels(SimulatedSwarm swarm, SimulatedManagerRole manager) {
         this.swarm = swarm;
         this.manager = manager;
     }
@@ -43,7 +43,7 @@ final class Kernels {
     private void ask(SimulatedMachine machine, Instant now) {
         if (!manager.machine().isUp()) {
             answered.clear();
-        } else if (swarm.ether().carries(manager.machine(), machine)) {
+        } else if (swarm.network().carries(manager.machine(), machine)) {
             if (isConnected(machine)) {
                 answered.put(machine.id(), now);
             } else {

@@ -11,9 +11,9 @@ import java.time.Instant;
 /// An agent's connection to the leader. Messages arrive in order, and the connection may break at any time.
 final class Link {
     private final World world;
-    private final Ether ether;
-    private final AgentSeat agent;
-    private final ManagerSeat manager;
+    private final SimulatedNetwork network;
+    private final SimulatedAgent agent;
+    private final SimulatedManagerRole manager;
     private final int agentLife;
     private final int managerLife;
     private final LastOrders told = new LastOrders();
@@ -24,20 +24,20 @@ final class Link {
     private boolean isOpen = true;
     private boolean isDoomed;
 
-    Link(World world, Ether ether, AgentSeat agent, ManagerSeat manager) {
+    Link(World world, SimulatedNetwork network, SimulatedAgent agent, SimulatedManagerRole manager) {
         this.world = world;
-        this.ether = ether;
+        this.network = network;
         this.agent = agent;
         this.manager = manager;
         this.agentLife = agent.machine().life();
         this.managerLife = manager.machine().life();
     }
 
-    AgentSeat agent() {
+    SimulatedAgent agent() {
         return agent;
     }
 
-    ManagerSeat manager() {
+    SimulatedManagerRole manager() {
         return manager;
     }
 
@@ -72,12 +72,12 @@ final class Link {
     }
 
     private Instant arrival(Instant after) {
-        Instant soonest = world.now().plus(ether.delay());
+        Instant soonest = world.now().plus(network.delay());
         return soonest.isAfter(after) ? soonest : after;
     }
 
     private void carry(Instant arrival, Runnable heard) {
-        if (isOpen && ether.loses()) {
+        if (isOpen && network.loses()) {
             cut();
         }
         world.after(Duration.between(world.now(), arrival), () -> {
@@ -90,7 +90,7 @@ final class Link {
     }
 
     private boolean isWhole() {
-        return ether.reaches(agent.machine(), manager.machine()) && isAgentThere() && isManagerThere();
+        return network.reaches(agent.machine(), manager.machine()) && isAgentThere() && isManagerThere();
     }
 
     private boolean isAgentThere() {
@@ -105,7 +105,7 @@ final class Link {
     void close() {
         if (isOpen) {
             isOpen = false;
-            world.after(ether.delay(), this::tellBoth);
+            world.after(network.delay(), this::tellBoth);
         }
     }
 

@@ -15,10 +15,10 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/// The managers' log and all entries ever committed to it. Each entry must obey the [Laws], and lead all managers
+/// The managers' log and all entries ever committed to it. Each entry must obey the [Invariants], and lead all managers
 /// to the same state.
 abstract class Log {
-    private final Laws laws = new Laws();
+    private final Invariants invariants = new Invariants();
     private final List<byte[]> entries = new ArrayList<>();
     private final List<Long> digests = new ArrayList<>();
     private View view = View.EMPTY;
@@ -29,39 +29,39 @@ abstract class Log {
     abstract void calm(boolean isSo);
 
     /// The leader, even if no manager knows it.
-    abstract Optional<ManagerSeat> leader();
+    abstract Optional<SimulatedManagerRole> leader();
 
     /// The leader, as far as one manager knows.
-    abstract Optional<ManagerSeat> leaderSeenBy(ManagerSeat asked);
+    abstract Optional<SimulatedManagerRole> leaderSeenBy(SimulatedManagerRole asked);
 
     /// Makes another manager the leader without a fault.
     abstract void transfer();
 
     abstract NavigableSet<Id<Node>> members();
 
-    abstract void join(ManagerSeat seat);
+    abstract void join(SimulatedManagerRole manager);
 
     abstract void remove(Id<Node> node);
 
     /// Removes a manager and adds it again with an empty log.
-    void joinAnew(ManagerSeat seat) {
-        remove(seat.machine().id());
-        join(seat);
+    void joinAnew(SimulatedManagerRole manager) {
+        remove(manager.machine().id());
+        join(manager);
     }
 
     /// Starts a new swarm with one member and that member's entries.
-    abstract void beginAnew(ManagerSeat survivor);
+    abstract void beginAnew(SimulatedManagerRole survivor);
 
-    abstract void propose(ManagerSeat by, long inTerm, long number, Batch changes);
+    abstract void propose(SimulatedManagerRole by, long inTerm, long number, Batch changes);
 
     /// Whether the manager is the leader at this moment, and its state contains everything that was acknowledged
     /// before.
-    abstract void confirm(ManagerSeat leader, Consumer<Boolean> answered);
+    abstract void confirm(SimulatedManagerRole leader, Consumer<Boolean> answered);
 
     /// A daemon has started, or has ended while its host keeps running.
-    void daemonBegan(ManagerSeat seat) {}
+    void daemonBegan(SimulatedManagerRole manager) {}
 
-    void daemonEnded(ManagerSeat seat) {}
+    void daemonEnded(SimulatedManagerRole manager) {}
 
     /// Differences between the members and the state's managers.
     List<String> open() {
@@ -81,11 +81,11 @@ abstract class Log {
         return entries.get(index);
     }
 
-    /// @throws BrokenLaw if a manager's state after an entry differs from the others'
-    final void compare(ManagerSeat seat, int index, long digest) {
+    /// @throws InvariantViolation if a manager's state after an entry differs from the others'
+    final void compare(SimulatedManagerRole manager, int index, long digest) {
         if (digests.get(index) != digest) {
-            throw new BrokenLaw("all managers have the same state after the same entry: %s differs at %d"
-                    .formatted(seat.machine(), index));
+            throw new InvariantViolation("all managers have the same state after the same entry: %s differs at %d"
+                    .formatted(manager.machine(), index));
         }
     }
 
@@ -108,18 +108,18 @@ abstract class Log {
         byte[] entry = Codec.BINARY.write(changes);
         Batch batch = Codec.BINARY.read(entry, Batch.class);
         View after = view.after(batch);
-        laws.check(view, batch, after);
+        invariants.check(view, batch, after);
         digests.add(digest(digests.isEmpty() ? 0 : digests.getLast(), batch, after));
         entries.add(entry);
         view = after;
     }
 
-    /// @throws BrokenLaw if another entry was committed at this position
+    /// @throws InvariantViolation if another entry was committed at this position
     final void commit(int index, Batch changes) {
         if (index == entries.size()) {
             commit(changes);
         } else if (!Arrays.equals(entries.get(index), Codec.BINARY.write(changes))) {
-            throw new BrokenLaw("committed entries stay: entry %d has changed".formatted(index));
+            throw new InvariantViolation("committed entries stay: entry %d has changed".formatted(index));
         }
     }
 

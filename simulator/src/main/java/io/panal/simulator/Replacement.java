@@ -79,7 +79,7 @@ final class Replacement {
     }
 
     private void replace(List<MemberId> present, List<MemberId> wanted, Consumer<MembershipChange.Event> told) {
-        if (!replica.lead().isReady()) {
+        if (!replica.leaderState().isReady()) {
             told.accept(new MembershipChange.NotLeader(replica.leader()));
         } else if (!replica.copy().isSettled() || !replica.members().equals(present)) {
             told.accept(ANOTHER);
@@ -88,12 +88,13 @@ final class Replacement {
         } else {
             staged = List.of();
             asker = Optional.of(told);
-            replica.lead().write(new Entry.Content.Members(wanted, present));
+            replica.leaderState().write(new Entry.Content.Members(wanted, present));
         }
     }
 
     private boolean isCaughtUp(MemberId member) {
-        return replica.lead().followers().matched(member) >= replica.copy().committed();
+        return replica.leaderState().followers().matched(member)
+                >= replica.copy().committed();
     }
 
     private void stage(List<MemberId> present, List<MemberId> wanted, Consumer<MembershipChange.Event> told) {
@@ -106,7 +107,7 @@ final class Replacement {
             }
         }
         staged = stagedUntil.isAfter(replica.now()) ? wanted : List.of();
-        replica.lead().followers().send(false);
+        replica.leaderState().followers().send(false);
         long inTerm = replica.term();
         replica.later(Replica.TICK, () -> {
             if (replica.term() == inTerm && staged.equals(wanted)) {
@@ -134,7 +135,7 @@ final class Replacement {
             answer(new MembershipChange.Done());
         } else if (replica.role() == Role.LEADER
                 && replica.copy().applied() == replica.copy().placeOfMembers() + 1) {
-            replica.lead().write(new Entry.Content.Members(named.members(), List.of()));
+            replica.leaderState().write(new Entry.Content.Members(named.members(), List.of()));
         }
     }
 

@@ -23,13 +23,13 @@ final class Replica {
 
     private final Replicas all;
     private final World world;
-    private final ManagerSeat seat;
+    private final SimulatedManagerRole manager;
     private final MemberId id;
     private final Copy copy;
     private final SimulatedCandidate standing;
     private final Sealing sealing;
     private final SimulatedEntrance entrance;
-    private final Lead lead;
+    private final LeaderState leaderState;
 
     private long term;
     private Optional<MemberId> vote = Optional.empty();
@@ -39,24 +39,24 @@ final class Replica {
     private boolean wasMember;
     private Instant missingSince = Instant.MAX;
 
-    Replica(Replicas all, ManagerSeat seat, MemberId id, List<MemberId> founders) {
+    Replica(Replicas all, SimulatedManagerRole manager, MemberId id, List<MemberId> founders) {
         this.all = all;
         this.world = all.world();
-        this.seat = seat;
+        this.manager = manager;
         this.id = id;
         this.copy = new Copy(all, this);
         this.standing = new SimulatedCandidate(all, this);
         this.sealing = new Sealing(this);
         this.entrance = new SimulatedEntrance(all, this);
-        this.lead = new Lead(all, this);
+        this.leaderState = new LeaderState(all, this);
         if (!founders.isEmpty()) {
             sealing.learn(ManagerKeys.first(chance()));
             copy.found(founders);
         }
     }
 
-    ManagerSeat seat() {
-        return seat;
+    SimulatedManagerRole manager() {
+        return manager;
     }
 
     MemberId id() {
@@ -79,8 +79,8 @@ final class Replica {
         return entrance;
     }
 
-    Lead lead() {
-        return lead;
+    LeaderState leaderState() {
+        return leaderState;
     }
 
     Role role() {
@@ -100,7 +100,7 @@ final class Replica {
     }
 
     boolean isReady() {
-        return lead.isReady() && seat.machine().isUp();
+        return leaderState.isReady() && manager.machine().isUp();
     }
 
     boolean leads(long inTerm) {
@@ -108,7 +108,7 @@ final class Replica {
     }
 
     Optional<Id<Node>> leader() {
-        return seat.machine().isUp() ? leader : Optional.empty();
+        return manager.machine().isUp() ? leader : Optional.empty();
     }
 
     Duration silence() {
@@ -137,15 +137,15 @@ final class Replica {
     void die() {
         role = Role.FOLLOWER;
         leader = Optional.empty();
-        lead.forget();
+        leaderState.forget();
         entrance.forget();
     }
 
     /// Runs only until the daemon's next restart.
     void later(Duration delay, Runnable deed) {
-        int life = seat.machine().life();
+        int life = manager.machine().life();
         world.after(delay, () -> {
-            if (seat.machine().isInLife(life)
+            if (manager.machine().isInLife(life)
                     && all.of(id.node()).filter(this::equals).isPresent()) {
                 deed.run();
             }
@@ -154,13 +154,13 @@ final class Replica {
 
     /// Runs when the disk has written everything so far.
     void whenWritten(Runnable deed) {
-        later(Duration.ofMillis(2).multipliedBy(seat.machine().slowness()), deed);
+        later(Duration.ofMillis(2).multipliedBy(manager.machine().slowness()), deed);
     }
 
     private void tick() {
         later(TICK, this::tick);
-        standing.look(role == Role.FOLLOWER && !heard.plus(standing.patience()).isAfter(world.now()));
-        if (role == Role.LEADER && !lead.goesOn()) {
+        standing.look(role == Role.FOLLOWER && !heard.plus(standing.timeout()).isAfter(world.now()));
+        if (role == Role.LEADER && !leaderState.goesOn()) {
             follow(term, Optional.empty());
         }
         if (!sealing.keys().equals(ManagerKeys.NONE)) {
@@ -182,7 +182,7 @@ final class Replica {
             vote = Optional.empty();
         }
         if (role == Role.LEADER) {
-            lead.end(newLeader);
+            leaderState.end(newLeader);
         }
         role = Role.FOLLOWER;
         leader = newLeader;
@@ -206,7 +206,7 @@ final class Replica {
     void elected() {
         role = Role.LEADER;
         leader = Optional.of(id.node());
-        lead.begin();
+        leaderState.begin();
     }
 
     SimulatedCandidate.Vote voted(SimulatedCandidate.Ballot ballot) {
@@ -265,16 +265,17 @@ final class Replica {
     public String toString() {
         return "%s %s term=%d leader=%s members=%s entries=%d committed=%d %s"
                 .formatted(
-                        seat.machine(),
-                        seat.machine().isUp() ? role : "DOWN",
+                        manager.machine(),
+                        manager.machine().isUp() ? role : "DOWN",
                         term,
                         leader.flatMap(all::of)
-                                .map(other -> other.seat.machine().name())
+                                .map(other -> other.manager.machine().name())
                                 .orElse("none"),
                         members().stream()
                                 .map(member -> all.of(member.node())
                                         .map(other ->
-                                                other.seat.machine().name().replaceAll(".*-", "") + "." + member.life())
+                                                other.manager.machine().name().replaceAll(".*-", "") + "."
+                                                        + member.life())
                                         .orElse("gone"))
                                 .toList(),
                         copy.length(),

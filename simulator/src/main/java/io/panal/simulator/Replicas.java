@@ -25,29 +25,30 @@ final class Replicas extends Log {
     private static final Duration NO_ANSWER = Duration.ofSeconds(70);
 
     private final World world;
-    private final Ether ether;
+    private final SimulatedNetwork network;
     private final Map<Id<Node>, Replica> replicas = new TreeMap<>();
     private int lives;
 
-    Replicas(World world, Ether ether) {
+    Replicas(World world, SimulatedNetwork network) {
         this.world = world;
-        this.ether = ether;
+        this.network = network;
     }
 
     World world() {
         return world;
     }
 
-    Ether ether() {
-        return ether;
+    SimulatedNetwork network() {
+        return network;
     }
 
     Optional<Replica> of(Id<Node> node) {
         return Optional.ofNullable(replicas.get(node));
     }
 
-    private Replica of(ManagerSeat seat) {
-        return of(seat.machine().id()).orElseThrow(() -> new IllegalStateException("no manager: " + seat.machine()));
+    private Replica of(SimulatedManagerRole manager) {
+        return of(manager.machine().id())
+                .orElseThrow(() -> new IllegalStateException("no manager: " + manager.machine()));
     }
 
     @Override
@@ -62,26 +63,26 @@ final class Replicas extends Log {
 
     /// Of several leaders, the one with the newest term; the others do not know of it yet.
     @Override
-    Optional<ManagerSeat> leader() {
+    Optional<SimulatedManagerRole> leader() {
         return replicas.values().stream()
                 .filter(Replica::isReady)
                 .max((one, other) -> Long.compare(one.term(), other.term()))
-                .map(Replica::seat);
+                .map(Replica::manager);
     }
 
     @Override
-    Optional<ManagerSeat> leaderSeenBy(ManagerSeat asked) {
+    Optional<SimulatedManagerRole> leaderSeenBy(SimulatedManagerRole asked) {
         return asked.isLeading()
                 ? Optional.of(asked)
                 : of(asked.machine().id())
                         .flatMap(Replica::leader)
                         .flatMap(this::of)
-                        .map(Replica::seat);
+                        .map(Replica::manager);
     }
 
     @Override
     void transfer() {
-        leader().ifPresent(seat -> of(seat).lead().handOver());
+        leader().ifPresent(manager -> of(manager).leaderState().handOver());
     }
 
     @Override
@@ -97,18 +98,18 @@ final class Replicas extends Log {
 
     /// The first manager begins alone; a leader adds the others.
     @Override
-    void join(ManagerSeat seat) {
+    void join(SimulatedManagerRole manager) {
         lives++;
-        MemberId id = new MemberId(seat.machine().id(), Integer.toString(lives));
-        Replica joining = new Replica(this, seat, id, replicas.isEmpty() ? List.of(id) : List.of());
+        MemberId id = new MemberId(manager.machine().id(), Integer.toString(lives));
+        Replica joining = new Replica(this, manager, id, replicas.isEmpty() ? List.of(id) : List.of());
         replicas.put(id.node(), joining);
         joining.rise();
         if (joining.members().isEmpty()) {
-            Wish wish = () -> {
+            Request request = () -> {
                 leader().ifPresent(leading -> introduce(joining, of(leading)));
                 return MembershipChange.adding(id);
             };
-            change(wish, () -> replicas.get(id.node()) == joining, () -> {});
+            change(request, () -> replicas.get(id.node()) == joining, () -> {});
         }
     }
 
@@ -128,8 +129,8 @@ final class Replicas extends Log {
     /// Until the node joins again, its former copy continues with a certificate that is still valid. A joining
     /// daemon deletes its log only when it is a member.
     @Override
-    void joinAnew(ManagerSeat seat) {
-        Id<Node> node = seat.machine().id();
+    void joinAnew(SimulatedManagerRole manager) {
+        Id<Node> node = manager.machine().id();
         Optional<Replica> former = of(node);
         if (former.filter(copy -> !copy.members().contains(copy.id())).isPresent()) {
             return;
@@ -143,8 +144,8 @@ final class Replicas extends Log {
                 Duration aWhile = world.between(100, 5_000);
                 world.after(aWhile, () -> {
                     if (isOut.getAsBoolean()) {
-                        seat.beginAnew();
-                        join(seat);
+                        manager.beginAnew();
+                        join(manager);
                     }
                 });
             });
@@ -152,12 +153,12 @@ final class Replicas extends Log {
     }
 
     /// A change of the members.
-    private interface Wish {
+    private interface Request {
         MembershipChange begun();
     }
 
     /// Asks the current leader repeatedly, as a joining node and the leader's core do.
-    private void change(Wish wish, BooleanSupplier isWanted, Runnable done) {
+    private void change(Request request, BooleanSupplier isWanted, Runnable done) {
         AtomicBoolean isAnswered = new AtomicBoolean();
         Consumer<MembershipChange.Event> heard = outcome -> {
             if (!isAnswered.compareAndSet(false, true)) {
@@ -168,7 +169,7 @@ final class Replicas extends Log {
             } else {
                 world.after(CHANGE_AGAIN, () -> {
                     if (isWanted.getAsBoolean()) {
-                        change(wish, isWanted, done);
+                        change(request, isWanted, done);
                     }
                 });
             }
@@ -177,18 +178,18 @@ final class Replicas extends Log {
         world.after(NO_ANSWER, () -> heard.accept(new MembershipChange.Failed("no answer")));
         leader().map(this::of)
                 .ifPresentOrElse(
-                        replica -> replica.lead().replacement().make(wish.begun(), heard),
+                        replica -> replica.leaderState().replacement().make(request.begun(), heard),
                         () -> heard.accept(new MembershipChange.NotLeader(Optional.empty())));
     }
 
     /// The node is no longer a manager, and its copy of the log is deleted.
     void forget(Replica replica) {
         replicas.values().remove(replica);
-        replica.seat().deposed();
+        replica.manager().deposed();
     }
 
     @Override
-    void beginAnew(ManagerSeat survivor) {
+    void beginAnew(SimulatedManagerRole survivor) {
         Replica alone = of(survivor);
         replicas.values().removeIf(replica -> replica != alone);
         forgetAfter(survivor.index(), survivor.view());
@@ -196,30 +197,30 @@ final class Replicas extends Log {
     }
 
     @Override
-    void propose(ManagerSeat by, long inTerm, long number, Batch changes) {
-        of(by.machine().id()).ifPresent(replica -> replica.lead().propose(inTerm, number, changes));
+    void propose(SimulatedManagerRole by, long inTerm, long number, Batch changes) {
+        of(by.machine().id()).ifPresent(replica -> replica.leaderState().propose(inTerm, number, changes));
     }
 
     @Override
-    void confirm(ManagerSeat leader, Consumer<Boolean> answered) {
+    void confirm(SimulatedManagerRole leader, Consumer<Boolean> answered) {
         of(leader.machine().id())
-                .ifPresentOrElse(replica -> replica.lead().confirm(answered), () -> answered.accept(false));
+                .ifPresentOrElse(replica -> replica.leaderState().confirm(answered), () -> answered.accept(false));
     }
 
     @Override
-    void daemonBegan(ManagerSeat seat) {
-        of(seat.machine().id()).ifPresent(Replica::rise);
+    void daemonBegan(SimulatedManagerRole manager) {
+        of(manager.machine().id()).ifPresent(Replica::rise);
     }
 
     /// When a process ends, its kernel closes its connections.
     @Override
-    void daemonEnded(ManagerSeat seat) {
-        of(seat.machine().id()).ifPresent(Replica::die);
+    void daemonEnded(SimulatedManagerRole manager) {
+        of(manager.machine().id()).ifPresent(Replica::die);
         for (Replica other : replicas.values()) {
-            if (ether.carries(seat.machine(), other.seat().machine())) {
+            if (network.carries(manager.machine(), other.manager().machine())) {
                 world.after(
-                        ether.delay(),
-                        () -> other.standing().streamEnded(seat.machine().id()));
+                        network.delay(),
+                        () -> other.standing().streamEnded(manager.machine().id()));
             }
         }
     }
@@ -233,12 +234,12 @@ final class Replicas extends Log {
                 .toList();
     }
 
-    void tellMembers(ManagerSeat seat, List<MemberId> members) {
+    void tellMembers(SimulatedManagerRole manager, List<MemberId> members) {
         NavigableSet<Id<Node>> nodes = new TreeSet<>();
         members.forEach(member -> nodes.add(member.node()));
         world.after(SOON, () -> {
-            if (seat.machine().isUp()) {
-                seat.hear(new ManagerEvent.MembersChanged(nodes));
+            if (manager.machine().isUp()) {
+                manager.hear(new ManagerEvent.MembersChanged(nodes));
             }
         });
     }

@@ -70,11 +70,11 @@ final class Sealing {
         snapshot.seal().ifPresent(seal -> open(seal, "the snapshot on its own disk"));
     }
 
-    /// @throws BrokenLaw if this member does not have the key
+    /// @throws InvariantViolation if this member does not have the key
     void open(ManagerKeys.Seal seal, String what) {
         if (!keys.opens(seal)) {
-            throw new BrokenLaw("a manager can read everything that it gets: %s lacks data key %d of %s"
-                    .formatted(replica.seat().machine(), seal.number(), what));
+            throw new InvariantViolation("a manager can read everything that it gets: %s lacks data key %d of %s"
+                    .formatted(replica.manager().machine(), seal.number(), what));
         }
     }
 
@@ -136,13 +136,13 @@ final class Sealing {
         if (replica.isReady() && !isUnderway) {
             KeyRotation.next(keys.present(isKnownToAll()), known).ifPresent(step -> {
                 isUnderway = true;
-                replica.lead().propose(new Entry.Content.Keys(step, replica.chance()), () -> isUnderway = false);
+                replica.leaderState().propose(new Entry.Content.Keys(step, replica.chance()), () -> isUnderway = false);
             });
         }
     }
 
     private long purpose() {
-        return replica.seat()
+        return replica.manager()
                 .view()
                 .cluster()
                 .flatMap(Cluster::unlockKey)
@@ -151,7 +151,7 @@ final class Sealing {
     }
 
     private boolean isKnownToAll() {
-        return KeyRotation.mayJoin(replica.lead().replacement().joinerKnows(), keys.newest())
+        return KeyRotation.mayJoin(replica.leaderState().replacement().joinerKnows(), keys.newest())
                 && replica.members().stream()
                         .allMatch(member -> member.equals(replica.id()) || commits.getOrDefault(member, -1) >= knownAt);
     }

@@ -21,19 +21,19 @@ final class SharedLog extends Log {
     private static final Duration PULSE = Duration.ofMillis(100);
 
     private final World world;
-    private final Ether ether;
-    private final List<ManagerSeat> voters = new ArrayList<>();
+    private final SimulatedNetwork network;
+    private final List<SimulatedManagerRole> voters = new ArrayList<>();
     private final List<Proposal> open = new ArrayList<>();
-    private Optional<ManagerSeat> leader = Optional.empty();
+    private Optional<SimulatedManagerRole> leader = Optional.empty();
     private Optional<Instant> vacantFrom = Optional.empty();
     private long term;
     private boolean isCalm = true;
 
-    private record Proposal(ManagerSeat by, int life, long term, long number, Batch changes) {}
+    private record Proposal(SimulatedManagerRole by, int life, long term, long number, Batch changes) {}
 
-    SharedLog(World world, Ether ether) {
+    SharedLog(World world, SimulatedNetwork network) {
         this.world = world;
-        this.ether = ether;
+        this.network = network;
     }
 
     @Override
@@ -47,25 +47,25 @@ final class SharedLog extends Log {
     }
 
     @Override
-    Optional<ManagerSeat> leader() {
+    Optional<SimulatedManagerRole> leader() {
         return leader;
     }
 
     @Override
-    void join(ManagerSeat seat) {
-        voters.add(seat);
+    void join(SimulatedManagerRole manager) {
+        voters.add(manager);
         tellMembers();
     }
 
     @Override
     void remove(Id<Node> node) {
-        voters.removeIf(seat -> seat.machine().id().equals(node));
+        voters.removeIf(manager -> manager.machine().id().equals(node));
         tellMembers();
     }
 
     @Override
-    void beginAnew(ManagerSeat survivor) {
-        leader.ifPresent(ManagerSeat::deposed);
+    void beginAnew(SimulatedManagerRole survivor) {
+        leader.ifPresent(SimulatedManagerRole::deposed);
         leader = Optional.empty();
         open.clear();
         voters.clear();
@@ -76,28 +76,28 @@ final class SharedLog extends Log {
 
     private void tellMembers() {
         NavigableSet<Id<Node>> members = new TreeSet<>();
-        voters.forEach(seat -> members.add(seat.machine().id()));
+        voters.forEach(manager -> members.add(manager.machine().id()));
         voters.stream()
-                .filter(seat -> seat.machine().isUp())
-                .forEach(seat -> seat.hear(new ManagerEvent.MembersChanged(members)));
+                .filter(manager -> manager.machine().isUp())
+                .forEach(manager -> manager.hear(new ManagerEvent.MembersChanged(members)));
     }
 
     @Override
     NavigableSet<Id<Node>> members() {
         NavigableSet<Id<Node>> members = new TreeSet<>();
-        voters.forEach(seat -> members.add(seat.machine().id()));
+        voters.forEach(manager -> members.add(manager.machine().id()));
         return members;
     }
 
     @Override
-    void propose(ManagerSeat by, long inTerm, long number, Batch changes) {
+    void propose(SimulatedManagerRole by, long inTerm, long number, Batch changes) {
         var proposal = new Proposal(by, by.machine().life(), inTerm, number, changes);
         if (inTerm == term) {
             // Entries of a former leader that does not know of the new one are overwritten.
             open.add(proposal);
         }
         Duration disk = Duration.ofMillis(2).multipliedBy(by.machine().slowness());
-        world.afterWork(ether.delay().plus(disk), () -> decide(proposal));
+        world.afterWork(network.delay().plus(disk), () -> decide(proposal));
     }
 
     private void decide(Proposal proposal) {
@@ -133,12 +133,14 @@ final class SharedLog extends Log {
     /// Sends the followers their missing entries.
     private void spread() {
         leader.ifPresent(from -> {
-            for (ManagerSeat seat : List.copyOf(voters)) {
-                if (seat.index() < length() && ether.reaches(from.machine(), seat.machine()) && !ether.loses()) {
+            for (SimulatedManagerRole manager : List.copyOf(voters)) {
+                if (manager.index() < length()
+                        && network.reaches(from.machine(), manager.machine())
+                        && !network.loses()) {
                     int upTo = length();
-                    world.after(ether.delay().multipliedBy(seat.machine().slowness()), () -> {
-                        if (ether.reaches(from.machine(), seat.machine())) {
-                            seat.applyTo(upTo);
+                    world.after(network.delay().multipliedBy(manager.machine().slowness()), () -> {
+                        if (network.reaches(from.machine(), manager.machine())) {
+                            manager.applyTo(upTo);
                         }
                     });
                 }
@@ -146,22 +148,23 @@ final class SharedLog extends Log {
         });
     }
 
-    private boolean hasMajority(ManagerSeat seat) {
+    private boolean hasMajority(SimulatedManagerRole manager) {
         long reached = voters.stream()
-                .filter(other -> ether.reaches(seat.machine(), other.machine()))
+                .filter(other -> network.reaches(manager.machine(), other.machine()))
                 .count();
         return reached * 2 > voters.size();
     }
 
     private void pulse() {
         world.after(PULSE, this::pulse);
-        for (ManagerSeat seat : voters) {
-            if (seat.isLeading() && !mayLead(seat)) {
+        for (SimulatedManagerRole manager : voters) {
+            if (manager.isLeading() && !mayLead(manager)) {
                 // It notices this after its own timeout.
-                world.after(world.between(200, 2_000), () -> stepDown(seat));
+                world.after(world.between(200, 2_000), () -> stepDown(manager));
             }
         }
-        boolean isVacant = leader.filter(seat -> seat.machine().isUp() && seat.leads(term) && hasMajority(seat))
+        boolean isVacant = leader.filter(
+                        manager -> manager.machine().isUp() && manager.leads(term) && hasMajority(manager))
                 .isEmpty();
         if (!isVacant) {
             vacantFrom = Optional.empty();
@@ -173,51 +176,52 @@ final class SharedLog extends Log {
         }
     }
 
-    private void stepDown(ManagerSeat seat) {
-        if (seat.isLeading() && !mayLead(seat)) {
-            seat.deposed();
+    private void stepDown(SimulatedManagerRole manager) {
+        if (manager.isLeading() && !mayLead(manager)) {
+            manager.deposed();
         }
     }
 
-    private boolean mayLead(ManagerSeat seat) {
-        return hasMajority(seat) && leader.filter(seat::equals).isPresent();
+    private boolean mayLead(SimulatedManagerRole manager) {
+        return hasMajority(manager) && leader.filter(manager::equals).isPresent();
     }
 
     @Override
-    Optional<ManagerSeat> leaderSeenBy(ManagerSeat asked) {
+    Optional<SimulatedManagerRole> leaderSeenBy(SimulatedManagerRole asked) {
         return asked.isLeading()
                 ? Optional.of(asked)
                 : voters.stream()
-                        .filter(ManagerSeat::isLeading)
-                        .filter(other -> ether.reaches(asked.machine(), other.machine()))
+                        .filter(SimulatedManagerRole::isLeading)
+                        .filter(other -> network.reaches(asked.machine(), other.machine()))
                         .findFirst();
     }
 
     @Override
-    void confirm(ManagerSeat seat, Consumer<Boolean> answered) {
-        answered.accept(mayLead(seat));
+    void confirm(SimulatedManagerRole manager, Consumer<Boolean> answered) {
+        answered.accept(mayLead(manager));
     }
 
     @Override
     void transfer() {
-        leader.ifPresent(seat -> {
-            seat.deposed();
+        leader.ifPresent(manager -> {
+            manager.deposed();
             elect();
         });
     }
 
     private void elect() {
-        List<ManagerSeat> candidates = voters.stream()
-                .filter(seat -> seat.machine().isUp() && hasMajority(seat))
+        List<SimulatedManagerRole> candidates = voters.stream()
+                .filter(manager -> manager.machine().isUp() && hasMajority(manager))
                 .sorted((one, other) ->
                         one.machine().name().compareTo(other.machine().name()))
                 .toList();
         if (candidates.isEmpty()) {
             return;
         }
-        ManagerSeat elected = candidates.get(isCalm ? 0 : world.chance().nextInt(candidates.size()));
-        leader.filter(former -> !former.equals(elected) && ether.reaches(former.machine(), elected.machine()))
-                .ifPresent(ManagerSeat::deposed);
+        SimulatedManagerRole elected =
+                candidates.get(isCalm ? 0 : world.chance().nextInt(candidates.size()));
+        leader.filter(former -> !former.equals(elected) && network.reaches(former.machine(), elected.machine()))
+                .ifPresent(SimulatedManagerRole::deposed);
         term++;
         for (Proposal lost : List.copyOf(open)) {
             if (!isCalm && world.happens(500)) {

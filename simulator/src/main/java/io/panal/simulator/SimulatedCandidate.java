@@ -26,7 +26,7 @@ final class SimulatedCandidate {
     private final List<Runnable> preVotes = new ArrayList<>();
     private Candidacy candidacy;
     private Instant looked = World.BEGINNING;
-    private Duration patience = Replica.LONGEST_SILENCE;
+    private Duration timeout = Replica.LONGEST_SILENCE;
     private int rounds;
     private long wakings;
 
@@ -53,19 +53,19 @@ final class SimulatedCandidate {
                 () -> replica.members().stream()
                         .filter(member -> !member.equals(replica.id()))
                         .forEach(member -> all.of(member.node())
-                                .filter(other -> all.ether()
+                                .filter(other -> all.network()
                                         .reaches(
-                                                replica.seat().machine(),
-                                                other.seat().machine()))
+                                                replica.manager().machine(),
+                                                other.manager().machine()))
                                 .ifPresent(other -> world.after(
-                                        all.ether().delay(),
+                                        all.network().delay(),
                                         () -> other.standing()
                                                 .greeted(replica.id().node())))));
     }
 
     /// The log's timeout without a leader.
-    Duration patience() {
-        return patience;
+    Duration timeout() {
+        return timeout;
     }
 
     /// @param isOver whether the log's timeout has passed
@@ -110,7 +110,7 @@ final class SimulatedCandidate {
     }
 
     private void hear(Candidacy.Event event) {
-        if (!replica.seat().machine().isUp()) {
+        if (!replica.manager().machine().isUp()) {
             return;
         }
         candidacy.on(event, world.now()).forEach(this::perform);
@@ -145,16 +145,17 @@ final class SimulatedCandidate {
     }
 
     private void probe(Id<Node> node) {
-        Optional<SimulatedMachine> host = all.of(node).map(other -> other.seat().machine());
-        SimulatedMachine own = replica.seat().machine();
-        boolean isCarried = host.filter(
-                        other -> all.ether().delivers(own, other) && all.ether().delivers(other, own))
+        Optional<SimulatedMachine> host =
+                all.of(node).map(other -> other.manager().machine());
+        SimulatedMachine own = replica.manager().machine();
+        boolean isCarried = host.filter(other ->
+                        all.network().delivers(own, other) && all.network().delivers(other, own))
                 .isPresent();
         Candidacy.Answer answer = !isCarried
                 ? Candidacy.Answer.SILENT
                 : host.get().isUp() ? Candidacy.Answer.LISTENS : Candidacy.Answer.REFUSES;
         replica.later(
-                isCarried ? all.ether().delay() : NO_ANSWER, () -> hear(new Candidacy.LeaderProbed(node, answer)));
+                isCarried ? all.network().delay() : NO_ANSWER, () -> hear(new Candidacy.LeaderProbed(node, answer)));
     }
 
     /// @param certain whether to request votes at once
@@ -162,7 +163,7 @@ final class SimulatedCandidate {
         if (replica.role() != Role.FOLLOWER || !replica.members().contains(replica.id())) {
             return;
         }
-        patience = world.between(Replica.SHORTEST_SILENCE.toMillis(), Replica.LONGEST_SILENCE.toMillis());
+        timeout = world.between(Replica.SHORTEST_SILENCE.toMillis(), Replica.LONGEST_SILENCE.toMillis());
         rounds++;
         ask(!certain);
     }
@@ -184,10 +185,10 @@ final class SimulatedCandidate {
         }
         for (MemberId member : members) {
             Optional<Replica> other = all.of(member.node()).filter(_ -> !member.equals(replica.id()));
-            other.ifPresent(asked -> all.ether()
+            other.ifPresent(asked -> all.network()
                     .<Vote>call(
-                            replica.seat().machine(),
-                            asked.seat().machine(),
+                            replica.manager().machine(),
+                            asked.manager().machine(),
                             reply -> asked.entrance()
                                     .called(
                                             replica.id().node(),
@@ -206,7 +207,7 @@ final class SimulatedCandidate {
                             }));
         }
         // The timeout for the votes of one round.
-        replica.later(patience, () -> {
+        replica.later(timeout, () -> {
             if (isOpen(round, ballot)) {
                 replica.follow(replica.term(), Optional.empty());
             }

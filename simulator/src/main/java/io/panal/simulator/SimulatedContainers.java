@@ -191,7 +191,8 @@ final class SimulatedContainers {
             return;
         }
         if (containers.containsKey(task)) {
-            throw new BrokenLaw("a task has one container: task %s is prepared twice on %s".formatted(task, machine));
+            throw new InvariantViolation(
+                    "a task has one container: task %s is prepared twice on %s".formatted(task, machine));
         }
         var made = new Container(order, world.freshName() + world.freshName(), Condition.CREATED, 0, 0);
         containers.put(task, made);
@@ -210,7 +211,7 @@ final class SimulatedContainers {
             return;
         }
         if (!started.add(task)) {
-            throw new BrokenLaw("a task runs once: task %s is started again on %s".formatted(task, machine));
+            throw new InvariantViolation("a task runs once: task %s is started again on %s".formatted(task, machine));
         }
         volumes.started(own.order());
         pids++;

@@ -68,34 +68,34 @@ final class SimulatedEngine implements EngineTransport {
         if (request.path().startsWith("/distribution/")) {
             return distribution(request.path().substring("/distribution/".length()));
         }
-        Optional<ManagerSeat> seat = swarm.managerOn(machine);
-        if (seat.isEmpty()) {
+        Optional<SimulatedManagerRole> manager = swarm.managerOn(machine);
+        if (manager.isEmpty()) {
             return response(api.handle(request, View.EMPTY, new Standing.Worker()));
         }
         if (request.path().equals("/swarm/init")) {
-            return begun(request, seat.get());
+            return begun(request, manager.get());
         }
-        if (!swarm.catchUp(seat.get())) {
+        if (!swarm.catchUp(manager.get())) {
             return json(500, Map.of("message", NO_LEADER));
         }
-        ApiResult result = api.handle(request, seat.get().view(), swarm.standing(seat.get()));
+        ApiResult result = api.handle(request, manager.get().view(), swarm.standing(manager.get()));
         return result instanceof ApiResult.Submit submit
-                ? response(submit.outcome(swarm.await(seat.get(), submit.command())))
+                ? response(submit.outcome(swarm.await(manager.get(), submit.command())))
                 : response(result);
     }
 
-    private Response begun(ApiRequest request, ManagerSeat seat) {
+    private Response begun(ApiRequest request, SimulatedManagerRole manager) {
         boolean isForced = Codec.JSON
                 .parse(request.body().getBytes(StandardCharsets.UTF_8))
                 .path("ForceNewCluster")
                 .asBoolean();
-        return isForced && swarm.beginAnew(seat) instanceof Answer.Done(String id, long _, List<String> _)
+        return isForced && swarm.beginAnew(manager) instanceof Answer.Done(String id, long _, List<String> _)
                 ? json(200, id)
                 : json(503, Map.of("message", "This node is already part of a swarm."));
     }
 
     private Map<String, Object> info() {
-        Optional<ManagerSeat> seat = swarm.managerOn(machine);
+        Optional<SimulatedManagerRole> manager = swarm.managerOn(machine);
         Map<String, Object> own = new TreeMap<>(Map.of(
                 "NodeID",
                 machine.id().value(),
@@ -104,8 +104,8 @@ final class SimulatedEngine implements EngineTransport {
                 "LocalNodeState",
                 "active",
                 "ControlAvailable",
-                seat.isPresent()));
-        seat.flatMap(manager -> manager.view().cluster())
+                manager.isPresent()));
+        manager.flatMap(each -> each.view().cluster())
                 .ifPresent(cluster -> own.put("Cluster", ApiJson.cluster(cluster)));
         return Map.of("Name", machine.name(), "Swarm", own);
     }

@@ -52,10 +52,10 @@ final class SimulatedEntrance {
 
     private void inquire(Id<Node> other) {
         all.of(other)
-                .ifPresent(asked -> all.ether()
+                .ifPresent(asked -> all.network()
                         .<LogAdmission.Said>call(
-                                replica.seat().machine(),
-                                asked.seat().machine(),
+                                replica.manager().machine(),
+                                asked.manager().machine(),
                                 reply -> asked.entrance().said().ifPresent(reply),
                                 said -> admission.hear(said, replica.now()),
                                 _ -> {}));

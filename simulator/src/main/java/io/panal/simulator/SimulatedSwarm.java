@@ -22,35 +22,35 @@ public final class SimulatedSwarm {
     private static final int FIRST_ADDRESS = 100;
     private static final int SUBNET_SIZE = 24;
     private static final int DATA_PATH_PORT = 4789;
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
-    private static final Duration READ_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
 
     private final World world;
-    private final Ether ether;
+    private final SimulatedNetwork network;
     private final Log log;
     private final ImageBehaviour images = new ImageBehaviour();
     private final List<SimulatedMachine> machines = new ArrayList<>();
-    private final List<ManagerSeat> managers = new ArrayList<>();
-    private final List<AgentSeat> agents = new ArrayList<>();
+    private final List<SimulatedManagerRole> managers = new ArrayList<>();
+    private final List<SimulatedAgent> agents = new ArrayList<>();
     private final Acknowledged acknowledged = new Acknowledged();
-    private final VolumeLaws volumeLaws = new VolumeLaws();
+    private final VolumeInvariants volumeInvariants = new VolumeInvariants();
 
-    private SimulatedSwarm(World world, Ether ether, Log log) {
+    private SimulatedSwarm(World world, SimulatedNetwork network, Log log) {
         this.world = world;
-        this.ether = ether;
+        this.network = network;
         this.log = log;
     }
 
     /// A swarm with the lab's machine names, complete and idle.
     public static SimulatedSwarm of(World world, int managers, int workers) {
-        Ether ether = new Ether(world);
-        return new SimulatedSwarm(world, ether, new SharedLog(world, ether)).made(managers, workers);
+        SimulatedNetwork network = new SimulatedNetwork(world);
+        return new SimulatedSwarm(world, network, new SharedLog(world, network)).made(managers, workers);
     }
 
     /// The same with a separate log for each manager and real elections.
     static SimulatedSwarm voting(World world, int managers, int workers) {
-        Ether ether = new Ether(world);
-        return new SimulatedSwarm(world, ether, new Replicas(world, ether)).made(managers, workers);
+        SimulatedNetwork network = new SimulatedNetwork(world);
+        return new SimulatedSwarm(world, network, new Replicas(world, network)).made(managers, workers);
     }
 
     private SimulatedSwarm made(int managers, int workers) {
@@ -80,24 +80,24 @@ public final class SimulatedSwarm {
                             machine.address(),
                             Optional.empty());
             if (i == 0) {
-                seat(machine);
+                manager(machine);
                 log.start();
             }
             askFirst(admission);
             if (isManager && i > 0) {
-                seat(machine);
+                manager(machine);
             }
-            agents.add(new AgentSeat(world, ether, machine, images, volumeLaws, () -> managers));
+            agents.add(new SimulatedAgent(world, network, machine, images, volumeInvariants, () -> managers));
             agents.getLast().rise();
         }
-        managers.forEach(seat -> new Kernels(this, seat).ask());
+        managers.forEach(manager -> new Kernels(this, manager).ask());
         settle();
     }
 
-    private void seat(SimulatedMachine machine) {
-        ManagerSeat seat = new ManagerSeat(world, log, machine);
-        managers.add(seat);
-        log.join(seat);
+    private void manager(SimulatedMachine machine) {
+        SimulatedManagerRole manager = new SimulatedManagerRole(world, log, machine);
+        managers.add(manager);
+        log.join(manager);
     }
 
     private static Node firstManager(SimulatedMachine machine) {
@@ -122,8 +122,8 @@ public final class SimulatedSwarm {
     }
 
     private void askFirst(Command command) {
-        ManagerSeat first = managers.getFirst();
-        if (!world.until(first::isLeading, PATIENCE) || !(await(first, command) instanceof Answer.Done)) {
+        SimulatedManagerRole first = managers.getFirst();
+        if (!world.until(first::isLeading, TIMEOUT) || !(await(first, command) instanceof Answer.Done)) {
             throw new IllegalStateException("the swarm cannot be formed: " + command);
         }
     }
@@ -143,21 +143,23 @@ public final class SimulatedSwarm {
     /// @param name of a machine, or `leader` for the current leader
     public Optional<SimulatedMachine> machine(String name) {
         return name.equals("leader")
-                ? log.leader().map(ManagerSeat::machine)
+                ? log.leader().map(SimulatedManagerRole::machine)
                 : machines.stream()
                         .filter(machine -> machine.name().equals(name))
                         .findFirst();
     }
 
-    List<ManagerSeat> managers() {
+    List<SimulatedManagerRole> managers() {
         return List.copyOf(managers);
     }
 
-    Optional<ManagerSeat> managerOn(SimulatedMachine machine) {
-        return managers.stream().filter(seat -> seat.machine().equals(machine)).findFirst();
+    Optional<SimulatedManagerRole> managerOn(SimulatedMachine machine) {
+        return managers.stream()
+                .filter(manager -> manager.machine().equals(machine))
+                .findFirst();
     }
 
-    AgentSeat agentOn(SimulatedMachine machine) {
+    SimulatedAgent agentOn(SimulatedMachine machine) {
         return agents.get(machines.indexOf(machine));
     }
 
@@ -182,7 +184,7 @@ public final class SimulatedSwarm {
         if (machine.isUp()) {
             machine.die();
             agentOn(machine).die();
-            managerOn(machine).ifPresent(ManagerSeat::die);
+            managerOn(machine).ifPresent(SimulatedManagerRole::die);
             managerOn(machine).ifPresent(log::daemonEnded);
             world.stir();
         }
@@ -192,7 +194,7 @@ public final class SimulatedSwarm {
     public void restart(SimulatedMachine machine) {
         stopDaemon(machine);
         machine.rise();
-        managerOn(machine).ifPresent(ManagerSeat::rise);
+        managerOn(machine).ifPresent(SimulatedManagerRole::rise);
         managerOn(machine).ifPresent(log::daemonBegan);
         agentOn(machine).rise();
         world.stir();
@@ -200,53 +202,53 @@ public final class SimulatedSwarm {
 
     /// @param islands groups of machines that can reach only each other; the remaining machines are one more group
     public void partition(List<List<SimulatedMachine>> islands) {
-        ether.partition(islands);
+        network.partition(islands);
         cutLinks();
     }
 
     /// Loses a share of the messages from one machine to others, or from those to it, until [#heal].
     void drop(List<SimulatedMachine> senders, List<SimulatedMachine> receivers, int perMille) {
-        senders.forEach(from -> receivers.forEach(to -> ether.drop(from, to, perMille)));
+        senders.forEach(from -> receivers.forEach(to -> network.drop(from, to, perMille)));
         cutLinks();
     }
 
     private void cutLinks() {
-        for (AgentSeat agent : agents) {
+        for (SimulatedAgent agent : agents) {
             agent.link()
                     .filter(link ->
-                            !ether.reaches(agent.machine(), link.manager().machine()))
+                            !network.reaches(agent.machine(), link.manager().machine()))
                     .ifPresent(Link::cut);
         }
         world.stir();
     }
 
     public void heal() {
-        ether.heal();
+        network.heal();
         world.stir();
     }
 
-    VolumeLaws volumeLaws() {
-        return volumeLaws;
+    VolumeInvariants volumeInvariants() {
+        return volumeInvariants;
     }
 
-    Ether ether() {
-        return ether;
+    SimulatedNetwork network() {
+        return network;
     }
 
     /// Removes a manager from the log and adds it again, as a demotion and a promotion do; in the state its node
     /// stays a manager.
-    void joinAnew(ManagerSeat seat) {
-        log.joinAnew(seat);
+    void joinAnew(SimulatedManagerRole manager) {
+        log.joinAnew(manager);
     }
 
     /// Makes a manager the swarm's only one, as `init --force-new-cluster` does.
-    Answer beginAnew(ManagerSeat survivor) {
-        List<ManagerSeat> others =
-                managers.stream().filter(seat -> !seat.equals(survivor)).toList();
+    Answer beginAnew(SimulatedManagerRole survivor) {
+        List<SimulatedManagerRole> others =
+                managers.stream().filter(manager -> !manager.equals(survivor)).toList();
         managers.removeAll(others);
-        others.forEach(ManagerSeat::die);
+        others.forEach(SimulatedManagerRole::die);
         log.beginAnew(survivor);
-        boolean _ = world.until(survivor::isLeading, PATIENCE);
+        boolean _ = world.until(survivor::isLeading, TIMEOUT);
         return await(survivor, new Command.ForceNewCluster(survivor.machine().id(), survivor.managerAddress()));
     }
 
@@ -261,56 +263,56 @@ public final class SimulatedSwarm {
         boolean _ = world.settle(Duration.ofSeconds(2), Duration.ofMinutes(2));
     }
 
-    Standing.Manager standing(ManagerSeat seat) {
-        List<Id<Node>> reachable = seat.view().nodes().all().stream()
+    Standing.Manager standing(SimulatedManagerRole manager) {
+        List<Id<Node>> reachable = manager.view().nodes().all().stream()
                 .filter(Node::isManager)
-                .filter(node ->
-                        node.id().equals(seat.machine().id()) || node.status().state() != Node.State.DOWN)
+                .filter(node -> node.id().equals(manager.machine().id())
+                        || node.status().state() != Node.State.DOWN)
                 .map(Node::id)
                 .toList();
         return new Standing.Manager(
-                seat.machine().id(),
-                seat.leaderSeen().map(leader -> leader.machine().id()),
+                manager.machine().id(),
+                manager.leaderSeen().map(leader -> leader.machine().id()),
                 reachable);
     }
 
     /// Runs until a manager's state contains everything that was acknowledged before.
     ///
     /// @return false if there is no leader to ask
-    boolean catchUp(ManagerSeat seat) {
+    boolean catchUp(SimulatedManagerRole manager) {
         List<Answer> answers = new ArrayList<>();
-        read(seat, READ_PATIENCE, answers::add);
-        boolean _ = world.until(() -> !answers.isEmpty(), READ_PATIENCE.plusSeconds(1));
+        read(manager, READ_TIMEOUT, answers::add);
+        boolean _ = world.until(() -> !answers.isEmpty(), READ_TIMEOUT.plusSeconds(1));
         return answers.stream().anyMatch(Answer.Done.class::isInstance);
     }
 
     /// Updates a manager's state to the leader's.
     ///
-    /// @throws BrokenLaw if something that was acknowledged before is missing then
-    void read(ManagerSeat seat, Duration patience, Consumer<Answer> answered) {
+    /// @throws InvariantViolation if something that was acknowledged before is missing then
+    void read(SimulatedManagerRole manager, Duration timeout, Consumer<Answer> answered) {
         long known = acknowledged.newest();
-        long copy = seat.copies();
-        Asking.begin(this, seat, LeaderRequest.toCatchUp(world.now().plus(patience)), answer -> {
+        long copy = manager.copies();
+        PendingRequest.begin(this, manager, LeaderRequest.toCatchUp(world.now().plus(timeout)), answer -> {
             if (answer instanceof Answer.Done
-                    && seat.copies() == copy
-                    && seat.view().version() < known) {
-                throw new BrokenLaw("a read shows all that was acknowledged before it: %s shows %d, not %d"
-                        .formatted(seat.machine(), seat.view().version(), known));
+                    && manager.copies() == copy
+                    && manager.view().version() < known) {
+                throw new InvariantViolation("a read shows all that was acknowledged before it: %s shows %d, not %d"
+                        .formatted(manager.machine(), manager.view().version(), known));
             }
             answered.accept(answer);
         });
     }
 
     /// Sends a request to a manager, which may pass it to the leader, and runs until it is answered.
-    Answer await(ManagerSeat by, Command command) {
+    Answer await(SimulatedManagerRole by, Command command) {
         List<Answer> answers = new ArrayList<>();
         submit(by, command, answers::add);
-        boolean _ = world.until(() -> !answers.isEmpty(), PATIENCE);
+        boolean _ = world.until(() -> !answers.isEmpty(), TIMEOUT);
         if (answers.isEmpty()) {
             return Answers.NO_LEADER;
         }
         if (answers.getFirst() instanceof Answer.Done done) {
-            boolean _ = world.until(() -> by.view().version() >= done.version(), PATIENCE);
+            boolean _ = world.until(() -> by.view().version() >= done.version(), TIMEOUT);
         }
         return answers.getFirst();
     }
@@ -318,14 +320,14 @@ public final class SimulatedSwarm {
     /// Sends a request without waiting.
     ///
     /// @param answered gets the answer, or is never called
-    void submit(ManagerSeat by, Command command, Consumer<Answer> answered) {
+    void submit(SimulatedManagerRole by, Command command, Consumer<Answer> answered) {
         acknowledged.asked(command);
         Consumer<Answer> heard = answer -> {
             acknowledged.add(command, answer, log.view());
             world.stir();
             answered.accept(answer);
         };
-        Asking.begin(this, by, LeaderRequest.toDo(command, world.now().plus(PATIENCE)), heard);
+        PendingRequest.begin(this, by, LeaderRequest.toDo(command, world.now().plus(TIMEOUT)), heard);
     }
 
     /// All tasks with running containers, on any machine.
@@ -335,7 +337,7 @@ public final class SimulatedSwarm {
                 .toList();
     }
 
-    /// @throws BrokenLaw if an acknowledged change is missing from the state
+    /// @throws InvariantViolation if an acknowledged change is missing from the state
     void checkAcknowledged() {
         acknowledged.check(log.view());
     }

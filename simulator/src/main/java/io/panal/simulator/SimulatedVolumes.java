@@ -24,9 +24,9 @@ final class SimulatedVolumes {
     private static final int FAILURES_PER_MILLE = 30;
 
     private final World world;
-    private final Ether ether;
+    private final SimulatedNetwork network;
     private final SimulatedMachine machine;
-    private final VolumeLaws laws;
+    private final VolumeInvariants invariants;
     private final Consumer<VolumeReports> leader;
     private final Map<String, Copy> copies = new TreeMap<>();
 
@@ -41,20 +41,24 @@ final class SimulatedVolumes {
     private List<VolumeReports.Report> told = List.of();
     private boolean isWaking;
 
-    private record Copy(Id<Volume> volume, long epoch, boolean isFrozen, VolumeLaws.Data data, long rows) {
+    private record Copy(Id<Volume> volume, long epoch, boolean isFrozen, VolumeInvariants.Data data, long rows) {
         Copy frozen(boolean is) {
             return new Copy(volume, epoch, is, data, rows);
         }
     }
 
     SimulatedVolumes(
-            World world, Ether ether, SimulatedMachine machine, VolumeLaws laws, Consumer<VolumeReports> leader) {
+            World world,
+            SimulatedNetwork network,
+            SimulatedMachine machine,
+            VolumeInvariants invariants,
+            Consumer<VolumeReports> leader) {
         this.world = world;
-        this.ether = ether;
+        this.network = network;
         this.machine = machine;
-        this.laws = laws;
+        this.invariants = invariants;
         this.leader = leader;
-        laws.add(machine.id(), this);
+        invariants.add(machine.id(), this);
     }
 
     void daemonEnded() {
@@ -90,7 +94,7 @@ final class SimulatedVolumes {
         for (Assignment other : running.values()) {
             boolean isSameService = other.service().name().equals(task.service().name());
             if (isSameService && !Collections.disjoint(other.volumes(), task.volumes())) {
-                throw new BrokenLaw("a volume never has two writers: tasks %s and %s run on %s"
+                throw new InvariantViolation("a volume never has two writers: tasks %s and %s run on %s"
                         .formatted(other.task(), task.task(), machine));
             }
         }
@@ -108,9 +112,9 @@ final class SimulatedVolumes {
         if (running.containsKey(task.task())) {
             for (Assignment.Claim claim : task.volumes()) {
                 Copy own = copy(claim.name())
-                        .orElseThrow(() -> new BrokenLaw("a running task keeps its volume: %s is gone from %s"
+                        .orElseThrow(() -> new InvariantViolation("a running task keeps its volume: %s is gone from %s"
                                 .formatted(claim.name(), machine)));
-                laws.written(own.data(), own.rows(), machine);
+                invariants.written(own.data(), own.rows(), machine);
                 copies.put(
                         claim.name(), new Copy(own.volume(), own.epoch(), own.isFrozen(), own.data(), own.rows() + 1));
             }
@@ -173,7 +177,8 @@ final class SimulatedVolumes {
         Custody.Step step = Custody.next(order, held);
         switch (step) {
             case CLAIM -> {
-                VolumeLaws.Data data = copy(name).map(Copy::data).orElseGet(() -> laws.begun(name, machine));
+                VolumeInvariants.Data data =
+                        copy(name).map(Copy::data).orElseGet(() -> invariants.begun(name, machine));
                 copies.put(
                         name,
                         new Copy(
@@ -199,7 +204,8 @@ final class SimulatedVolumes {
                 return Optional.of(new VolumeReports.Kept(held.epoch(), 0, ""));
             }
             case MISSING ->
-                throw new BrokenLaw("a volume's owner has its data: %s is missing on %s".formatted(name, machine));
+                throw new InvariantViolation(
+                        "a volume's owner has its data: %s is missing on %s".formatted(name, machine));
             case GONE -> {
                 return Optional.of(new VolumeReports.Gone());
             }
@@ -223,7 +229,9 @@ final class SimulatedVolumes {
             later(world.between(300, 3000).multipliedBy(machine.slowness()), () -> {
                 boolean isLast = receive.phase() == Volume.Phase.FINISHING;
                 Optional<Copy> sent = Optional.ofNullable(arrived.get(key))
-                        .or(() -> laws.diskOf(source.node()).send(order.name(), receive.transfer(), isLast, machine));
+                        .or(() -> invariants
+                                .diskOf(source.node())
+                                .send(order.name(), receive.transfer(), isLast, machine));
                 sent.filter(_ -> isLast).ifPresent(whole -> arrived.put(key, whole));
                 jobs.put(
                         job,
@@ -237,7 +245,7 @@ final class SimulatedVolumes {
         return jobs.getOrDefault(job, Optional.empty());
     }
 
-    /// Unlike the daemon, this does not look for running containers, so that the laws see it if the leader is
+    /// Unlike the daemon, this does not look for running containers, so that the invariants see it if the leader is
     /// wrong.
     private Optional<Copy> send(String name, String transfer, boolean isLast, SimulatedMachine to) {
         boolean isOrdered = orders.stream()
@@ -246,6 +254,6 @@ final class SimulatedVolumes {
                         && own.send()
                                 .filter(send -> send.transfer().equals(transfer) && (send.isLast() || !isLast))
                                 .isPresent());
-        return copy(name).filter(_ -> isOrdered && ether.reaches(to, machine) && !world.happens(FAILURES_PER_MILLE));
+        return copy(name).filter(_ -> isOrdered && network.reaches(to, machine) && !world.happens(FAILURES_PER_MILLE));
     }
 }

@@ -81,8 +81,8 @@ public final class World {
     }
 
     /// @return whether the condition became true in time
-    public boolean until(BooleanSupplier condition, Duration patience) {
-        Instant end = now.plus(patience);
+    public boolean until(BooleanSupplier condition, Duration timeout) {
+        Instant end = now.plus(timeout);
         while (!condition.getAsBoolean()) {
             if (future.isEmpty() || future.element().at().isAfter(end)) {
                 now = end;
@@ -96,8 +96,8 @@ public final class World {
     /// Runs until all consequences of past events have happened. Heartbeats continue for ever and do not count.
     ///
     /// @return whether this took less than the time limit
-    public boolean settle(Duration quiet, Duration patience) {
-        return until(() -> underway == 0 && !lastStir.plus(quiet).isAfter(now), patience);
+    public boolean settle(Duration quiet, Duration timeout) {
+        return until(() -> underway == 0 && !lastStir.plus(quiet).isAfter(now), timeout);
     }
 
     private void next() {

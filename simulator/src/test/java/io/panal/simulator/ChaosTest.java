@@ -55,7 +55,7 @@ class ChaosTest {
         try {
             run.apply(seed, STEPS);
             return Optional.empty();
-        } catch (BrokenLaw broken) {
+        } catch (InvariantViolation broken) {
             return Optional.of("git checkout %s && mvn -pl simulator -am test -Dtest=ChaosTest -Dpanal.seed=%d %s # %s"
                     .formatted(commit(), seed, "-Dsurefire.failIfNoSpecifiedTests=false", broken.getMessage()));
         }

@@ -57,7 +57,7 @@ class ClockTest {
         world.advance(MINUTE);
         assertUpdated();
         assertAllAreReady();
-        assertThat(Wishes.open(swarm)).isEmpty();
+        assertThat(ConvergenceChecks.open(swarm)).isEmpty();
     }
 
     private void update(int version) {

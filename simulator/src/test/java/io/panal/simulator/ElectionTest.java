@@ -30,10 +30,10 @@ class ElectionTest {
         List<Duration> took = new ArrayList<>();
         for (long seed = 1; seed <= SEEDS; seed++) {
             SimulatedSwarm swarm = SimulatedSwarm.voting(new World(seed), 3, 1);
-            swarm.ether().disturb(slowest, 0);
-            List<ManagerSeat> managers = swarm.managers();
-            managers.forEach(seat -> swarm.stopDaemon(seat.machine()));
-            managers.forEach(seat -> swarm.restart(seat.machine()));
+            swarm.network().disturb(slowest, 0);
+            List<SimulatedManagerRole> managers = swarm.managers();
+            managers.forEach(manager -> swarm.stopDaemon(manager.machine()));
+            managers.forEach(manager -> swarm.restart(manager.machine()));
             took.add(untilLed(swarm));
         }
         assertThat(took).allMatch(each -> each.compareTo(Duration.ofSeconds(limitSeconds)) <= 0);
@@ -44,10 +44,10 @@ class ElectionTest {
     void aMinorityOfFollowersNeverDeposesTheLeader(HostFault fault) {
         for (int seed = 1; seed <= 8; seed++) {
             SimulatedSwarm swarm = SimulatedSwarm.voting(new World(seed), seed % 4 == 0 ? 5 : 3, 1);
-            MajorityLaw law = new MajorityLaw(swarm);
+            MajorityInvariant invariant = new MajorityInvariant(swarm);
             for (int time = 0; time < 2; time++) {
-                law.minority(seed + time).forEach(follower -> fault.apply(swarm, follower));
-                law.checkThrough(Duration.ofSeconds(3L * seed));
+                invariant.minority(seed + time).forEach(follower -> fault.apply(swarm, follower));
+                invariant.checkThrough(Duration.ofSeconds(3L * seed));
             }
         }
     }
@@ -69,7 +69,7 @@ class ElectionTest {
         List<Duration> took = new ArrayList<>();
         for (long seed = 1; seed <= SEEDS; seed++) {
             SimulatedSwarm swarm = SimulatedSwarm.voting(new World(seed), 3, 1);
-            swarm.ether().disturb(300, 0);
+            swarm.network().disturb(300, 0);
             swarm.stopDaemon(swarm.log().leader().orElseThrow().machine());
             took.add(untilLed(swarm));
         }

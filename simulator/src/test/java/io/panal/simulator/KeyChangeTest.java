@@ -17,7 +17,7 @@ class KeyChangeTest {
     private final SimulatedSwarm swarm = SimulatedSwarm.voting(world, 3, 1);
 
     private void lock(String key) {
-        ManagerSeat leader = swarm.log().leader().orElseThrow();
+        SimulatedManagerRole leader = swarm.log().leader().orElseThrow();
         assertThat(swarm.await(
                         leader, LockSettings.locked(swarm.view().cluster().orElseThrow(), Optional.of(key))))
                 .isInstanceOf(Answer.Done.class);
@@ -51,7 +51,7 @@ class KeyChangeTest {
     /// read.
     @Test
     void aManagerThatWasIntroducedBeforeTheKeyWasMadeHoldsItUpAndReadsTheLog() {
-        ManagerSeat joining = swarm.managers().getLast();
+        SimulatedManagerRole joining = swarm.managers().getLast();
         long copies = joining.copies();
         swarm.joinAnew(joining);
         assertThat(world.until(() -> joining.copies() > copies, SOON)).isTrue();

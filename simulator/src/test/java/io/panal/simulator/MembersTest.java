@@ -23,7 +23,7 @@ class MembersTest {
 
     @Test
     void aLogKeepsItsLastMemberThoughAllAreToGoAtOnce() {
-        swarm.managers().forEach(seat -> swarm.log().remove(seat.machine().id()));
+        swarm.managers().forEach(manager -> swarm.log().remove(manager.machine().id()));
         world.advance(LIMIT);
 
         assertThat(swarm.log().members()).hasSize(1);
@@ -34,7 +34,7 @@ class MembersTest {
     @ParameterizedTest(name = "that dies {0} ms after it was to take itself out")
     @ValueSource(longs = {2, 4, 6, 8, 10, 12, 14, 16, 18, 20})
     void aChangeOfMembersIsEndedByTheNextLeader(long millis) {
-        ManagerSeat leader = swarm.log().leader().orElseThrow();
+        SimulatedManagerRole leader = swarm.log().leader().orElseThrow();
         Id<Node> leaving = leader.machine().id();
         // Entries written at the same time are between these two.
         swarm.log().confirm(leader, _ -> {});
@@ -61,7 +61,7 @@ class MembersTest {
         SimulatedMachine leaving = swarm.log().leader().orElseThrow().machine();
         List<MembershipChange.Event> heard = new ArrayList<>();
         Replica copy = ((Replicas) swarm.log()).of(leaving.id()).orElseThrow();
-        copy.lead().replacement().make(MembershipChange.removing(leaving.id()), outcome -> {
+        copy.leaderState().replacement().make(MembershipChange.removing(leaving.id()), outcome -> {
             heard.add(outcome);
             swarm.crash(leaving);
         });

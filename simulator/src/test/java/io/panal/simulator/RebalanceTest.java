@@ -66,7 +66,7 @@ class RebalanceTest {
         must("node rebalance --detach");
         swarm.world().advance(Duration.ofSeconds(5));
         SimulatedMachine leader = swarm.managers().stream()
-                .filter(ManagerSeat::isLeading)
+                .filter(SimulatedManagerRole::isLeading)
                 .findFirst()
                 .orElseThrow()
                 .machine();

@@ -163,7 +163,7 @@ class StackDeploymentTest {
     }
 
     @Test
-    void twoWhoWishTheSameHelpEachOther() {
+    void twoWhoWantTheSameHelpEachOther() {
         StackClient other = client(1);
         for (int at = 2; at < 20; at++) {
             int moment = at;
@@ -178,7 +178,7 @@ class StackDeploymentTest {
     }
 
     @Test
-    void whoFindsAnotherWishSaysWhatSomebodyElseChanged() {
+    void whoFindsAnotherSpecSaysWhatSomebodyElseChanged() {
         client.deploy(shop("one", "x", "web:1"));
         client.printed();
         StackClient other = client(1);

@@ -15,7 +15,7 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/// Volumes move and nodes are drained while everything fails. [VolumeLaws] checks each row that a task writes.
+/// Volumes move and nodes are drained while everything fails. [VolumeInvariants] checks each row that a task writes.
 class VolumeChaosTest {
     private static final List<String> VOLUMES = List.of("rows", "files", "shard-1", "shard-2");
     private static final String DRAIN = ",io.panal.volume.move=drain";
@@ -66,17 +66,17 @@ class VolumeChaosTest {
             specs("db:0").forEach(spec -> user.ask(user.deploy(spec)));
             swarm.log().calm(false);
             for (int step = 0; step < 40; step++) {
-                wish();
+                actAsUser();
                 world.advance(Duration.ofMillis(chance.nextLong(4_000)));
                 befall();
                 world.advance(Duration.ofMillis(chance.nextLong(chance.nextInt(4) == 0 ? 25_000 : 4_000)));
             }
             calmDown();
-            long rows = swarm.volumeLaws().rows();
+            long rows = swarm.volumeInvariants().rows();
             world.advance(Duration.ofSeconds(1));
 
-            assertThat(swarm.volumeLaws().rows()).isGreaterThan(rows);
-            assertThat(Wishes.open(swarm)).isEmpty();
+            assertThat(swarm.volumeInvariants().rows()).isGreaterThan(rows);
+            assertThat(ConvergenceChecks.open(swarm)).isEmpty();
             assertThat(swarm.view().volumes().all()).hasSize(VOLUMES.size()).allSatisfy(volume -> {
                 assertThat(volume.condition().state()).isEqualTo(Volume.State.PRESENT);
                 assertThat(volume.nodes()).hasSize(1);
@@ -99,7 +99,7 @@ class VolumeChaosTest {
             return all.get(chance.nextInt(all.size()));
         }
 
-        private void wish() {
+        private void actAsUser() {
             ServiceSpec spec = any(specs("db:" + chance.nextInt(3)));
             String volume = any(VOLUMES);
             switch (chance.nextInt(20)) {
@@ -127,9 +127,9 @@ class VolumeChaosTest {
 
         private void ask(Command command) {
             swarm.managers().stream()
-                    .filter(seat -> seat.machine().isUp())
+                    .filter(manager -> manager.machine().isUp())
                     .findFirst()
-                    .ifPresent(seat -> swarm.submit(seat, command, _ -> {}));
+                    .ifPresent(manager -> swarm.submit(manager, command, _ -> {}));
         }
 
         private void befall() {

@@ -70,7 +70,7 @@ record VolumeUser(SimulatedSwarm swarm) {
     }
 
     Command forget(Volume volume) {
-        swarm.volumeLaws().givenUp(volume.name());
+        swarm.volumeInvariants().givenUp(volume.name());
         return new Command.ChangeVolume(
                 volume.name(), new VolumeRequest.Forget(volume.home().epoch()));
     }

@@ -10,7 +10,7 @@ import java.util.Map;
 /// Objects by id, for callers that may ask before the object exists: a client opens its connections and sends its
 /// calls at the same time, so [#require] waits a little.
 final class AwaitedObjects<T> {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private static final int MOST_RETIRED = 16;
 
@@ -45,7 +45,7 @@ final class AwaitedObjects<T> {
     }
 
     synchronized T require(String id) throws InterruptedException {
-        Deadline deadline = Deadline.after(PATIENCE);
+        Deadline deadline = Deadline.after(TIMEOUT);
         T thing = all.get(id);
         while (thing == null) {
             if (deadline.isOver()) {

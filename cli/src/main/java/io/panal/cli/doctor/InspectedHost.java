@@ -15,7 +15,7 @@ import java.util.List;
 /// @param programs runs programs
 /// @param reach tests whether another host accepts connections on a port
 record InspectedHost(Path root, Programs programs, Reach reach) {
-    private static final int PATIENCE_MILLIS = 2000;
+    private static final int TIMEOUT_MILLIS = 2000;
 
     /// A program's exit code and output.
     ///
@@ -67,7 +67,7 @@ record InspectedHost(Path root, Programs programs, Reach reach) {
 
     private static boolean connects(String address, int port) {
         try (Socket socket = new Socket()) {
-            socket.connect(new InetSocketAddress(address, port), PATIENCE_MILLIS);
+            socket.connect(new InetSocketAddress(address, port), TIMEOUT_MILLIS);
             return true;
         } catch (IOException _) {
             return false;

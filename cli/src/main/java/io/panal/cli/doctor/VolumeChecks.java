@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /// Checks the swarm's pinned volumes.
 final class VolumeChecks {
     /// How long after its scheduled time a backup may still be in the making.
-    private static final Duration BACKUP_PATIENCE = Duration.ofHours(1);
+    private static final Duration BACKUP_TIMEOUT = Duration.ofHours(1);
 
     /// A failed move has left the volume where it was, and its user may be content with that.
     private static final Duration REMEMBERED = Duration.ofDays(1);
@@ -88,7 +88,7 @@ final class VolumeChecks {
         }
         boolean isOverdue = volume.has("BackupDueAt")
                 && Instant.parse(volume.text("BackupDueAt"))
-                        .plus(BACKUP_PATIENCE)
+                        .plus(BACKUP_TIMEOUT)
                         .isBefore(now);
         return isOverdue
                 ? Optional.of(new Finding(

@@ -16,7 +16,7 @@ import java.time.Duration;
 /// Commands that print one line for each machine: `ip`, `status`, `url`, `version`.
 final class FactCommand implements Subcommand.Action {
     private static final String NAMES = "[OPTIONS] [NAME...]";
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final Fact fact;
 
@@ -53,9 +53,8 @@ final class FactCommand implements Subcommand.Action {
 
     /// Without a name, prints this program's own version.
     static Subcommand version() {
-        var ofEngine = new FactCommand((name, machines) -> running(name, machines)
-                .engine(machines.existing(name), PATIENCE)
-                .version());
+        var ofEngine = new FactCommand((name, machines) ->
+                running(name, machines).engine(machines.existing(name), TIMEOUT).version());
         return new Subcommand.Leaf(
                 Storages.usage(
                         "version", NAMES, "Show the version, or the version of a machine's engine", "", Arity.ANY),

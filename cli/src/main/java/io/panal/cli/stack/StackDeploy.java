@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 
 /// `stack deploy`: creates or updates a stack from a compose file.
 final class StackDeploy implements Subcommand.Action {
-    private static final String PATIENCE = "10m";
+    private static final String TIMEOUT = "10m";
     private static final CommandUsage USAGE = new CommandUsage(
             "panal stack deploy",
             "[OPTIONS] [STACK]",
@@ -64,7 +64,7 @@ final class StackDeploy implements Subcommand.Action {
         var deployment = new StackDeployment(session, target, pinning, arguments.isOn("prune"));
         Set<String> changed = deployment.run();
         if (!arguments.isOn("detach")) {
-            Rollout.await(session, target.stack(), changed, patience(arguments), arguments.isOn("quiet"));
+            Rollout.await(session, target.stack(), changed, timeout(arguments), arguments.isOn("quiet"));
         }
         Set<String> routed = plan.services().stream()
                 .filter(spec -> !spec.routeClaim().equals(RouteClaim.NONE))
@@ -83,8 +83,8 @@ final class StackDeploy implements Subcommand.Action {
         return new StackDeployment(session, TargetStack.of(plan), pinning, arguments.isOn("prune")).preview();
     }
 
-    private static Duration patience(Arguments arguments) {
-        return Durations.parse(arguments.text("timeout", PATIENCE)).orElseThrow();
+    private static Duration timeout(Arguments arguments) {
+        return Durations.parse(arguments.text("timeout", TIMEOUT)).orElseThrow();
     }
 
     private static ImagePinning pinning(Arguments arguments, Session session) throws CommandFailure {

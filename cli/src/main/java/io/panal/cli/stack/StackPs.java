@@ -34,8 +34,7 @@ final class StackPs implements Subcommand.Action {
     public int run(Arguments arguments, Session session) throws CommandFailure, IOException {
         String stack = arguments.operand(0);
         List<JsonObject> tasks = session.engine()
-                .list(StackPaths.labelled("/tasks", stack, arguments.filters())
-                        .toString());
+                .list(StackPaths.labelled("/tasks", stack, arguments.filters()).toString());
         if (tasks.isEmpty()) {
             throw CommandFailure.because("nothing found in stack: " + stack);
         }

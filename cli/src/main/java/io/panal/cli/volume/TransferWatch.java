@@ -19,9 +19,9 @@ final class TransferWatch {
     static final int INTERRUPTED = 130;
 
     /// Long enough for the managers to elect a leader, and for a daemon to start again.
-    static final Duration MANAGERS_PATIENCE = Duration.ofSeconds(60);
+    static final Duration MANAGERS_TIMEOUT = Duration.ofSeconds(60);
 
-    private static final Duration START_PATIENCE = Duration.ofMinutes(3);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
 
     private final Session session;
     private final String name;
@@ -62,7 +62,7 @@ final class TransferWatch {
             answeredAt = session.elapsed();
             return isDone;
         } catch (IOException silent) {
-            if (session.elapsed().minus(answeredAt).compareTo(MANAGERS_PATIENCE) > 0) {
+            if (session.elapsed().minus(answeredAt).compareTo(MANAGERS_TIMEOUT) > 0) {
                 throw CommandFailure.because(
                         "the manager does not answer (%s); the %s may still succeed: look at `panal volume ls` on another manager"
                                 .formatted(silent.getMessage(), kind));
@@ -136,7 +136,7 @@ final class TransferWatch {
         boolean isLoading =
                 volumes.stream().anyMatch(volume -> volume.text("Notice").startsWith("loading"));
         underWayAt = isLoading ? session.elapsed() : underWayAt;
-        if (open.isPresent() && session.elapsed().minus(underWayAt).compareTo(START_PATIENCE) > 0) {
+        if (open.isPresent() && session.elapsed().minus(underWayAt).compareTo(START_TIMEOUT) > 0) {
             throw CommandFailure.because(open.get() + ": `panal service why SERVICE` says more");
         }
         if (open.isEmpty()) {

@@ -76,7 +76,7 @@ final class VolumeBackup {
             volume = VolumeCommands.volume(session.engine(), name);
             answeredAt = session.elapsed();
         } catch (IOException silent) {
-            if (session.elapsed().minus(answeredAt).compareTo(TransferWatch.MANAGERS_PATIENCE) > 0) {
+            if (session.elapsed().minus(answeredAt).compareTo(TransferWatch.MANAGERS_TIMEOUT) > 0) {
                 throw CommandFailure.because(
                         "the manager does not tell the backup's end (%s): look at `panal volume snapshots %s`"
                                 .formatted(silent.getMessage(), name));

@@ -19,7 +19,7 @@ import java.util.Optional;
 
 /// `volume rm` and `volume forget`.
 final class VolumeRemove {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private VolumeRemove() {}
 
@@ -50,7 +50,7 @@ final class VolumeRemove {
                                     volume -> !volume.text("Notice").isEmpty()
                                             || !volume.text("State").equals("removing"))
                             .isPresent();
-                    if (isHindered && session.elapsed().minus(begin).compareTo(PATIENCE) > 0) {
+                    if (isHindered && session.elapsed().minus(begin).compareTo(TIMEOUT) > 0) {
                         throw CommandFailure.because("volume %s is not deleted yet, and will be as soon as possible: %s"
                                 .formatted(
                                         name,

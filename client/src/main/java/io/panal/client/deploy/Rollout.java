@@ -48,32 +48,32 @@ public final class Rollout {
     /// A service has failed when so many tasks of one of its slots have.
     private int mostFailures = Integer.MAX_VALUE;
 
-    private Rollout(ClientSession session, String stack, Set<String> changed, Duration patience, Display display)
+    private Rollout(ClientSession session, String stack, Set<String> changed, Duration timeout, Display display)
             throws CommandFailure {
         this.session = session;
         this.engine = session.engine();
         this.stack = stack;
         this.changed = new HashSet<>(changed);
         this.answered = session.elapsed();
-        this.deadline = answered.plus(patience);
+        this.deadline = answered.plus(timeout);
         this.display = display;
     }
 
     /// @param changed names of the services that this deployment created or updated
-    /// @param patience the longest time to wait
+    /// @param timeout the longest time to wait
     /// @throws CommandFailure with the reason of each task that does not run
-    public static void await(ClientSession session, String stack, Set<String> changed, Duration patience, boolean quiet)
+    public static void await(ClientSession session, String stack, Set<String> changed, Duration timeout, boolean quiet)
             throws CommandFailure, IOException {
         var display = new Display(session.out(), session.isTerminal(), quiet);
-        var rollout = new Rollout(session, stack, changed, patience, display);
+        var rollout = new Rollout(session, stack, changed, timeout, display);
         Watch.until(session, rollout::look, INTERRUPTED, rollout::interrupted);
     }
 
     /// Like [#await], inside a server: it looks less often, and a crash loop ends the waiting, since nobody can
     /// press Ctrl-C.
-    public static void follow(ClientSession session, String stack, Set<String> changed, Duration patience)
+    public static void follow(ClientSession session, String stack, Set<String> changed, Duration timeout)
             throws CommandFailure, IOException, InterruptedException {
-        var rollout = new Rollout(session, stack, changed, patience, new Display(session.out(), false, false));
+        var rollout = new Rollout(session, stack, changed, timeout, new Display(session.out(), false, false));
         rollout.mostFailures = CRASH_LOOP;
         while (!rollout.look()) {
             session.pause(Duration.ofSeconds(1));

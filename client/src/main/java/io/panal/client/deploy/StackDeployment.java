@@ -19,7 +19,7 @@ import java.util.Set;
 /// Each pass reads the current state and applies the remaining changes. So another pass completes an interrupted one,
 /// for example after a change of the leader or a conflict with another client.
 public final class StackDeployment {
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
     private static final Duration PAUSE = Duration.ofMillis(300);
     private static final int MOST_PASSES = 20;
 
@@ -81,7 +81,7 @@ public final class StackDeployment {
 
     /// @throws CommandFailure if the swarm would refuse something
     private StackChanges look() throws CommandFailure, IOException {
-        Duration deadline = session.elapsed().plus(PATIENCE);
+        Duration deadline = session.elapsed().plus(TIMEOUT);
         while (true) {
             try {
                 StackChanges prospect = StackChanges.of(requests, target, pinning, prune);

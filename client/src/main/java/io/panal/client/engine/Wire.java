@@ -22,7 +22,7 @@ import javax.net.ssl.SSLException;
 ///
 /// @param closing closes the connection
 record Wire(InputStream in, OutputStream out, AutoCloseable closing) {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     static Wire open(DaemonAddress endpoint) throws IOException {
         try {
@@ -62,7 +62,7 @@ record Wire(InputStream in, OutputStream out, AutoCloseable closing) {
                 TrialHandshake.prepare();
             }
             socket.setTcpNoDelay(true);
-            socket.connect(new InetSocketAddress(tcp.host(), tcp.port()), (int) PATIENCE.toMillis());
+            socket.connect(new InetSocketAddress(tcp.host(), tcp.port()), (int) TIMEOUT.toMillis());
             if (endpoint.tls().isPresent()) {
                 socket = TlsSockets.over(socket, tcp, endpoint.tls().get());
             }

@@ -22,7 +22,8 @@ public final class Watch {
     /// If the user interrupts, the process exits with 0, as docker does, because the operation continues.
     ///
     /// @param interrupted prints a message if the user interrupts
-    public static void until(ClientSession session, Look look, Runnable interrupted) throws CommandFailure, IOException {
+    public static void until(ClientSession session, Look look, Runnable interrupted)
+            throws CommandFailure, IOException {
         until(session, look, 0, interrupted);
     }
 

@@ -94,7 +94,8 @@ public final class SwarmRoutes {
     }
 
     /// Prints the addresses of some services, each with the reason if it does not answer.
-    public static void printAddresses(ClientSession session, Predicate<String> isWanted) throws CommandFailure, IOException {
+    public static void printAddresses(ClientSession session, Predicate<String> isWanted)
+            throws CommandFailure, IOException {
         for (JsonObject route : survey(session.engine()).routes()) {
             String service = route.text("Service");
             String problem = route.text("Problem");

@@ -22,7 +22,7 @@ import java.util.stream.Collectors;
 
 /// `stack diff`, `deploy` and `rm` for the dashboard. They print to the session as the commands do.
 public record StackEditing(ClientSession session) {
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
     /// A stack's file, to be edited.
     ///
@@ -114,7 +114,7 @@ public record StackEditing(ClientSession session) {
     ///
     /// @throws CommandFailure with the reason of each task that does not
     public void await(Accepted accepted, Set<String> changed) throws CommandFailure, IOException, InterruptedException {
-        Rollout.follow(session, accepted.plan().name(), changed, PATIENCE);
+        Rollout.follow(session, accepted.plan().name(), changed, TIMEOUT);
     }
 
     public void remove(String stack) throws CommandFailure, IOException {

@@ -99,7 +99,8 @@ public final class StackRemoval {
         return object.has("Spec.Name") ? object.text("Spec.Name") : object.text("Name");
     }
 
-    private static boolean remove(ClientSession session, String kind, JsonObject object) throws CommandFailure, IOException {
+    private static boolean remove(ClientSession session, String kind, JsonObject object)
+            throws CommandFailure, IOException {
         session.out().println("Removing " + kind + " " + name(object));
         String id = object.has("ID") ? object.text("ID") : object.text("Id");
         try {

@@ -112,9 +112,9 @@ public final class ActorLoop<E, F> implements AutoCloseable {
     ///
     /// @param bytes what the event takes in memory; 0 if it is unknown
     /// @return false if there was no room in time; the actor then never gets the event
-    public boolean offer(E event, int bytes, Duration patience) throws InterruptedException {
+    public boolean offer(E event, int bytes, Duration timeout) throws InterruptedException {
         int counted = Math.clamp(bytes, EVENT_BYTES, OFFERED_BYTES_MAX);
-        if (hasEnded.get() || !room.tryAcquire(counted, patience.toNanos(), TimeUnit.NANOSECONDS)) {
+        if (hasEnded.get() || !room.tryAcquire(counted, timeout.toNanos(), TimeUnit.NANOSECONDS)) {
             return false;
         }
         add(new Letter<>(event, counted));

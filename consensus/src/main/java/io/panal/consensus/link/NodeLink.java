@@ -116,7 +116,7 @@ public final class NodeLink implements AutoCloseable {
     }
 
     private void run() {
-        Backoff patience = new Backoff();
+        Backoff timeout = new Backoff();
         while (!closed) {
             Duration lasted = Duration.ZERO;
             Optional<String> next = any();
@@ -129,7 +129,7 @@ public final class NodeLink implements AutoCloseable {
                 lasted = lasted.plus(outcome.lasted());
                 next = outcome.elsewhere();
             }
-            LockSupport.parkNanos((long) (patience.after(lasted).toNanos()
+            LockSupport.parkNanos((long) (timeout.after(lasted).toNanos()
                     * (0.5 + ThreadLocalRandom.current().nextDouble())));
         }
     }

@@ -42,7 +42,7 @@ final class MemberWatch implements MemberEvents {
     private List<Member> members = List.of();
     private @Nullable Stopwatch missing;
     private long applied = Long.MIN_VALUE;
-    private Duration patience = REPLACE_AFTER;
+    private Duration timeout = REPLACE_AFTER;
     private Deadline replace = Deadline.after(REPLACE_AFTER);
     private volatile Stopwatch sinceProgress = Stopwatch.started();
 
@@ -265,11 +265,11 @@ final class MemberWatch implements MemberEvents {
     // votes, so it happens less and less often: on a busy host a vote takes time.
     private void checkConnections() {
         if (consensus.leader().isPresent()) {
-            patience = REPLACE_AFTER;
-            replace = Deadline.after(patience);
+            timeout = REPLACE_AFTER;
+            replace = Deadline.after(timeout);
         } else if (replace.isOver()) {
-            patience = patience.multipliedBy(2);
-            replace = Deadline.after(patience);
+            timeout = timeout.multipliedBy(2);
+            replace = Deadline.after(timeout);
             consensus.dial(true);
         } else {
             consensus.dial(false);

@@ -7,24 +7,24 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class BackoffTest {
-    private final Backoff patience = new Backoff();
+    private final Backoff timeout = new Backoff();
 
     @Test
     void delaysGrowWhileAttemptsFail() {
         assertThat(IntStream.range(0, 7)
-                        .mapToObj(_ -> patience.after(Duration.ZERO).toMillis()))
+                        .mapToObj(_ -> timeout.after(Duration.ZERO).toMillis()))
                 .containsExactly(200L, 400L, 800L, 1600L, 3000L, 3000L, 3000L);
     }
 
     @Test
     void aSessionThatEndsAtOnceCountsAsAFailure() {
-        Duration _ = patience.after(Duration.ZERO);
-        assertThat(patience.after(Duration.ofMillis(20))).hasMillis(400);
+        Duration _ = timeout.after(Duration.ZERO);
+        assertThat(timeout.after(Duration.ofMillis(20))).hasMillis(400);
     }
 
     @Test
     void theDelayIsResetAfterALongSession() {
-        Duration _ = patience.after(Duration.ZERO);
-        assertThat(patience.after(Duration.ofMinutes(1))).hasMillis(100);
+        Duration _ = timeout.after(Duration.ZERO);
+        assertThat(timeout.after(Duration.ofMinutes(1))).hasMillis(100);
     }
 }

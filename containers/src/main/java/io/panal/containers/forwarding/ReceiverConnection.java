@@ -60,7 +60,7 @@ interface ReceiverConnection extends Closeable {
 
     /// Sends by TCP.
     final class Stream implements ReceiverConnection {
-        private static final int PATIENCE_MILLIS = 5000;
+        private static final int TIMEOUT_MILLIS = 5000;
 
         private final Address address;
         private Socket socket = new Socket();
@@ -73,7 +73,7 @@ interface ReceiverConnection extends Closeable {
         public void send(byte[] message) throws IOException {
             try {
                 if (!socket.isConnected()) {
-                    socket.connect(address.socket(), PATIENCE_MILLIS);
+                    socket.connect(address.socket(), TIMEOUT_MILLIS);
                 }
                 socket.getOutputStream().write(message);
             } catch (IOException broken) {

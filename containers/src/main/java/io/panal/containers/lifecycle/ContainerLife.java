@@ -36,9 +36,9 @@ import java.util.stream.Stream;
 /// Makes all decisions about the life of one container: when it starts, ends, starts again and is removed.
 ///
 /// It has no IO, clock or thread; [LifeLoop] runs it. `now` is a time of a clock that nobody sets. Where Docker
-/// has a rule, this follows Engine 28; `docs/decisions/container-life.md` lists the laws and the differences.
+/// has a rule, this follows Engine 28; `docs/decisions/container-life.md` lists the invariants and the differences.
 final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
-    private static final Duration KILL_PATIENCE = Duration.ofSeconds(15);
+    private static final Duration KILL_TIMEOUT = Duration.ofSeconds(15);
     /// A grace period this long counts as none; the longest that a client can send overflow a time.
     private static final Duration FOR_EVER = Duration.ofDays(36_500);
 
@@ -204,7 +204,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
             return;
         }
         if (signal == Signals.KILL) {
-            giveUpAt = earlier(giveUpAt, now.plus(KILL_PATIENCE));
+            giveUpAt = earlier(giveUpAt, now.plus(KILL_TIMEOUT));
         } else if (!grace.isNegative() && grace.compareTo(FOR_EVER) < 0) {
             killAt = earlier(killAt, now.plus(grace));
         }
@@ -218,7 +218,7 @@ final class ContainerLife implements Actor<LifeEvent, LifeEffect> {
         } else if (hasCome(giveUpAt, now)) {
             giveUp(new ContainersException(
                     Reason.FAILED,
-                    "container %s did not end within %d s of being killed".formatted(id, KILL_PATIENCE.toSeconds())));
+                    "container %s did not end within %d s of being killed".formatted(id, KILL_TIMEOUT.toSeconds())));
         } else if (hasCome(killAt, now)) {
             killAt = Optional.empty();
             end(Signals.KILL, Duration.ZERO, now);

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 
 /// The output of one container, over all of its runs: writes it to the log and sends it to attached clients.
 final class ContainerOutput {
-    private static final Duration DRAIN_PATIENCE = Duration.ofSeconds(2);
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(2);
 
     private static final System.Logger LOG = System.getLogger(ContainerOutput.class.getName());
 
@@ -99,7 +99,7 @@ final class ContainerOutput {
         sources.forEach(Source::look);
         try {
             for (var source : sources) {
-                if (!source.ended().await(DRAIN_PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+                if (!source.ended().await(DRAIN_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                     source.finish();
                     source.ended().await();
                 }
@@ -141,7 +141,7 @@ final class ContainerOutput {
         log.close();
         try {
             if (forwarding.isPresent()) {
-                boolean _ = forwarding.get().join(DRAIN_PATIENCE);
+                boolean _ = forwarding.get().join(DRAIN_TIMEOUT);
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();

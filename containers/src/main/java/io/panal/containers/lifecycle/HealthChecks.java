@@ -154,7 +154,7 @@ final class HealthChecks implements AutoCloseable {
                     container.id(), ExecPlan.of(plan.command().toArray(String[]::new)), Optional.empty()));
             var printed = new Printed();
             var reader = Thread.ofVirtual().start(() -> printed.read(execution));
-            OptionalInt code = execution.await(plan.patience());
+            OptionalInt code = execution.await(plan.effectiveTimeout());
             if (code.isEmpty()) {
                 execution.kill(Signals.KILL);
                 boolean _ = reader.join(LAST_WORDS);
@@ -163,7 +163,7 @@ final class HealthChecks implements AutoCloseable {
                         start,
                         Instant.now(),
                         -1,
-                        "Health check exceeded timeout (%s)%s".formatted(inWords(plan.patience()), said));
+                        "Health check exceeded timeout (%s)%s".formatted(inWords(plan.effectiveTimeout()), said));
             }
             // A child of the command may keep its output open, so this wait is limited.
             boolean _ = reader.join(LAST_WORDS);

@@ -20,7 +20,7 @@ final class InputPipe extends OutputStream {
     private static final int PIECE_BYTES = 64 << 10;
     private static final int BULK_PIPE_BYTES = 1 << 20;
     private static final Duration LOOK_AGAIN = Duration.ofMillis(2);
-    private static final Duration DRAIN_PATIENCE = Duration.ofSeconds(30);
+    private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(30);
 
     /// Closes the process's end of the pipe, after the process has read everything.
     interface Closing {
@@ -113,7 +113,7 @@ final class InputPipe extends OutputStream {
             if (closed || ended) {
                 return;
             }
-            Deadline deadline = Deadline.after(DRAIN_PATIENCE);
+            Deadline deadline = Deadline.after(DRAIN_TIMEOUT);
             while (!ended && NamedPipes.unread(descriptor) > 0 && !deadline.isOver()) {
                 boolean _ = writable.tryAcquire(LOOK_AGAIN.toMillis(), TimeUnit.MILLISECONDS);
             }

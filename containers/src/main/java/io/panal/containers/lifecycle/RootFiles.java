@@ -35,7 +35,7 @@ import java.util.stream.Stream;
 
 /// Runs work on the files of containers and images, on a thread whose root is their root.
 final class RootFiles {
-    private static final Duration END_PATIENCE = Duration.ofSeconds(15);
+    private static final Duration END_TIMEOUT = Duration.ofSeconds(15);
 
     private final Containerd containerd;
     private final ContainersSettings settings;
@@ -97,7 +97,7 @@ final class RootFiles {
     /// Waits for the event of a container's end, which arrives shortly after the process has ended.
     private static void awaitWordOf(CountDownLatch end, String id) throws ContainersException {
         try {
-            if (!end.await(END_PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!end.await(END_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new ContainersException(
                         ContainersException.Reason.FAILED, "containerd has not reported the end of %s".formatted(id));
             }

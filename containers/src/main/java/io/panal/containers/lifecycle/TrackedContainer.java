@@ -29,7 +29,7 @@ import tools.jackson.databind.json.JsonMapper;
 /// Only its [LifeLoop] changes the state. It holds the lock during each step, and so do changes of the plan; reading
 /// needs none.
 final class TrackedContainer {
-    private static final int ENTRY_PATIENCE_SECONDS = 20;
+    private static final int ENTRY_TIMEOUT_SECONDS = 20;
     private static final System.Logger LOG = System.getLogger(TrackedContainer.class.getName());
     private static final String STATE = "state.json";
     private static final String HEALTH = "health.json";
@@ -146,7 +146,7 @@ final class TrackedContainer {
     /// thaws nothing while it waits for that.
     void freezing(ContainerTasks tasks) throws IOException {
         try {
-            if (!entries.writeLock().tryLock(ENTRY_PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+            if (!entries.writeLock().tryLock(ENTRY_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
                 throw new IOException(
                         "cannot pause container %s while a process starts in it: try again".formatted(id()));
             }

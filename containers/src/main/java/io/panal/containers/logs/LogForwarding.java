@@ -18,7 +18,7 @@ public final class LogForwarding {
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     /// How long to wait for an unavailable receiver after the container has ended.
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final LogPlan.Forwarding plan;
     private final LogFile log;
@@ -65,7 +65,7 @@ public final class LogForwarding {
                 isAway = false;
                 return;
             } catch (IOException unreached) {
-                end = end.or(() -> log.isEnded() ? Optional.of(Instant.now().plus(PATIENCE)) : Optional.empty());
+                end = end.or(() -> log.isEnded() ? Optional.of(Instant.now().plus(TIMEOUT)) : Optional.empty());
                 if (end.filter(Instant.now()::isAfter).isPresent()) {
                     throw unreached;
                 }

@@ -67,7 +67,7 @@ public record HealthPlan(
         return shell;
     }
 
-    public Duration patience() {
+    public Duration effectiveTimeout() {
         return given(timeout, DEFAULT_TIMEOUT);
     }
 

@@ -56,8 +56,8 @@ public final class Containerd implements AutoCloseable {
             Metadata.Key.of("containerd-namespace", Metadata.ASCII_STRING_MARSHALLER);
     private static final Metadata.Key<String> LEASE_HEADER =
             Metadata.Key.of("containerd-lease", Metadata.ASCII_STRING_MARSHALLER);
-    private static final Duration PATIENCE = Duration.ofSeconds(60);
-    private static final Duration LONG_PATIENCE = Duration.ofMinutes(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration LONG_TIMEOUT = Duration.ofMinutes(30);
     private static final int LARGEST_MESSAGE_BYTES = 16 << 20;
 
     private final Path socket;
@@ -187,11 +187,11 @@ public final class Containerd implements AutoCloseable {
     }
 
     private static <S extends AbstractStub<S>> S patient(S stub) {
-        return stub.withWaitForReady().withDeadlineAfter(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        return stub.withWaitForReady().withDeadlineAfter(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private static <S extends AbstractStub<S>> S unhurried(S stub) {
-        return stub.withWaitForReady().withDeadlineAfter(LONG_PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        return stub.withWaitForReady().withDeadlineAfter(LONG_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     /// Makes a call, and converts containerd's errors to [ContainersException].

@@ -2,7 +2,7 @@ package io.panal.containers.store;
 
 import io.grpc.Status;
 import io.panal.containers.plan.ContainersException;
-import io.panal.core.Patience;
+import io.panal.core.ProgressTimeout;
 import io.panal.kernel.system.CommandLines;
 import io.panal.kernel.system.Priority;
 import io.panal.kernel.system.ProcessActivity;
@@ -35,7 +35,7 @@ public final class ContainerdProcess implements AutoCloseable {
     private static final Set<String> OF_SYSTEMD =
             Set.of("NOTIFY_SOCKET", "LISTEN_PID", "LISTEN_FDS", "LISTEN_FDNAMES", "WATCHDOG_PID", "WATCHDOG_USEC");
     private static final Duration STANDSTILL = Duration.ofSeconds(30);
-    private static final Duration STOP_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration LOOK_AGAIN = Duration.ofMillis(3);
     private static final Duration PAUSE_BETWEEN_STARTS = Duration.ofSeconds(1);
     private static final String DATABASE_PLUGIN = "io.containerd.metadata.v1.bolt";
@@ -132,7 +132,7 @@ public final class ContainerdProcess implements AutoCloseable {
         var ending = process;
         ending.destroy();
         try {
-            ending.onExit().get(STOP_PATIENCE.toSeconds(), TimeUnit.SECONDS);
+            ending.onExit().get(STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         } catch (TimeoutException _) {
             LOG.log(Level.WARNING, () -> "killed containerd because it did not stop in time pid=" + ending.pid());
             ending.destroyForcibly();
@@ -192,20 +192,20 @@ public final class ContainerdProcess implements AutoCloseable {
     }
 
     private void awaitReady() throws IOException {
-        var patience = new Patience(STANDSTILL, System::nanoTime);
+        var timeout = new ProgressTimeout(STANDSTILL, System::nanoTime);
         while (!isListening()) {
             if (!process.isAlive()) {
                 throw new IOException("containerd ended while it started; see " + state.resolve("containerd.log"));
             }
-            if (patience.isOver(ProcessActivity.of(process))) {
+            if (timeout.isOver(ProcessActivity.of(process))) {
                 throw new IOException("containerd does not answer on %s %s; see %s"
-                        .formatted(socket(), patience.spent(), state.resolve("containerd.log")));
+                        .formatted(socket(), timeout.spent(), state.resolve("containerd.log")));
             }
-            if (patience.isReminderDue()) {
+            if (timeout.isReminderDue()) {
                 LOG.log(
                         Level.INFO,
                         () -> "waiting for containerd to answer pid=%d seconds=%d"
-                                .formatted(process.pid(), patience.waited().toSeconds()));
+                                .formatted(process.pid(), timeout.waited().toSeconds()));
             }
             LockSupport.parkNanos(LOOK_AGAIN.toNanos());
         }

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
-/// A [ContainerLife] with a host around it: a task, a disk, a network and a clock. It checks the laws of
+/// A [ContainerLife] with a host around it: a task, a disk, a network and a clock. It checks the invariants of
 /// `docs/decisions/container-life.md` at each effect.
 final class SimulatedLife {
     static final int TERM = 15;
@@ -155,7 +155,7 @@ final class SimulatedLife {
             List<LifeEffect> effects = life.on(event.get(), now);
             event = Optional.empty();
             for (LifeEffect effect : effects) {
-                law(event.isEmpty(), "an action is the last effect");
+                invariant(event.isEmpty(), "an action is the last effect");
                 isDaemonAlive &= !dies.getAsBoolean();
                 if (isDaemonAlive) {
                     history.add(effect);
@@ -168,17 +168,18 @@ final class SimulatedLife {
     private Optional<LifeEvent.Result> perform(LifeEffect effect) {
         switch (effect) {
             case LifeEffect.Action action -> {
-                law(exists || action instanceof LifeEffect.DeleteVolumes, "nothing happens to a removed container");
+                invariant(
+                        exists || action instanceof LifeEffect.DeleteVolumes, "nothing happens to a removed container");
                 return Optional.of(fails.getAsBoolean() ? fail(action) : act(action));
             }
             case LifeEffect.Store(LifeRecord record) -> {
-                law(exists, "nothing is stored for a removed container");
+                invariant(exists, "nothing is stored for a removed container");
                 stored = record;
             }
             case LifeEffect.Tell(ContainerEvent event) -> tell(event);
             case LifeEffect.Answer(long ticket, Outcome outcome) -> answer(ticket, outcome);
             case LifeEffect.Disconnect _ -> {
-                law(!runs() || isStray, "a running container keeps its network");
+                invariant(!runs() || isStray, "a running container keeps its network");
                 isConnected = false;
             }
             case LifeEffect.Adopt _, LifeEffect.Release _ -> {}
@@ -207,7 +208,7 @@ final class SimulatedLife {
     private LifeEvent.Result act(LifeEffect.Action action) {
         switch (action) {
             case LifeEffect.CreateTask _ -> {
-                law(!runs() || isStray, "a container has one process at a time");
+                invariant(!runs() || isStray, "a container has one process at a time");
                 boolean isInTheWay = task != Task.NONE;
                 isConnected = true;
                 isStray = false;
@@ -232,13 +233,13 @@ final class SimulatedLife {
                 return inspect();
             }
             case LifeEffect.DeleteTask _ -> {
-                law(!runs() || isStray, "only a signal ends a process");
+                invariant(!runs() || isStray, "only a signal ends a process");
                 task = Task.NONE;
             }
             case LifeEffect.DeleteContainer _ -> {
-                law(!runs() || isStray, "a running container is not removed");
-                law(policy.autoRemoved() || has(LifeRequest.Remove.class), "only rm and --rm remove a container");
-                law(!has(LifeRequest.Restart.class), "a restart does not remove a container");
+                invariant(!runs() || isStray, "a running container is not removed");
+                invariant(policy.autoRemoved() || has(LifeRequest.Remove.class), "only rm and --rm remove a container");
+                invariant(!has(LifeRequest.Restart.class), "a restart does not remove a container");
                 exists = false;
                 isConnected = false;
                 task = Task.NONE;
@@ -253,8 +254,10 @@ final class SimulatedLife {
                 .anyMatch(request -> request.getKey() > stoppedBy
                         && (request.getValue() instanceof LifeRequest.Start
                                 || request.getValue() instanceof LifeRequest.Restart));
-        law(isAsked || stoppedBy == 0, "after stop or kill has returned, only a later request starts the container");
-        law(isAsked || starts > 0, "no policy starts a container that nobody has started");
+        invariant(
+                isAsked || stoppedBy == 0,
+                "after stop or kill has returned, only a later request starts the container");
+        invariant(isAsked || starts > 0, "no policy starts a container that nobody has started");
         stored = record;
         starts++;
         isDaemonAlive &= !dies.getAsBoolean();
@@ -277,17 +280,17 @@ final class SimulatedLife {
     private void tell(ContainerEvent event) {
         told.add(event);
         if (event instanceof ContainerEvent.Started || event instanceof ContainerEvent.Exited) {
-            law(isToldRunning == event instanceof ContainerEvent.Exited, "start and die alternate");
+            invariant(isToldRunning == event instanceof ContainerEvent.Exited, "start and die alternate");
             isToldRunning = !isToldRunning;
         }
         if (event instanceof ContainerEvent.Exited exited) {
-            law(!runs() && exited.code() == code, "die tells the real exit code of a process that has ended");
+            invariant(!runs() && exited.code() == code, "die tells the real exit code of a process that has ended");
         }
     }
 
     private void answer(long ticket, Outcome outcome) {
         LifeRequest request = open.remove(ticket);
-        law(request != null, "a request has one answer, and a withdrawn one has none");
+        invariant(request != null, "a request has one answer, and a withdrawn one has none");
         answers.put(ticket, outcome);
         if (outcome instanceof LifeEffect.Refused) {
             return;
@@ -300,20 +303,22 @@ final class SimulatedLife {
                     stopped(ticket, isDown || signal != Signals.KILL);
                 }
             }
-            case LifeRequest.EndWithHost _ -> law(isDown, "the process has ended when the host goes down");
-            case LifeRequest.Remove _ -> law(!exists, "the container is gone when rm returns");
+            case LifeRequest.EndWithHost _ -> invariant(isDown, "the process has ended when the host goes down");
+            case LifeRequest.Remove _ -> invariant(!exists, "the container is gone when rm returns");
             case LifeRequest.Start _, LifeRequest.Restart _ ->
-                law(runs() || outcome.equals(new LifeEffect.Done(false)), "the process runs when start returns");
-            case LifeRequest.Pause _ -> law(isFrozen, "the process is frozen when pause returns");
-            case LifeRequest.Unpause _ -> law(!isFrozen, "the process goes on when unpause returns");
+                invariant(runs() || outcome.equals(new LifeEffect.Done(false)), "the process runs when start returns");
+            case LifeRequest.Pause _ -> invariant(isFrozen, "the process is frozen when pause returns");
+            case LifeRequest.Unpause _ -> invariant(!isFrozen, "the process goes on when unpause returns");
             case LifeRequest.Wait(WaitCondition condition) ->
-                law(condition == WaitCondition.REMOVED ? !exists : isDown, "a wait returns when its condition holds");
+                invariant(
+                        condition == WaitCondition.REMOVED ? !exists : isDown,
+                        "a wait returns when its condition holds");
             case LifeRequest.Check _ -> {}
         }
     }
 
     private void stopped(long ticket, boolean isDown) {
-        law(isDown, "the process has ended when stop returns");
+        invariant(isDown, "the process has ended when stop returns");
         stoppedBy = Math.max(stoppedBy, ticket);
     }
 
@@ -321,7 +326,7 @@ final class SimulatedLife {
         return open.values().stream().anyMatch(kind::isInstance);
     }
 
-    /// Ends the faults, lets everything happen that is due, and checks the laws of a container at rest.
+    /// Ends the faults, lets everything happen that is due, and checks the invariants of a container at rest.
     void settle() {
         fails = () -> false;
         dies = () -> false;
@@ -338,12 +343,12 @@ final class SimulatedLife {
             deliverReports();
         }
         pass(Duration.ofMinutes(1));
-        law(!exists || stored.state().isRunning() == runs(), "the state agrees with the task");
-        law(!exists || !stored.restarts().pending(), "a pending restart takes place");
-        law(!runs() || isConnected, "a running container has its network");
-        law(wakeAt().isEmpty(), "a container at rest needs no thread");
+        invariant(!exists || stored.state().isRunning() == runs(), "the state agrees with the task");
+        invariant(!exists || !stored.restarts().pending(), "a pending restart takes place");
+        invariant(!runs() || isConnected, "a running container has its network");
+        invariant(wakeAt().isEmpty(), "a container at rest needs no thread");
         for (LifeRequest request : open.values()) {
-            law(isPatient(request), "each request gets an answer: " + request);
+            invariant(isPatient(request), "each request gets an answer: " + request);
         }
     }
 
@@ -362,13 +367,13 @@ final class SimulatedLife {
         return stored.state();
     }
 
-    void law(boolean holds, String law) {
+    void invariant(boolean holds, String invariant) {
         if (!holds) {
             List<String> last = history.stream()
                     .skip(Math.max(0, history.size() - 60))
                     .map(Object::toString)
                     .toList();
-            assertThat(holds).as("%s%n%s", law, String.join("\n", last)).isTrue();
+            assertThat(holds).as("%s%n%s", invariant, String.join("\n", last)).isTrue();
         }
     }
 }

@@ -20,12 +20,12 @@ final class Copies {
     /// Nodes that have not answered yet.
     private final Set<Id<Node>> asked = new TreeSet<>();
 
-    private Instant patience = Instant.EPOCH;
+    private Instant timeout = Instant.EPOCH;
     private Instant lastWanted = Instant.EPOCH;
 
     void asked(Id<Node> node, Instant until) {
         asked.add(node);
-        patience = until;
+        timeout = until;
     }
 
     void has(Id<Node> node, List<String> pieces) {
@@ -50,7 +50,7 @@ final class Copies {
 
     /// Whether a node may still report that it has the image.
     boolean isOpen(Instant now) {
-        return !asked.isEmpty() && now.isBefore(patience);
+        return !asked.isEmpty() && now.isBefore(timeout);
     }
 
     void wanted(Instant now) {

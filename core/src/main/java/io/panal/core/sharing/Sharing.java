@@ -44,7 +44,7 @@ public final class Sharing implements Actor<SharingEvent, SharingEffect> {
     static final Duration SILENCE = Duration.ofSeconds(20);
     /// After this time, a node no longer waits for others to fetch a piece, and goes to the registry itself. If a
     /// node has the piece but is busy, the wait continues.
-    static final Duration PATIENCE = Duration.ofMinutes(2);
+    static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private static final Duration REMEMBERED = Duration.ofMinutes(1);
 
@@ -234,7 +234,7 @@ public final class Sharing implements Actor<SharingEvent, SharingEffect> {
                     .filter(node -> loans(node) < LOANS_AT_ONCE && loans(node, request.node()) < LOANS_AT_ONCE)
                     .min(Comparator.comparingLong(this::loans));
             boolean isOwnTurn = onTheirWay(piece) < REGISTRY_AT_ONCE
-                    || !now.isBefore(wanted.since().plus(PATIENCE));
+                    || !now.isBefore(wanted.since().plus(TIMEOUT));
             if (lender.isPresent() || (lenders.isEmpty() && !copies.isOpen(now) && isOwnTurn)) {
                 waiting.remove(request);
                 transfers.put(request, new Transfer(piece, lender, now));

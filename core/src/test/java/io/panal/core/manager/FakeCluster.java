@@ -172,7 +172,7 @@ final class FakeCluster {
     Answer ask(Command command) {
         requests++;
         hear(new ManagerEvent.Asked(requests, command));
-        for (int patience = 0; patience < 100 && !answers.containsKey(requests); patience++) {
+        for (int timeout = 0; timeout < 100 && !answers.containsKey(requests); timeout++) {
             now = now.plusMillis(20);
             hear(new ManagerEvent.Woken());
         }

@@ -290,7 +290,7 @@ class SharingTest {
         nodes.forEach(node -> seek(node, 1));
         say(builder, new NodeWord.Has(IMAGE, List.of(LAYER)));
 
-        waitFor(nodes, Sharing.PATIENCE);
+        waitFor(nodes, Sharing.TIMEOUT);
         assertThat(source(nodes.get(3), 1)).isEqualTo("nothing");
 
         hear(new SharingEvent.Left(builder, "session of builder", view));

@@ -26,7 +26,7 @@ import javax.net.ssl.SSLSocket;
 /// `insecure-registries`. A name that resolves to a private address does not count as insecure, because an attacker
 /// who controls DNS could do this with any name.
 final class Dialer {
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
     /// A server without TLS may wait for a request instead of refusing the TLS handshake.
     private static final Duration HANDSHAKE = Duration.ofSeconds(3);
 
@@ -173,7 +173,7 @@ final class Dialer {
         for (InetAddress address : addresses) {
             InetSocketAddress peer = new InetSocketAddress(address, port);
             try (Socket socket = new Socket()) {
-                socket.connect(peer, (int) PATIENCE.toMillis());
+                socket.connect(peer, (int) TIMEOUT.toMillis());
                 return peer;
             } catch (IOException failure) {
                 reason = "dial tcp %s: %s".formatted(text(peer), reason(failure));
@@ -184,7 +184,7 @@ final class Dialer {
 
     private static boolean speaksTls(InetSocketAddress peer) {
         try (Socket plain = new Socket()) {
-            plain.connect(peer, (int) PATIENCE.toMillis());
+            plain.connect(peer, (int) TIMEOUT.toMillis());
             plain.setSoTimeout((int) HANDSHAKE.toMillis());
             try (SSLSocket secure = (SSLSocket) TlsContexts.of(Optional.empty(), TlsContexts.trustingAnyone())
                     .getSocketFactory()

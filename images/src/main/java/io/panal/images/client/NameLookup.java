@@ -22,7 +22,7 @@ import java.util.concurrent.TimeoutException;
 
 /// Resolves names within a limited time, with the error messages of docker's resolver.
 final class NameLookup {
-    private static final Duration PATIENCE = Duration.ofSeconds(6);
+    private static final Duration TIMEOUT = Duration.ofSeconds(6);
     private static final int PROBE_MILLIS = 400;
 
     private NameLookup() {}
@@ -36,7 +36,7 @@ final class NameLookup {
         FutureTask<InetAddress[]> question = new FutureTask<>(() -> InetAddress.getAllByName(host));
         Thread.ofPlatform().daemon().name("lookup " + host).start(question);
         try {
-            return List.of(question.get(PATIENCE.toMillis(), TimeUnit.MILLISECONDS));
+            return List.of(question.get(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
         } catch (TimeoutException late) {
             throw failed(host, "i/o timeout");
         } catch (ExecutionException failure) {

@@ -26,15 +26,15 @@ public final class TimedBody extends InputStream implements BodySubscriber<Input
         record Finished() implements Signal {}
     }
 
-    private final Duration patience;
+    private final Duration timeout;
     private final LinkedBlockingQueue<Signal> signals = new LinkedBlockingQueue<>();
     private final Deque<ByteBuffer> ready = new ArrayDeque<>();
     private volatile Flow.@Nullable Subscription subscription;
     private boolean isFinished;
 
-    /// @param patience timeout of each read
-    public TimedBody(Duration patience) {
-        this.patience = patience;
+    /// @param timeout timeout of each read
+    public TimedBody(Duration timeout) {
+        this.timeout = timeout;
     }
 
     @Override
@@ -107,10 +107,10 @@ public final class TimedBody extends InputStream implements BodySubscriber<Input
 
     private Signal next() throws IOException {
         try {
-            Signal signal = signals.poll(patience.toMillis(), TimeUnit.MILLISECONDS);
+            Signal signal = signals.poll(timeout.toMillis(), TimeUnit.MILLISECONDS);
             if (signal == null) {
                 close();
-                throw new IOException("no data for " + patience.toSeconds() + " s: i/o timeout");
+                throw new IOException("no data for " + timeout.toSeconds() + " s: i/o timeout");
             }
             return signal;
         } catch (InterruptedException stopped) {

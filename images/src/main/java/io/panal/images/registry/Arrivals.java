@@ -19,7 +19,7 @@ import java.util.concurrent.TimeoutException;
 final class Arrivals implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(Arrivals.class.getName());
     /// Clients wait at least 30 s for the beginning of an answer.
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     /// The limit for one image, however slowly it arrives.
     private static final Duration LONGEST = Duration.ofHours(1);
 
@@ -64,7 +64,7 @@ final class Arrivals implements AutoCloseable {
         Future<?> arrival = coming.computeIfAbsent(key, _ -> threads.submit(() -> bringInTime(path, tag)));
         long seconds = preference.matches("wait=\\d")
                 ? Long.parseLong(preference.substring("wait=".length()))
-                : PATIENCE.toSeconds();
+                : TIMEOUT.toSeconds();
         try {
             arrival.get(seconds, TimeUnit.SECONDS);
         } catch (TimeoutException _) {

@@ -38,7 +38,7 @@ record ImageSources(RegistryClient client, Puller.Order order, Consumer<PullProg
     <T> T first(Use<T> use) throws IOException {
         for (Repository mirror : client.mirrors(order.name())) {
             try {
-                return patiently(mirror, use);
+                return runWatched(mirror, use);
             } catch (RegistryException passed) {
                 passed(mirror, passed);
             }
@@ -50,7 +50,7 @@ record ImageSources(RegistryClient client, Puller.Order order, Consumer<PullProg
     Repository chosen() throws IOException {
         for (Repository mirror : client.mirrors(order.name())) {
             try {
-                Manifest _ = patiently(
+                Manifest _ = runWatched(
                         mirror, repository -> repository.manifest(order.name().selector()));
                 return mirror;
             } catch (RegistryException passed) {
@@ -67,7 +67,7 @@ record ImageSources(RegistryClient client, Puller.Order order, Consumer<PullProg
                         .formatted(order.name(), mirror.name().domain(), why.getMessage()));
     }
 
-    private <T> T patiently(Repository mirror, Use<T> use) throws IOException {
+    private <T> T runWatched(Repository mirror, Use<T> use) throws IOException {
         long began = System.nanoTime();
         for (int refusals = 0; ; ) {
             long asked = System.nanoTime();

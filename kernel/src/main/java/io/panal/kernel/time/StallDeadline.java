@@ -5,18 +5,18 @@ import java.util.function.LongSupplier;
 
 /// The end of a wait for work of unknown size: the time begins again whenever the work has advanced.
 public final class StallDeadline {
-    private final Duration patience;
+    private final Duration timeout;
     private final LongSupplier progress;
     private long highest;
     private Deadline deadline;
 
     /// @param progress a measure of the work done; only a value above all earlier ones counts, so work that begins
     ///   again and again is not waited for
-    public StallDeadline(Duration patience, LongSupplier progress) {
-        this.patience = patience;
+    public StallDeadline(Duration timeout, LongSupplier progress) {
+        this.timeout = timeout;
         this.progress = progress;
         highest = progress.getAsLong();
-        deadline = Deadline.after(patience);
+        deadline = Deadline.after(timeout);
     }
 
     public boolean isOver() {
@@ -25,7 +25,7 @@ public final class StallDeadline {
             return deadline.isOver();
         }
         highest = now;
-        deadline = Deadline.after(patience);
+        deadline = Deadline.after(timeout);
         return false;
     }
 }

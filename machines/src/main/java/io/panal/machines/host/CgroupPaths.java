@@ -146,8 +146,8 @@ public final class CgroupPaths {
     /// Removes a group and all groups in it, and its parent if that is then empty.
     ///
     /// Its processes have ended, but the kernel may still count them for a moment.
-    static void remove(String group, Duration patience) throws IOException {
-        var deadline = System.nanoTime() + patience.toNanos();
+    static void remove(String group, Duration timeout) throws IOException {
+        var deadline = System.nanoTime() + timeout.toNanos();
         for (var hierarchy : hierarchies()) {
             var directory = hierarchy.resolve(group.substring(1));
             while (!isRemoved(directory)) {

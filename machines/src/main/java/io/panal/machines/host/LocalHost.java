@@ -162,8 +162,8 @@ public final class LocalHost {
         }
     }
 
-    private void awaitEnd(long process, Duration patience) throws IOException {
-        var deadline = System.nanoTime() + patience.toNanos();
+    private void awaitEnd(long process, Duration timeout) throws IOException {
+        var deadline = System.nanoTime() + timeout.toNanos();
         while (CgroupPaths.holds(group(), process) && System.nanoTime() < deadline) {
             Pause.briefly();
         }

@@ -33,8 +33,8 @@ public final class Pause {
     }
 
     /// @return whether the condition held in time
-    public static boolean until(Condition condition, Duration patience, Duration between) throws IOException {
-        Deadline deadline = Deadline.after(patience);
+    public static boolean until(Condition condition, Duration timeout, Duration between) throws IOException {
+        Deadline deadline = Deadline.after(timeout);
         while (!condition.holds()) {
             if (deadline.isOver()) {
                 return false;

@@ -77,8 +77,8 @@ public record Server(Ssh ssh, Machine machine, Folder folder) {
     ///
     /// @param isThere whether the server still exists, so that waiting makes sense
     /// @return whether it accepted one
-    public boolean awaitEntry(Duration patience, Presence isThere) throws IOException {
-        var deadline = System.nanoTime() + patience.toNanos();
+    public boolean awaitEntry(Duration timeout, Presence isThere) throws IOException {
+        var deadline = System.nanoTime() + timeout.toNanos();
         while (isThere.ask() && System.nanoTime() < deadline) {
             try {
                 if (ssh.run(List.of("true"), "").status() == 0) {

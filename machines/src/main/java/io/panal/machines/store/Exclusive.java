@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 /// The kernel's record locks belong to a whole process, so a second lock separates this process's threads.
 public final class Exclusive implements AutoCloseable {
     private static final Map<Path, Semaphore> THREADS = new ConcurrentHashMap<>();
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final Duration ASK_AGAIN = Duration.ofMillis(20);
 
     private final Semaphore threads;
@@ -65,7 +65,7 @@ public final class Exclusive implements AutoCloseable {
     private static Exclusive of(Path file) throws IOException {
         var threads = THREADS.computeIfAbsent(file, _ -> new Semaphore(1));
         try {
-            if (!threads.tryAcquire(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!threads.tryAcquire(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw busy(file);
             }
         } catch (InterruptedException interrupted) {
@@ -115,7 +115,7 @@ public final class Exclusive implements AutoCloseable {
     }
 
     private static FileChannel locked(Path file) throws IOException {
-        var deadline = System.nanoTime() + PATIENCE.toNanos();
+        var deadline = System.nanoTime() + TIMEOUT.toNanos();
         while (System.nanoTime() < deadline) {
             var channel = open(file);
             var before = identity(file);

@@ -141,8 +141,8 @@ public record Qemu(MachineSite site, Driver.Virtual driver, MachineIdentity iden
     }
 
     @Override
-    public boolean awaitEnd(Duration patience) throws IOException {
-        return process().awaitEnd(patience);
+    public boolean awaitEnd(Duration timeout) throws IOException {
+        return process().awaitEnd(timeout);
     }
 
     @Override

@@ -33,8 +33,8 @@ public record QemuProcess(Folder folder) {
         }
     }
 
-    boolean awaitEnd(Duration patience) throws IOException {
-        return Pause.until(() -> find().isEmpty(), patience, ASK_AGAIN);
+    boolean awaitEnd(Duration timeout) throws IOException {
+        return Pause.until(() -> find().isEmpty(), timeout, ASK_AGAIN);
     }
 
     /// Kills the process; does nothing if there is none.

@@ -147,8 +147,8 @@ public record VirtualBox(MachineSite site, Driver.Virtual driver, MachineIdentit
     }
 
     @Override
-    public boolean awaitEnd(Duration patience) throws IOException {
-        return Pause.until(() -> !isRunning(), patience, ASK_AGAIN);
+    public boolean awaitEnd(Duration timeout) throws IOException {
+        return Pause.until(() -> !isRunning(), timeout, ASK_AGAIN);
     }
 
     @Override

@@ -19,7 +19,7 @@ public interface VirtualHardware {
     /// Waits until the machine has shut itself down.
     ///
     /// @return whether it has
-    boolean awaitEnd(Duration patience) throws IOException;
+    boolean awaitEnd(Duration timeout) throws IOException;
 
     /// Cuts the machine's power; does nothing if it is not running.
     void kill() throws IOException;

@@ -11,14 +11,14 @@ import java.util.List;
 
 /// Runs the program of a firewall that cannot be changed by netlink.
 final class FirewallCommand {
-    private static final String PATIENCE_SECONDS = "60";
+    private static final String TIMEOUT_SECONDS = "60";
 
     private FirewallCommand() {}
 
     /// @return what it printed
     /// @throws IOException if it failed
     static String run(NetworkNamespace host, List<String> words) throws IOException {
-        List<String> all = new ArrayList<>(List.of("timeout", PATIENCE_SECONDS, "nsenter", "--net=" + host.path()));
+        List<String> all = new ArrayList<>(List.of("timeout", TIMEOUT_SECONDS, "nsenter", "--net=" + host.path()));
         all.addAll(words);
         Process process = new ProcessBuilder(all)
                 .redirectErrorStream(true)

@@ -19,7 +19,7 @@ import java.util.Set;
 /// It waits some seconds: normally the kernel removes them with their namespace, and does that for many at a time. A
 /// pair remains if a process still runs in its namespace.
 final class OrphanedVethPairs {
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
     /// Each sweep lists all veth pairs, and while tasks start, the callers ask for many sweeps per second.
     private static final Duration BETWEEN_LOOKS = Duration.ofSeconds(1);
 
@@ -30,7 +30,7 @@ final class OrphanedVethPairs {
     void sweep(Overlays overlays, List<BridgeDevice> bridges, List<TaskPlan> plans) throws IOException {
         if (sinceLook.filter(since -> !since.hasReached(BETWEEN_LOOKS)).isEmpty()) {
             sinceLook = Optional.of(Stopwatch.started());
-            sweep(overlays, bridges, plans, PATIENCE);
+            sweep(overlays, bridges, plans, TIMEOUT);
         }
     }
 
@@ -41,21 +41,21 @@ final class OrphanedVethPairs {
         sweep(overlays, bridges, plans, Duration.ZERO);
     }
 
-    private void sweep(Overlays overlays, List<BridgeDevice> bridges, List<TaskPlan> plans, Duration patience)
+    private void sweep(Overlays overlays, List<BridgeDevice> bridges, List<TaskPlan> plans, Duration timeout)
             throws IOException {
         Set<String> known = new HashSet<>(Set.of(Overlays.INGRESS_PORT));
         plans.forEach(plan -> known.addAll(plan.ports()));
         Set<String> seen = new HashSet<>();
         for (OverlayBridge bridge : overlays.all()) {
             List<Links.Link> orphans = unknown(bridge.ports(), known);
-            bridge.disconnect(overdue(orphans, patience));
+            bridge.disconnect(overdue(orphans, timeout));
             orphans.forEach(orphan -> seen.add(orphan.name()));
         }
         for (BridgeDevice bridge : bridges) {
             List<Links.Link> orphans = unknown(bridge.ports(), known).stream()
                     .filter(port -> InterfaceNames.isPort(port.name()))
                     .toList();
-            bridge.disconnect(overdue(orphans, patience));
+            bridge.disconnect(overdue(orphans, timeout));
             orphans.forEach(orphan -> seen.add(orphan.name()));
         }
         firstSeen.keySet().retainAll(seen);
@@ -65,12 +65,12 @@ final class OrphanedVethPairs {
         return ports.stream().filter(port -> !known.contains(port.name())).toList();
     }
 
-    private List<Links.Link> overdue(List<Links.Link> orphans, Duration patience) {
+    private List<Links.Link> overdue(List<Links.Link> orphans, Duration timeout) {
         List<Links.Link> overdue = new ArrayList<>();
         for (Links.Link orphan : orphans) {
             if (firstSeen
                     .computeIfAbsent(orphan.name(), _ -> Stopwatch.started())
-                    .hasReached(patience)) {
+                    .hasReached(timeout)) {
                 overdue.add(orphan);
             }
         }

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 /// The keys are derived from both run ids, and each key serves only one association: the kernel numbers packets from
 /// one in each new association, and must never use a number twice with the same key.
 final class KernelTunnel {
-    private static final int PATIENCE = 20;
+    private static final int TIMEOUT = 20;
 
     private final KernelEncryption kernel;
     private final Peer.Context context;
@@ -60,7 +60,7 @@ final class KernelTunnel {
     /// @return whether to log a warning now, which is true once
     boolean countMissing() {
         missing++;
-        return missing == PATIENCE;
+        return missing == TIMEOUT;
     }
 
     /// Adds associations for all keys that the peer may use, and encrypts with the current key.

@@ -36,7 +36,7 @@ import java.util.function.BooleanSupplier;
 /// and containers without a lease request it again.
 public final class SwarmAttachments {
     private static final Logger LOG = System.getLogger(SwarmAttachments.class.getName());
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final Optional<Dataplane> dataplane;
     private final LocalNetworks local;
@@ -203,7 +203,7 @@ public final class SwarmAttachments {
     /// @throws InvalidNetworkException with the reason for the user
     public Lease lease(String owner, String network, RequestedAddresses requested, List<String> names)
             throws IOException {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         Lease lease;
         lock.lock();
         try {
@@ -275,7 +275,7 @@ public final class SwarmAttachments {
         return new InvalidNetworkException(
                 InvalidNetworkException.Reason.FAILED,
                 "Could not attach to network %s: no manager of the swarm answered within %d s; try again"
-                        .formatted(network, PATIENCE.toSeconds()));
+                        .formatted(network, TIMEOUT.toSeconds()));
     }
 
     private static void check(Downward.Hosted answer) throws InvalidNetworkException {

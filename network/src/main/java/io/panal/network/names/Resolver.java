@@ -47,9 +47,9 @@ public final class Resolver implements Closeable {
     private static final int MOST_FORWARDED_PER_TASK = 128;
     private static final int STREAMS_PER_TASK = 64;
     private static final int DATAGRAMS_IN_TURN = 64;
-    private static final int STREAM_PATIENCE_MILLIS = 10_000;
+    private static final int STREAM_TIMEOUT_MILLIS = 10_000;
     /// Shorter than clients wait, and longer than a new daemon needs to get its orders from a manager.
-    private static final Duration NAMES_PATIENCE = Duration.ofSeconds(3);
+    private static final Duration NAMES_TIMEOUT = Duration.ofSeconds(3);
 
     private final Selector selector;
     private final UpstreamServers upstream;
@@ -255,7 +255,7 @@ public final class Resolver implements Closeable {
     private void answerStream(Client client, SocketChannel stream) {
         try (stream;
                 Budget.Share share = memory.take(client.sockets(), CLIENT_BYTES, () -> Acceptor.drop(stream))) {
-            stream.socket().setSoTimeout(STREAM_PATIENCE_MILLIS);
+            stream.socket().setSoTimeout(STREAM_TIMEOUT_MILLIS);
             byte[] length = stream.socket().getInputStream().readNBytes(2);
             while (length.length == 2) {
                 int bytes = Short.toUnsignedInt(ByteBuffer.wrap(length).getShort());
@@ -308,7 +308,7 @@ public final class Resolver implements Closeable {
 
     /// Answers from the cluster's names, and first waits until those of the client's networks are known.
     private Optional<ByteBuffer> awaitNames(Client client, DnsMessage query, boolean datagram) {
-        long nanos = NAMES_PATIENCE.toNanos();
+        long nanos = NAMES_TIMEOUT.toNanos();
         lock.lock();
         try {
             while (mayBecomeKnown(client, query) && nanos > 0) {

@@ -28,7 +28,7 @@ import java.util.stream.Stream;
 /// @param avoidedUntil servers that recently did not answer, with a time of [System#nanoTime]; they are asked last
 public record UpstreamServers(NetworkNamespace host, Path configuration, Map<Server, Long> avoidedUntil) {
     private static final int PORT = 53;
-    private static final int PATIENCE_MILLIS = 2_000;
+    private static final int TIMEOUT_MILLIS = 2_000;
     private static final Duration AVOIDED = Duration.ofSeconds(10);
     private static final int LARGEST_BYTES = 65_535;
 
@@ -88,7 +88,7 @@ public record UpstreamServers(NetworkNamespace host, Path configuration, Map<Ser
         try (DatagramChannel channel = server.from().enter(DatagramChannel::open)) {
             channel.connect(to);
             channel.write(query.asReceived());
-            channel.socket().setSoTimeout(PATIENCE_MILLIS);
+            channel.socket().setSoTimeout(TIMEOUT_MILLIS);
             DatagramPacket answer = new DatagramPacket(new byte[LARGEST_BYTES], LARGEST_BYTES);
             channel.socket().receive(answer);
             return query.checked(ByteBuffer.wrap(answer.getData(), 0, answer.getLength()));
@@ -97,8 +97,8 @@ public record UpstreamServers(NetworkNamespace host, Path configuration, Map<Ser
 
     private static ByteBuffer askByStream(DnsMessage query, Server server, InetSocketAddress to) throws IOException {
         try (SocketChannel channel = server.from().enter(SocketChannel::open)) {
-            channel.socket().connect(to, PATIENCE_MILLIS);
-            channel.socket().setSoTimeout(PATIENCE_MILLIS);
+            channel.socket().connect(to, TIMEOUT_MILLIS);
+            channel.socket().setSoTimeout(TIMEOUT_MILLIS);
             ByteBuffer message = query.asReceived();
             ByteBuffer out = ByteBuffer.allocate(2 + message.remaining());
             channel.socket()

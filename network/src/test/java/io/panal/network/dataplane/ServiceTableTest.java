@@ -32,7 +32,7 @@ class ServiceTableTest {
     private static final int LOOPBACK = 1;
     private static final int PORT = 7_000;
     private static final int TURNS = 20;
-    private static final long PATIENCE_MILLIS = 10_000;
+    private static final long TIMEOUT_MILLIS = 10_000;
 
     private int port = 10_000;
 
@@ -59,7 +59,7 @@ class ServiceTableTest {
             port++;
             try (DatagramChannel client = DatagramChannel.open().bind(new InetSocketAddress(port))) {
                 client.send(ByteBuffer.allocate(1), new InetSocketAddress(VIRTUAL, PORT));
-                assertThat(servers.select(PATIENCE_MILLIS)).isEqualTo(1);
+                assertThat(servers.select(TIMEOUT_MILLIS)).isEqualTo(1);
             }
             DatagramChannel server =
                     (DatagramChannel) servers.selectedKeys().iterator().next().channel();

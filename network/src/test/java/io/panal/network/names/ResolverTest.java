@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 /// One resolver serves all tasks of a node, including hostile ones.
 @Timeout(60)
 class ResolverTest {
-    private static final int PATIENCE_MILLIS = 10_000;
+    private static final int TIMEOUT_MILLIS = 10_000;
     /// An operation that name servers refuse, so that the test needs none.
     private static final byte[] QUERY = {0, 1, 0x10, 0, 0, 1, 0, 0, 0, 0, 0, 0, 1, 'a', 0, 0, 1, 0, 1};
 
@@ -50,7 +50,7 @@ class ResolverTest {
     private InputStream connected(Resolver.Sockets task) throws IOException {
         Socket client = new Socket(Resolver.ADDRESS, task.tcpPort());
         clients.add(client);
-        client.setSoTimeout(PATIENCE_MILLIS);
+        client.setSoTimeout(TIMEOUT_MILLIS);
         client.getOutputStream().write(framed());
         return client.getInputStream();
     }

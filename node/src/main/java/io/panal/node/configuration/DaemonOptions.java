@@ -62,7 +62,8 @@ public record DaemonOptions(
     /// @param tls for the TCP sockets; without it they are unencrypted, as with dockerd
     /// @param group name of the group that may use the unix socket
     /// @param metrics an extra address for metrics; the API's own sockets always serve them
-    public record Sockets(List<String> hosts, Optional<TlsFiles> tls, String group, Optional<InetSocketAddress> metrics) {
+    public record Sockets(
+            List<String> hosts, Optional<TlsFiles> tls, String group, Optional<InetSocketAddress> metrics) {
         public Sockets {
             hosts = List.copyOf(hosts);
         }

@@ -24,7 +24,7 @@ import java.util.function.Supplier;
 
 /// Admits nodes that present a valid join token of the cluster's state.
 final class Admissions implements Enrollment {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final int EXTERNAL_CALLS_MAX = 8;
     private static final String WRONG_TOKEN = "A valid join token is necessary to join this cluster";
     private static final String NO_LEADER = "the swarm has no leader at the moment";
@@ -211,7 +211,7 @@ final class Admissions implements Enrollment {
 
     private Answer ask(Command command) {
         try {
-            return runtime.ask(command, PATIENCE);
+            return runtime.ask(command, TIMEOUT);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             return new Answer.Unavailable("interrupted");

@@ -34,10 +34,10 @@ final class ChangeSignal {
 
     /// Waits until there have been more signals than `seen`.
     ///
-    /// @param patience does not wait if negative
+    /// @param timeout does not wait if negative
     /// @return whether there was a signal in time
-    boolean await(long seen, Duration patience) throws InterruptedException {
-        long left = patience.toNanos();
+    boolean await(long seen, Duration timeout) throws InterruptedException {
+        long left = timeout.toNanos();
         lock.lock();
         try {
             while (count <= seen && left > 0) {

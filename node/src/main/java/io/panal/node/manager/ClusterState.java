@@ -64,8 +64,8 @@ public final class ClusterState implements ReplicatedState {
     /// Waits until this manager's view has at least the given version, which a reply of the leader named.
     ///
     /// @return whether it has, in time
-    public boolean await(long version, Duration patience) throws InterruptedException {
-        Deadline deadline = Deadline.after(patience);
+    public boolean await(long version, Duration timeout) throws InterruptedException {
+        Deadline deadline = Deadline.after(timeout);
         long seen = advanced.count();
         while (view.version() < version && advanced.await(seen, deadline.left())) {
             seen = advanced.count();

@@ -19,7 +19,7 @@ import java.util.concurrent.Semaphore;
 /// off.
 public final class KeyLock implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(KeyLock.class.getName());
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     private final ManagerRole manager;
@@ -54,7 +54,7 @@ public final class KeyLock implements AutoCloseable {
                 changes.acquire();
                 int _ = changes.drainPermits();
                 // A restarted manager replays its log from the beginning and would see former unlock keys.
-                while (!manager.catchUp(PATIENCE)) {
+                while (!manager.catchUp(TIMEOUT)) {
                     Thread.sleep(PAUSE);
                 }
                 lock();

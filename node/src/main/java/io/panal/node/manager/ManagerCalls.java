@@ -31,7 +31,7 @@ final class ManagerCalls implements ManagerServices {
     /// What this manager does as the log's leader.
     interface Lead {
         /// Confirms with the other managers that this one leads now.
-        boolean isConfirmed(Duration patience) throws InterruptedException;
+        boolean isConfirmed(Duration timeout) throws InterruptedException;
 
         /// Tells the other managers at once what is committed: the one that asked waits until its state has it.
         void announceCommits();

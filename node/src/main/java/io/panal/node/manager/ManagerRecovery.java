@@ -18,7 +18,7 @@ public final class ManagerRecovery {
     /// Opening a log may load a large snapshot.
     private static final Duration OPEN_AGAIN = Duration.ofSeconds(5);
     /// Enough for a manager that does not lead to name the leader, and for the leader to answer.
-    private static final Duration ASK_PATIENCE = Duration.ofSeconds(2);
+    private static final Duration ASK_TIMEOUT = Duration.ofSeconds(2);
 
     private final Owner owner;
     private final DiskRoom room;
@@ -93,7 +93,7 @@ public final class ManagerRecovery {
     private boolean hasQuorumWithout() throws InterruptedException {
         for (String other : owner.otherManagers()) {
             try {
-                var _ = links.introduce(other, ASK_PATIENCE);
+                var _ = links.introduce(other, ASK_TIMEOUT);
                 return true;
             } catch (IOException refused) {
                 LOG.log(DEBUG, () -> "no state from manager=%s reason=%s".formatted(other, refused.getMessage()));

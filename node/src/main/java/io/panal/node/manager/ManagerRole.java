@@ -246,26 +246,26 @@ public final class ManagerRole implements AutoCloseable {
     /// Waits until this manager's view contains all changes that the leader acknowledged before the call.
     ///
     /// @return false if no leader answers: this manager's state may then be old
-    public boolean catchUp(Duration patience) throws InterruptedException {
-        return requests.catchUp(Deadline.after(patience));
+    public boolean catchUp(Duration timeout) throws InterruptedException {
+        return requests.catchUp(Deadline.after(timeout));
     }
 
     /// Has the leader carry out a command, and waits until this node's view contains the result.
-    public Answer submit(Command command, Duration patience) throws InterruptedException {
+    public Answer submit(Command command, Duration timeout) throws InterruptedException {
         Optional<Answer> refusal = OwnCertificates.refusal(command, state.view());
-        return refusal.isPresent() ? refusal.get() : requests.submit(command, Deadline.after(patience));
+        return refusal.isPresent() ? refusal.get() : requests.submit(command, Deadline.after(timeout));
     }
 
     /// Has the leader relay a node's stream to this manager.
     ///
     /// @return the reason if it refuses; empty if it relays the stream
-    Optional<String> relay(StreamRelays.Order order, Duration patience) throws IOException, InterruptedException {
-        return requests.relay(order, Deadline.after(patience));
+    Optional<String> relay(StreamRelays.Order order, Duration timeout) throws IOException, InterruptedException {
+        return requests.relay(order, Deadline.after(timeout));
     }
 
     /// Checks that this manager leads and that its view contains all changes acknowledged before the call.
-    boolean confirmLeadership(Duration patience) throws InterruptedException {
-        return runtime.isLeading() && consensus().readBarrier(patience);
+    boolean confirmLeadership(Duration timeout) throws InterruptedException {
+        return runtime.isLeading() && consensus().readBarrier(timeout);
     }
 
     /// Transfers the leadership to another manager, if this one leads and there is another.
@@ -281,13 +281,13 @@ public final class ManagerRole implements AutoCloseable {
     }
 
     /// Waits until this node leads.
-    public boolean awaitLeadership(Duration patience) throws InterruptedException {
-        return await(runtime::isLeading, patience);
+    public boolean awaitLeadership(Duration timeout) throws InterruptedException {
+        return await(runtime::isLeading, timeout);
     }
 
     /// Writes a whole state into a new log. Close this role afterwards: its leader knows only the empty state.
-    public void append(View saved, Duration patience) throws IOException, InterruptedException {
-        if (!awaitLeadership(patience)) {
+    public void append(View saved, Duration timeout) throws IOException, InterruptedException {
+        if (!awaitLeadership(timeout)) {
             throw new IOException("this manager did not become the leader of a new log; see the daemon's log");
         }
         byte[] whole = Snapshot.write(saved);
@@ -300,12 +300,12 @@ public final class ManagerRole implements AutoCloseable {
     }
 
     /// Waits until a leader is known.
-    public void awaitLeader(Duration patience) throws InterruptedException {
-        boolean _ = await(() -> leader().isPresent(), patience);
+    public void awaitLeader(Duration timeout) throws InterruptedException {
+        boolean _ = await(() -> leader().isPresent(), timeout);
     }
 
-    private boolean await(BooleanSupplier condition, Duration patience) throws InterruptedException {
-        Deadline deadline = Deadline.after(patience);
+    private boolean await(BooleanSupplier condition, Duration timeout) throws InterruptedException {
+        Deadline deadline = Deadline.after(timeout);
         boolean mayStillCome = true;
         while (!condition.getAsBoolean() && mayStillCome) {
             long seen = leadership.count();
@@ -324,7 +324,7 @@ public final class ManagerRole implements AutoCloseable {
     }
 
     private final class IssuersLog implements CertificateIssuer.Log {
-        private static final Duration PATIENCE = Duration.ofSeconds(20);
+        private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
         @Override
         public boolean isLeading() {
@@ -338,14 +338,14 @@ public final class ManagerRole implements AutoCloseable {
 
         @Override
         public Answer submit(Command command) throws InterruptedException {
-            return requests.submit(command, Deadline.after(PATIENCE));
+            return requests.submit(command, Deadline.after(TIMEOUT));
         }
     }
 
     private final class OwnLead implements ManagerCalls.Lead {
         @Override
-        public boolean isConfirmed(Duration patience) throws InterruptedException {
-            return confirmLeadership(patience);
+        public boolean isConfirmed(Duration timeout) throws InterruptedException {
+            return confirmLeadership(timeout);
         }
 
         @Override

@@ -51,7 +51,7 @@ import java.util.function.Consumer;
 public final class ManagerRuntime implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ManagerRuntime.class.getName());
     private static final int KEY_SEED_BYTES = 32;
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration MEMBERS_LOOK = Duration.ofMillis(20);
     private static final Duration TIME_TO_ANSWER = Duration.ofSeconds(1);
 
@@ -90,7 +90,7 @@ public final class ManagerRuntime implements AutoCloseable {
 
     /// A node's message waits so long for room in a mailbox. Then its session ends, and the next one begins with
     /// the node's full state.
-    public static final Duration ROOM_PATIENCE = Duration.ofMinutes(1);
+    public static final Duration ROOM_TIMEOUT = Duration.ofMinutes(1);
 
     private final Id<Node> self;
     private final ClusterState state;
@@ -202,7 +202,7 @@ public final class ManagerRuntime implements AutoCloseable {
     }
 
     /// @return `Unavailable` if there was no answer in time: the command may or may not have been carried out
-    Answer ask(Command command, Duration patience) throws InterruptedException {
+    Answer ask(Command command, Duration timeout) throws InterruptedException {
         Optional<String> full = log.shortage();
         if (full.isPresent()) {
             return new Answer.Unavailable(full.get());
@@ -211,9 +211,9 @@ public final class ManagerRuntime implements AutoCloseable {
         ArrayBlockingQueue<Answer> answer = new ArrayBlockingQueue<>(1);
         waiting.put(request, answer);
         try {
-            Deadline end = Deadline.after(patience);
+            Deadline end = Deadline.after(timeout);
             Optional<Id<Node>> demoted = demotedBy(command);
-            if (!loop.offer(new ManagerEvent.Asked(request, command), 0, patience)) {
+            if (!loop.offer(new ManagerEvent.Asked(request, command), 0, timeout)) {
                 return new Answer.Unavailable(OVERLOADED);
             }
             Optional<Answer> given = Optional.ofNullable(answer.poll(end.left().toNanos(), TimeUnit.NANOSECONDS));
@@ -258,7 +258,7 @@ public final class ManagerRuntime implements AutoCloseable {
         try {
             Codec.Measured measured = Codec.BINARY.measure(message);
             int bytes = measured.memoryBytes();
-            if (!decoded.tryAcquire(bytes, ROOM_PATIENCE.toNanos(), TimeUnit.NANOSECONDS)) {
+            if (!decoded.tryAcquire(bytes, ROOM_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
                 from.close(OVERLOADED);
                 return;
             }
@@ -278,7 +278,7 @@ public final class ManagerRuntime implements AutoCloseable {
 
     /// @return false if the session has ended instead
     private boolean pass(NodeSession from, ManagerEvent event, int bytes) throws InterruptedException {
-        boolean isPassed = loop.offer(event, bytes, ROOM_PATIENCE);
+        boolean isPassed = loop.offer(event, bytes, ROOM_TIMEOUT);
         if (!isPassed) {
             from.close(OVERLOADED);
         }
@@ -417,7 +417,7 @@ public final class ManagerRuntime implements AutoCloseable {
         Command command = new Command.HostGuest(
                 request.guest(), node, request.container(), request.network(), request.names(), request.address());
         try {
-            Answer answer = ask(command, PATIENCE);
+            Answer answer = ask(command, TIMEOUT);
             from.send(Codec.BINARY.write(response(request.guest(), answer)));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -427,7 +427,7 @@ public final class ManagerRuntime implements AutoCloseable {
     /// The request is repeated while the orders contain the attachments, so the answer is not needed.
     private void detachContainers(Id<Node> node, List<Id<Guest>> guests) {
         try {
-            Answer answer = ask(new Command.DropGuests(node, guests), PATIENCE);
+            Answer answer = ask(new Command.DropGuests(node, guests), TIMEOUT);
             LOG.log(DEBUG, () -> "containers detached from networks node=%s answer=%s".formatted(node, answer));
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
@@ -450,7 +450,7 @@ public final class ManagerRuntime implements AutoCloseable {
 
     private void carryOutAndRelease(NodeSession from, Command command) {
         try {
-            Answer answer = ask(command, PATIENCE);
+            Answer answer = ask(command, TIMEOUT);
             nodeLog.log(INFO, "node is leaving or shutting down command=" + command, () -> "answer=" + answer);
             if (command instanceof Command.FarewellNode(Id<Node> gone)
                     && state.view().nodes().find(gone).filter(Node::isManager).isEmpty()) {

@@ -43,8 +43,7 @@ final class SharingRuntime implements AutoCloseable {
     /// @param bytes what the message takes in memory
     /// @return false if the actor is so far behind that the message was not passed on
     boolean received(Id<Node> node, String session, NodeWord word, int bytes) throws InterruptedException {
-        return loop.offer(
-                new SharingEvent.Said(node, session, word, state.view()), bytes, ManagerRuntime.ROOM_PATIENCE);
+        return loop.offer(new SharingEvent.Said(node, session, word, state.view()), bytes, ManagerRuntime.ROOM_TIMEOUT);
     }
 
     void sessionClosed(Id<Node> node, String session) {

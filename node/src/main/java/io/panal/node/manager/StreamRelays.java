@@ -24,7 +24,7 @@ public final class StreamRelays {
     public static final String KIND = "relay";
 
     private static final System.Logger LOG = System.getLogger(StreamRelays.class.getName());
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     /// The asking manager takes what the leader sends without a budget. A node's longest message, a list of
     /// snapshots, has a third of this.
@@ -51,12 +51,12 @@ public final class StreamRelays {
         try {
             Order order =
                     new Order(number, self, node, kind, Base64.getEncoder().encodeToString(request));
-            Optional<String> refusal = manager.relay(order, PATIENCE);
+            Optional<String> refusal = manager.relay(order, TIMEOUT);
             if (refusal.isPresent()) {
                 throw new IOException(refusal.get());
             }
             Optional<ByteStream> stream =
-                    Optional.ofNullable(awaited.arrived().poll(PATIENCE.toMillis(), TimeUnit.MILLISECONDS));
+                    Optional.ofNullable(awaited.arrived().poll(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS));
             ByteStream arrived = stream.orElseThrow(() -> new IOException("node %s does not answer".formatted(node)));
             isTaken = true;
             return new RelayedStream(arrived, awaited.done());

@@ -20,7 +20,7 @@ final class RegistryPort implements AutoCloseable {
     private static final int CLIENT_BYTES = Acceptor.RELAY_BYTES + (48 << 10);
 
     private static final int LONGEST_HEAD = 64 << 10;
-    private static final int PATIENCE_MILLIS = 5000;
+    private static final int TIMEOUT_MILLIS = 5000;
 
     private final Acceptor acceptor;
 
@@ -61,7 +61,7 @@ final class RegistryPort implements AutoCloseable {
     /// Answers the first request with an error in the registry's format.
     private static void refuse(Socket client, String why) throws IOException {
         LOG.log(WARNING, () -> "cannot reach the registry reason=" + why);
-        client.setSoTimeout(PATIENCE_MILLIS);
+        client.setSoTimeout(TIMEOUT_MILLIS);
         readHead(client.getInputStream());
         byte[] body = Codec.JSON.write(
                 Map.of("errors", List.of(Map.of("code", "UNAVAILABLE", "message", why, "detail", ""))));

@@ -268,8 +268,8 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
     /// Waits until the state matches.
     ///
     /// @return the matching state, or the present one after the time limit
-    public Status await(Predicate<Status> wanted, Duration patience) throws InterruptedException {
-        Deadline deadline = Deadline.after(patience);
+    public Status await(Predicate<Status> wanted, Duration timeout) throws InterruptedException {
+        Deadline deadline = Deadline.after(timeout);
         lock.lockInterruptibly();
         try {
             while (!wanted.test(status(result)) && !deadline.isOver()) {

@@ -39,8 +39,8 @@ final class FetchPermits {
     /// Waits a little for a missing permit, because the node may be faster than the leader's message.
     ///
     /// @return whether there was a permit; it is used up now
-    boolean take(String node, String piece, Duration patience) throws InterruptedException {
-        Deadline deadline = Deadline.after(patience);
+    boolean take(String node, String piece, Duration timeout) throws InterruptedException {
+        Deadline deadline = Deadline.after(timeout);
         lock.lockInterruptibly();
         try {
             while (true) {

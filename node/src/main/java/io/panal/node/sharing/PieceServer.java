@@ -37,7 +37,7 @@ final class PieceServer implements AutoCloseable {
     private static final int HANDSHAKE_BYTES = 64 << 10;
 
     private static final int CHUNK = 64 << 10;
-    private static final Duration PERMIT_PATIENCE = Duration.ofSeconds(3);
+    private static final Duration PERMIT_TIMEOUT = Duration.ofSeconds(3);
     /// Time limit without progress in a transfer.
     private static final Duration STALL_LIMIT = Duration.ofSeconds(15);
     /// In place of a byte count: the registry and the sender of a volume have their own limits for silent clients.
@@ -131,7 +131,7 @@ final class PieceServer implements AutoCloseable {
                     socket, out, new Id<>(peer.nodeId()), question.piece().substring(SharingProtocol.VOLUME.length()));
             return;
         }
-        if (!permits.take(peer.nodeId(), question.piece(), PERMIT_PATIENCE)) {
+        if (!permits.take(peer.nodeId(), question.piece(), PERMIT_TIMEOUT)) {
             nodeLog.log(WARNING, "refused to send part of an image node=" + peer, () -> "piece=" + question.piece());
             SharingProtocol.refuse(out, "the leader has not allowed node %s to fetch it".formatted(peer.nodeId()));
             return;

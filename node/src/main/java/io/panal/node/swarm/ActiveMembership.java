@@ -45,11 +45,11 @@ import java.util.function.UnaryOperator;
 /// Runs the parts of this node's swarm membership: its agent always, and its manager role while it has one.
 final class ActiveMembership implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ActiveMembership.class.getName());
-    private static final Duration MEMBER_PATIENCE = Duration.ofSeconds(90);
+    private static final Duration MEMBER_TIMEOUT = Duration.ofSeconds(90);
     private static final Duration ROLE_AGAIN = Duration.ofSeconds(10);
     private static final Duration LEADERLESS = Duration.ofSeconds(5);
     private static final Duration VOTES_FIRST = Duration.ofMillis(1500);
-    private static final Duration INTRODUCTION_PATIENCE = Duration.ofSeconds(20);
+    private static final Duration INTRODUCTION_TIMEOUT = Duration.ofSeconds(20);
 
     private final SwarmNode.Host host;
     private final CertificateFiles certificates;
@@ -218,7 +218,7 @@ final class ActiveMembership implements AutoCloseable {
         var beginning = new ManagerRole.Beginning.Bootstrap(Instant.now().getEpochSecond());
         var endings = new ManagerRole.Endings(() -> {}, () -> {}, _ -> {}, host.broken());
         try (var role = new ManagerRole(settings(), identity, beginning, links, endings)) {
-            role.append(saved, MEMBER_PATIENCE);
+            role.append(saved, MEMBER_TIMEOUT);
         } catch (IOException failed) {
             Consensus.erase(raftOf(host));
             throw new IOException(
@@ -309,8 +309,8 @@ final class ActiveMembership implements AutoCloseable {
 
     /// Asks the other managers to add this one to the log's members; this manager already runs by then.
     void becomeMember(String other) throws IOException, InterruptedException {
-        ManagerRole role = startManager(new ManagerRole.Beginning.Join(links.introduce(other, INTRODUCTION_PATIENCE)));
-        links.join(other, role.consensus(), MEMBER_PATIENCE);
+        ManagerRole role = startManager(new ManagerRole.Beginning.Join(links.introduce(other, INTRODUCTION_TIMEOUT)));
+        links.join(other, role.consensus(), MEMBER_TIMEOUT);
         role.announce();
     }
 
@@ -338,9 +338,9 @@ final class ActiveMembership implements AutoCloseable {
     }
 
     /// Waits until the swarm shows this node as ready, but no longer than the given time.
-    void awaitOrders(Duration patience) throws InterruptedException {
-        if (!agent.awaitOrders(patience)) {
-            LOG.log(WARNING, () -> "no orders from the leader yet waited=" + patience);
+    void awaitOrders(Duration timeout) throws InterruptedException {
+        if (!agent.awaitOrders(timeout)) {
+            LOG.log(WARNING, () -> "no orders from the leader yet waited=" + timeout);
         }
     }
 
@@ -415,7 +415,7 @@ final class ActiveMembership implements AutoCloseable {
                     throw new IOException(halted.get());
                 }
                 if (manager.isPresent()) {
-                    links.join(other, manager.get().consensus(), MEMBER_PATIENCE);
+                    links.join(other, manager.get().consensus(), MEMBER_TIMEOUT);
                     manager.get().announce();
                 } else {
                     becomeMember(other);

@@ -26,8 +26,8 @@ final class JoinAttempt {
             "Timeout was reached before node joined. The attempt to join the swarm will continue in the background. Use the \"docker info\" command to see the current swarm status of your node.";
     private static final String BROKEN_OFF =
             "This node has not joined: the attempt was cancelled or failed. See the daemon's log.";
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
-    private static final Duration SHOWN_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration SHOWN_TIMEOUT = Duration.ofSeconds(5);
 
     private final SwarmMembership membership;
     private volatile @Nullable Attempt joining;
@@ -46,7 +46,7 @@ final class JoinAttempt {
         });
         Attempt attempt = new Attempt(details, order);
         joining = attempt;
-        attempt.await(PATIENCE);
+        attempt.await(TIMEOUT);
     }
 
     /// Cancels an attempt that continues in the background.
@@ -87,8 +87,8 @@ final class JoinAttempt {
             thread = Thread.ofVirtual().name("joining").start(() -> run(details, order));
         }
 
-        void await(Duration patience) throws IOException, InterruptedException {
-            if (!decided.await(patience.toNanos(), TimeUnit.NANOSECONDS)) {
+        void await(Duration timeout) throws IOException, InterruptedException {
+            if (!decided.await(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
                 throw new HttpRefusal(503, LATE);
             }
             if (refusal.isPresent()) {
@@ -151,7 +151,7 @@ final class JoinAttempt {
             }
             membership.keep(own, credentials);
             begun.work();
-            begun.awaitOrders(SHOWN_PATIENCE);
+            begun.awaitOrders(SHOWN_TIMEOUT);
             entered = true;
             return begun;
         } finally {

@@ -32,7 +32,7 @@ import java.util.Optional;
 /// Creates what a node needs to enter a swarm: a new swarm's first objects, or a certificate from an existing one.
 public final class SwarmEntry {
     private static final System.Logger LOG = System.getLogger(SwarmEntry.class.getName());
-    private static final Duration ENROL_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration ENROL_TIMEOUT = Duration.ofSeconds(5);
     private static final int VXLAN_PORT = 4789;
     private static final String WRONG_TOKEN =
             "rpc error: code = InvalidArgument desc = A valid join token is necessary to join this cluster";
@@ -137,7 +137,7 @@ public final class SwarmEntry {
     private static Optional<Credentials> asked(String remote, KeyPair key, JoinToken token, String said)
             throws IOException, InterruptedException {
         String address = NodeAddresses.split(remote, NodeAddresses.MANAGER_PORT).toString();
-        return switch (CertificateRequests.join(address, key, token, said, ENROL_PATIENCE)) {
+        return switch (CertificateRequests.join(address, key, token, said, ENROL_TIMEOUT)) {
             case CertificateRequests.Joined.Admitted(Credentials credentials) -> Optional.of(credentials);
             case CertificateRequests.Joined.Refused(String why) ->
                 throw new HttpRefusal(400, "rpc error: code = InvalidArgument desc = " + why);

@@ -28,8 +28,8 @@ import java.util.Optional;
 /// `docker swarm init`: creates a swarm with this node as its only manager.
 public final class SwarmInitialization {
     private static final System.Logger LOG = System.getLogger(SwarmInitialization.class.getName());
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
-    private static final Duration SHOWN_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration SHOWN_TIMEOUT = Duration.ofSeconds(5);
 
     private final SwarmMembership membership;
 
@@ -105,7 +105,7 @@ public final class SwarmInitialization {
     static void leadAlone(ActiveMembership begun, boolean needsCertificate) throws IOException, InterruptedException {
         ManagerRole alone =
                 begun.manager().orElseThrow(() -> new IllegalStateException("the manager's files were saved"));
-        if (alone.halt().isPresent() || !alone.awaitLeadership(PATIENCE)) {
+        if (alone.halt().isPresent() || !alone.awaitLeadership(TIMEOUT)) {
             throw new HttpRefusal(
                     500, alone.halted().orElse("this manager did not become the only leader; see the daemon's log"));
         }
@@ -113,11 +113,11 @@ public final class SwarmInitialization {
             begun.certify();
         }
         Answer answer = alone.submit(
-                new Command.ForceNewCluster(begun.nodeId(), begun.details().advertiseAddress()), PATIENCE);
+                new Command.ForceNewCluster(begun.nodeId(), begun.details().advertiseAddress()), TIMEOUT);
         if (!(answer instanceof Answer.Done)) {
             throw new HttpRefusal(500, "could not restart the swarm: " + reasonOf(answer));
         }
-        begun.awaitOrders(SHOWN_PATIENCE);
+        begun.awaitOrders(SHOWN_TIMEOUT);
     }
 
     /// Keeps the node's former addresses unless the request names others.
@@ -194,19 +194,19 @@ public final class SwarmInitialization {
         try {
             ActiveMembership begun = membership.open(details, identity);
             ManagerRole manager = begun.startManager(new ManagerRole.Beginning.Bootstrap());
-            if (!manager.awaitLeadership(PATIENCE)) {
+            if (!manager.awaitLeadership(TIMEOUT)) {
                 throw new HttpRefusal(500, "the new swarm's first manager did not become leader; see the daemon's log");
             }
             Answer answer = manager.submit(
                     new Command.CreateCluster(
                             founding.cluster(), SwarmEntry.self(details, begun.description(), order.availability())),
-                    PATIENCE);
+                    TIMEOUT);
             if (!(answer instanceof Answer.Done)) {
                 throw new HttpRefusal(500, "could not create the swarm: " + reasonOf(answer));
             }
             membership.keep(details, identity.credentials());
             begun.work();
-            begun.awaitOrders(SHOWN_PATIENCE);
+            begun.awaitOrders(SHOWN_TIMEOUT);
             made = true;
         } finally {
             if (!made) {

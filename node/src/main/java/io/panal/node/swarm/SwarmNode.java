@@ -45,14 +45,14 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(SwarmNode.class.getName());
     private static final String LOCKED =
             "Swarm is encrypted and locked. Please unlock it first or use `--force` to ignore this message.";
-    private static final Duration SHUTDOWN_PATIENCE = Duration.ofSeconds(2);
-    private static final Duration RESTART_PATIENCE = Duration.ofSeconds(1);
-    private static final Duration LEAVE_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration RESTART_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration DEMOTION_NEWS = Duration.ofSeconds(2);
     private static final Duration DEMOTION_LOOK = Duration.ofMillis(50);
-    private static final Duration READ_PATIENCE = Duration.ofSeconds(10);
-    private static final Duration WRITE_PATIENCE = Duration.ofSeconds(20);
-    private static final Duration RESTORE_PATIENCE = Duration.ofSeconds(20);
+    private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration RESTORE_TIMEOUT = Duration.ofSeconds(20);
 
     private final SwarmMembership membership;
     private final SwarmInitialization initialization;
@@ -121,7 +121,7 @@ public final class SwarmNode implements Swarm, AutoCloseable {
 
     private void awaitRestored() {
         try {
-            if (!restored.await(RESTORE_PATIENCE.toNanos(), TimeUnit.NANOSECONDS)) {
+            if (!restored.await(RESTORE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
                 LOG.log(WARNING, "answered a request before the swarm was restored");
             }
         } catch (InterruptedException _) {
@@ -187,7 +187,7 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     public View view() throws IOException {
         ManagerRole manager = requireManager();
         try {
-            if (!manager.catchUp(READ_PATIENCE)) {
+            if (!manager.catchUp(READ_TIMEOUT)) {
                 throw new HttpRefusal(500, manager.halted().orElse(Answers.NO_LEADER.why()));
             }
             return manager.view();
@@ -221,7 +221,7 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     @Override
     public Answer submit(Command command) throws IOException {
         try {
-            return requireManager().submit(command, WRITE_PATIENCE);
+            return requireManager().submit(command, WRITE_TIMEOUT);
         } catch (InterruptedException _) {
             throw interrupted();
         }
@@ -260,7 +260,7 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     public void announceShutdown() {
         membership.inside().filter(now -> !isAlone(now)).ifPresent(now -> {
             try {
-                if (!now.agent().announceShutdown(SHUTDOWN_PATIENCE)) {
+                if (!now.agent().announceShutdown(SHUTDOWN_TIMEOUT)) {
                     LOG.log(
                             WARNING,
                             "could not notify the swarm of shutdown; this node will be marked down by timeout");
@@ -276,7 +276,7 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     public void announceRestart() {
         membership.inside().filter(now -> !isAlone(now)).ifPresent(now -> {
             try {
-                if (!now.agent().announceRestart(RESTART_PATIENCE)) {
+                if (!now.agent().announceRestart(RESTART_TIMEOUT)) {
                     LOG.log(INFO, "could not notify the leader that this daemon stops");
                 }
             } catch (InterruptedException _) {
@@ -360,7 +360,7 @@ public final class SwarmNode implements Swarm, AutoCloseable {
             if (now.manager().isPresent()) {
                 boolean _ = now.manager().get().catchUp(DEMOTION_NEWS);
             }
-            Deadline deadline = Deadline.after(WRITE_PATIENCE);
+            Deadline deadline = Deadline.after(WRITE_TIMEOUT);
             while (now.isBeingDemoted()) {
                 if (deadline.isOver()) {
                     throw new HttpRefusal(503, "this node is still being demoted: try again, or use `--force`");
@@ -388,7 +388,7 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     }
 
     private boolean leaveSwarm(ActiveMembership now) throws IOException, InterruptedException {
-        boolean told = now.agent().announceLeave(LEAVE_PATIENCE);
+        boolean told = now.agent().announceLeave(LEAVE_TIMEOUT);
         if (!told) {
             LOG.log(WARNING, "left without an answer from the leader; the swarm will mark this node down");
         }

@@ -185,7 +185,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
         attachments.ordered(assignments.network());
         work.volumes().ordered(assignments.volumes());
         try {
-            if (loop.offer(new AgentEvent.Ordered(session, assignments), bytes, ManagerRuntime.ROOM_PATIENCE)) {
+            if (loop.offer(new AgentEvent.Ordered(session, assignments), bytes, ManagerRuntime.ROOM_TIMEOUT)) {
                 firstOrders.countDown();
             } else {
                 reconnect("this node does not keep up with its orders");
@@ -243,35 +243,35 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
     /// Waits for the leader's first orders; the cluster's state then shows this node as ready.
     ///
     /// @return whether they came in time
-    boolean awaitOrders(Duration patience) throws InterruptedException {
-        return firstOrders.await(patience.toNanos(), TimeUnit.NANOSECONDS);
+    boolean awaitOrders(Duration timeout) throws InterruptedException {
+        return firstOrders.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /// Announces that this node leaves, and waits until that is committed.
     ///
     /// @return whether it was, in time
-    boolean announceLeave(Duration patience) throws InterruptedException {
-        return announce(new Upward.Farewell(), patience);
+    boolean announceLeave(Duration timeout) throws InterruptedException {
+        return announce(new Upward.Farewell(), timeout);
     }
 
     /// Announces that this host shuts down, and waits until that is committed.
     ///
     /// @return whether it was, in time
-    boolean announceShutdown(Duration patience) throws InterruptedException {
-        return announce(new Upward.Parting(), patience);
+    boolean announceShutdown(Duration timeout) throws InterruptedException {
+        return announce(new Upward.Parting(), timeout);
     }
 
     /// Announces that the daemon restarts and its containers continue to run.
     ///
     /// @return whether the leader confirmed it in time
-    boolean announceRestart(Duration patience) throws InterruptedException {
-        return announce(new Upward.Pausing(), patience);
+    boolean announceRestart(Duration timeout) throws InterruptedException {
+        return announce(new Upward.Pausing(), timeout);
     }
 
-    private boolean announce(Upward word, Duration patience) throws InterruptedException {
+    private boolean announce(Upward word, Duration timeout) throws InterruptedException {
         lastWord = Optional.of(word);
         outgoing.add(word);
-        return released.await(patience.toNanos(), TimeUnit.NANOSECONDS);
+        return released.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
     }
 
     /// Containers on the host continue to run.

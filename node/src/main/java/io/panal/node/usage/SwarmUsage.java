@@ -32,8 +32,8 @@ import tools.jackson.databind.node.ObjectNode;
 /// It keeps each answer for a while, and the longer the more nodes it has asked: so neither the number of nodes nor
 /// that of clients decides what a chart costs.
 public final class SwarmUsage {
-    private static final Duration PATIENCE = Duration.ofSeconds(3);
-    private static final Duration PATIENCE_PER_NODE = Duration.ofMillis(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT_PER_NODE = Duration.ofMillis(5);
     private static final Duration KEPT = Duration.ofSeconds(5);
     private static final Duration KEPT_PER_NODE = Duration.ofMillis(250);
     private static final int MOST_KEPT = 32;
@@ -122,8 +122,8 @@ public final class SwarmUsage {
         json.put("At", Codec.text(Instant.now())).put("StepSeconds", UsageReport.STEP.toSeconds());
         ExecutorService askers = Executors.newVirtualThreadPerTaskExecutor();
         try {
-            Duration patience = PATIENCE.plus(PATIENCE_PER_NODE.multipliedBy(nodes.size()));
-            var _ = askers.invokeAll(questions, patience.toMillis(), TimeUnit.MILLISECONDS);
+            Duration timeout = TIMEOUT.plus(TIMEOUT_PER_NODE.multipliedBy(nodes.size()));
+            var _ = askers.invokeAll(questions, timeout.toMillis(), TimeUnit.MILLISECONDS);
             sum.writeTo(json);
             return json;
         } finally {

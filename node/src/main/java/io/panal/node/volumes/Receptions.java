@@ -26,7 +26,7 @@ final class Receptions {
     private static final System.Logger LOG = System.getLogger(Receptions.class.getName());
 
     /// Long enough for the source's daemon to start again.
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private static final Duration PAUSE = Duration.ofSeconds(1);
     private static final int BREAKS_MAX = 3;
@@ -121,7 +121,7 @@ final class Receptions {
 
     private Socket connect(VolumeOrder.FromNode source, Senders.Request request)
             throws IOException, InterruptedException {
-        Deadline end = Deadline.after(PATIENCE);
+        Deadline end = Deadline.after(TIMEOUT);
         while (true) {
             try {
                 return parts.shared().connectToVolume(source, request.text());

@@ -48,10 +48,10 @@ public final class VolumeKeeper implements ContainerVolumes.Pins, AutoCloseable 
     private static final Duration IDLE_PAUSE = Duration.ofSeconds(10);
 
     /// How long a task waits for its volume, for example until its predecessor has stopped.
-    private static final Duration TASK_PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TASK_TIMEOUT = Duration.ofMinutes(2);
 
     /// How long a target waits for this node to get the same orders.
-    private static final Duration TARGET_PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TARGET_TIMEOUT = Duration.ofSeconds(20);
 
     /// More steps than any order needs.
     private static final int STEPS_MAX = 4;
@@ -125,7 +125,7 @@ public final class VolumeKeeper implements ContainerVolumes.Pins, AutoCloseable 
     ///
     /// @throws IOException if one is not, with the reason for the user
     public void await(List<Assignment.Claim> claims) throws IOException, InterruptedException {
-        Deadline end = Deadline.after(TASK_PATIENCE);
+        Deadline end = Deadline.after(TASK_TIMEOUT);
         for (Assignment.Claim claim : claims) {
             String name = claim.name();
             Round round = await(own -> !(own.owned().get(name) instanceof VolumeReports.Waiting), end);
@@ -168,7 +168,7 @@ public final class VolumeKeeper implements ContainerVolumes.Pins, AutoCloseable 
                 .map(VolumeOrder::name)
                 .findFirst();
         Optional<String> name =
-                allowed.apply(await(round -> allowed.apply(round).isPresent(), Deadline.after(TARGET_PATIENCE)));
+                allowed.apply(await(round -> allowed.apply(round).isPresent(), Deadline.after(TARGET_TIMEOUT)));
         if (name.isEmpty()) {
             throw new IOException(
                     "the source has no order to send this volume: check its connection to the managers, and try again");

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 /// It may be closed at any time, even while a piece of work adds another.
 final class SerialWork implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(SerialWork.class.getName());
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final ScheduledThreadPoolExecutor thread;
 
@@ -60,7 +60,7 @@ final class SerialWork implements AutoCloseable {
     public void close() {
         thread.shutdownNow().forEach(SerialWork::drop);
         try {
-            if (!thread.awaitTermination(PATIENCE.toMillis(), TimeUnit.MILLISECONDS)) {
+            if (!thread.awaitTermination(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 LOG.log(Level.WARNING, "work was submitted after the end");
             }
         } catch (InterruptedException _) {

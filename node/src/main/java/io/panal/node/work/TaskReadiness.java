@@ -34,7 +34,7 @@ import java.util.stream.Collectors;
 /// unless the proxy holds requests for it, or its route's port changes.
 final class TaskReadiness {
     /// A program that does not listen by then may never do so; it counts as running, as in Docker.
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private static final Duration SHORTEST_PAUSE = Duration.ofMillis(5);
     private static final Duration LONGEST_PAUSE = Duration.ofMillis(100);
@@ -134,7 +134,7 @@ final class TaskReadiness {
 
     /// Returns when the task listens or has ended, after a time limit, or when this thread is interrupted.
     void await(BooleanSupplier isRunning) throws IOException {
-        Deadline end = Deadline.after(PATIENCE);
+        Deadline end = Deadline.after(TIMEOUT);
         Duration pause = SHORTEST_PAUSE;
         try (TcpSockets sockets = TcpSockets.open(namespace)) {
             while (!sockets.listeningPorts().containsAll(ports)

@@ -20,7 +20,7 @@ import tools.jackson.databind.json.JsonMapper;
 /// Tests forwarding containers' logs to receivers.
 @Timeout(120)
 class LogForwardingTest extends OnOneEngine {
-    private static final int PATIENCE_MILLIS = 60_000;
+    private static final int TIMEOUT_MILLIS = 60_000;
 
     private static StockDocker.Outcome say(String driver, String address) throws Exception {
         return host.docker.run(
@@ -44,7 +44,7 @@ class LogForwardingTest extends OnOneEngine {
 
     private static DatagramSocket listener() throws IOException {
         var socket = new DatagramSocket(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-        socket.setSoTimeout(PATIENCE_MILLIS);
+        socket.setSoTimeout(TIMEOUT_MILLIS);
         return socket;
     }
 

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /// The docker client on the path, or otherwise the one in Debian's package, unpacked without installation.
 final class StockDocker {
-    private static final long PATIENCE_SECONDS = 60;
+    private static final long TIMEOUT_SECONDS = 60;
 
     /// @param code exit code
     record Outcome(int code, String out, String err) {}
@@ -67,7 +67,7 @@ final class StockDocker {
         try (OutputStream stdin = process.getOutputStream()) {
             stdin.write(input);
         }
-        if (!process.waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)) {
+        if (!process.waitFor(TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
             process.destroyForcibly();
             throw new IOException("not within a minute: docker " + String.join(" ", arguments));
         }

@@ -68,13 +68,13 @@ class DemotionTest {
         runtime.close();
     }
 
-    private Answer demote(Duration patience) throws InterruptedException {
+    private Answer demote(Duration timeout) throws InterruptedException {
         Node other = state.view().nodes().require(OTHER);
         var command = new Command.UpdateNode(
                 OTHER,
                 other.meta().version().index(),
                 other.inRole(Node.Role.WORKER).spec());
-        return runtime.ask(command, patience);
+        return runtime.ask(command, timeout);
     }
 
     @Test

@@ -32,7 +32,7 @@ class ManagerCallsTest {
 
     private final class ToldLead implements ManagerCalls.Lead {
         @Override
-        public boolean isConfirmed(Duration patience) {
+        public boolean isConfirmed(Duration timeout) {
             return isLeader;
         }
 

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Timeout;
 /// Tests the swarm's own registry with three nodes.
 @Timeout(120)
 class SwarmRegistryTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
     private static final Optional<Id<Node>> KEEPER = Optional.of(new Id<>("keeper"));
 
     private final SharingCluster town = new SharingCluster();
@@ -47,7 +47,7 @@ class SwarmRegistryTest {
     }
 
     private static void awaitOpen(SharingCluster.Member member) throws InterruptedException {
-        assertThat(member.registry.await(now -> now.keeper().equals(KEEPER), PATIENCE))
+        assertThat(member.registry.await(now -> now.keeper().equals(KEEPER), TIMEOUT))
                 .isEqualTo(new SwarmRegistry.Status(KEEPER, "", true));
     }
 
@@ -119,9 +119,7 @@ class SwarmRegistryTest {
         assertThat(keeper.registry.clear()).isFalse();
 
         town.keepRegistry("");
-        assertThat(keeper.registry
-                        .await(now -> now.keeper().isEmpty(), PATIENCE)
-                        .keeper())
+        assertThat(keeper.registry.await(now -> now.keeper().isEmpty(), TIMEOUT).keeper())
                 .isEmpty();
         assertThat(keeper.registry.clear()).isTrue();
         assertThat(keeper.store.size(image.digest())).isEmpty();
@@ -165,7 +163,7 @@ class SwarmRegistryTest {
             try (SwarmRegistry registry =
                     new SwarmRegistry(sharing, keeper.containers, keeper.directory.resolve("second"), port)) {
                 registry.keptBy(KEEPER, false);
-                assertThat(registry.await(now -> now.keeper().equals(KEEPER), PATIENCE)
+                assertThat(registry.await(now -> now.keeper().equals(KEEPER), TIMEOUT)
                                 .problem())
                         .isEqualTo("port %d is already in use on this node by java (process %d)"
                                 .formatted(port, ProcessHandle.current().pid()));
@@ -177,7 +175,7 @@ class SwarmRegistryTest {
                 }
 
                 other.close();
-                assertThat(registry.await(now -> now.problem().isEmpty(), PATIENCE)
+                assertThat(registry.await(now -> now.problem().isEmpty(), TIMEOUT)
                                 .problem())
                         .isEmpty();
                 assertThat(registry.port()).isEqualTo(port);
@@ -188,11 +186,11 @@ class SwarmRegistryTest {
                 assertThatThrownBy(() -> next.check("LOCALHOST:" + port))
                         .as("the next daemon, before a leader has spoken")
                         .hasMessageContaining("once a leader answers");
-                assertThat(next.await(_ -> true, PATIENCE).isKnown()).isFalse();
+                assertThat(next.await(_ -> true, TIMEOUT).isKnown()).isFalse();
 
                 sharing.swarmLeft();
                 next.check("localhost:" + port);
-                assertThat(next.await(SwarmRegistry.Status::isKnown, PATIENCE))
+                assertThat(next.await(SwarmRegistry.Status::isKnown, TIMEOUT))
                         .isEqualTo(new SwarmRegistry.Status(Optional.empty(), "", true));
             }
         }

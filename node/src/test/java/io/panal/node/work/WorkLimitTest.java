@@ -11,7 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 class WorkLimitTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(20);
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     @Test
     void startsTakePrecedenceOverEarlierCreations() throws Exception {
@@ -33,7 +33,7 @@ class WorkLimitTest {
         }));
         room.leave();
         for (Thread each : waiting) {
-            each.join(PATIENCE);
+            each.join(TIMEOUT);
         }
         assertThat(order).containsExactly("start", "creation", "creation", "creation");
     }
@@ -62,7 +62,7 @@ class WorkLimitTest {
                     })));
         }
         for (Thread each : all) {
-            each.join(PATIENCE);
+            each.join(TIMEOUT);
         }
         assertThat(done).hasValue(200);
         assertThat(most.get()).isBetween(1, 3);
@@ -83,9 +83,9 @@ class WorkLimitTest {
             room.leave();
         });
         start.interrupt();
-        start.join(PATIENCE);
+        start.join(TIMEOUT);
         room.leave();
-        creation.join(PATIENCE);
+        creation.join(TIMEOUT);
         assertThat(entered).hasValue(1);
     }
 
@@ -104,7 +104,7 @@ class WorkLimitTest {
     /// Waits until a thread is waiting.
     private static Thread waiting(Piece piece) throws InterruptedException {
         Thread thread = Thread.ofPlatform().daemon().start(() -> quietly(piece));
-        Instant deadline = Instant.now().plus(PATIENCE);
+        Instant deadline = Instant.now().plus(TIMEOUT);
         while (thread.getState() != Thread.State.WAITING) {
             assertThat(Instant.now()).isBefore(deadline);
             Thread.onSpinWait();

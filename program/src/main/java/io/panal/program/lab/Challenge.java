@@ -26,7 +26,7 @@ final class Challenge {
     private static final int SHOWN = 8;
     private static final Map<String, String> GREETINGS = new TreeMap<>(
             Map.of("de", "Hallo, Welt!", "en", "Hello, world!", "es", "¡Hola, mundo!", "fr", "Bonjour, le monde !"));
-    private static final Duration PATIENCE = Duration.ofMinutes(4);
+    private static final Duration TIMEOUT = Duration.ofMinutes(4);
     /// Each look starts programs, which take processor time from the tasks that are awaited.
     private static final Duration LOOK_AGAIN = Duration.ofMillis(500);
 
@@ -194,13 +194,12 @@ final class Challenge {
     }
 
     private void until(String what, String line, Predicate<String> isIt) throws CommandFailure {
-        Deadline deadline = Deadline.after(PATIENCE);
+        Deadline deadline = Deadline.after(TIMEOUT);
         LabCommands.Ran ran = sh(line);
         while (!isIt.test(ran.output())) {
             if (deadline.isOver()) {
                 throw CommandFailure.because("not within %d s: %s\n%s said:\n%s"
-                        .formatted(
-                                PATIENCE.toSeconds(), what, line, ran.output().strip()));
+                        .formatted(TIMEOUT.toSeconds(), what, line, ran.output().strip()));
             }
             LockSupport.parkNanos(LOOK_AGAIN.toNanos());
             ran = sh(line);

@@ -9,12 +9,12 @@ import java.util.function.Supplier;
 /// Waits until a machine's daemon answers and knows whether it is in a swarm. A machine that was just created or
 /// started, perhaps by an interrupted run of the lab, may need some time.
 record LabReadiness(Supplier<LabCommands.Ran> standing) {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final Duration LOOK_AGAIN = Duration.ofMillis(100);
 
     /// @throws CommandFailure if this takes too long, with the client's last message
     void await(String machine) throws CommandFailure {
-        Deadline deadline = Deadline.after(PATIENCE);
+        Deadline deadline = Deadline.after(TIMEOUT);
         LabCommands.Ran ran = standing.get();
         while (!isSettled(ran) && !deadline.isOver()) {
             LockSupport.parkNanos(LOOK_AGAIN.toNanos());
@@ -24,7 +24,7 @@ record LabReadiness(Supplier<LabCommands.Ran> standing) {
             throw CommandFailure.because(
                     "the daemon in %s does not answer after %d s:\n%s\nIts log: panal machine ssh %s tail /var/log/panal.log"
                             .formatted(
-                                    machine, PATIENCE.toSeconds(), ran.output().strip(), machine));
+                                    machine, TIMEOUT.toSeconds(), ran.output().strip(), machine));
         }
     }
 

@@ -10,7 +10,7 @@ import java.util.Map;
 
 /// Requests the page from every machine's address, wherever the tasks run.
 record PageRequests(LabSite site, Map<String, String> addresses, Console console) {
-    private static final int PATIENCE_MILLIS = 10_000;
+    private static final int TIMEOUT_MILLIS = 10_000;
 
     void fetchAll() throws CommandFailure {
         console.step("8. Request the page from all six addresses");
@@ -32,8 +32,8 @@ record PageRequests(LabSite site, Map<String, String> addresses, Console console
     private static String fetch(String url) throws IOException {
         HttpURLConnection connection =
                 (HttpURLConnection) URI.create(url).toURL().openConnection();
-        connection.setConnectTimeout(PATIENCE_MILLIS);
-        connection.setReadTimeout(PATIENCE_MILLIS);
+        connection.setConnectTimeout(TIMEOUT_MILLIS);
+        connection.setReadTimeout(TIMEOUT_MILLIS);
         try (InputStream body = connection.getInputStream()) {
             String page = new String(body.readAllBytes(), StandardCharsets.UTF_8);
             int begin = page.indexOf("<title>");

@@ -1,7 +1,7 @@
 package io.panal.program.lab;
 
 import io.panal.client.session.CommandFailure;
-import io.panal.core.Patience;
+import io.panal.core.ProgressTimeout;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,12 +39,12 @@ record Power(LabSite site) {
         String first = LabSite.MANAGERS.getFirst();
         String address = LabCommands.must(LabCommands.machine(site, List.of("ip", first)), "asking for " + first)
                 .strip();
-        var patience = new Patience(STANDSTILL, System::nanoTime);
+        var timeout = new ProgressTimeout(STANDSTILL, System::nanoTime);
         LabCommands.Ran nodes = LabCommands.docker(site, first, address, "node", "ls");
         while (!nodes.isWell() || nodes.output().matches("(?s).* (Down|Unknown|Unreachable) .*")) {
-            if (patience.isOver(nodes.output())) {
+            if (timeout.isOver(nodes.output())) {
                 throw CommandFailure.because("the machines are on, but the swarm is still incomplete %s:\n%s"
-                        .formatted(patience.spent(), nodes.output().strip()));
+                        .formatted(timeout.spent(), nodes.output().strip()));
             }
             LockSupport.parkNanos(LOOK_AGAIN.toNanos());
             nodes = LabCommands.docker(site, first, address, "node", "ls");

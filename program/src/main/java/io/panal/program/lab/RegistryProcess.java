@@ -1,7 +1,7 @@
 package io.panal.program.lab;
 
 import io.panal.client.session.CommandFailure;
-import io.panal.core.Patience;
+import io.panal.core.ProgressTimeout;
 import io.panal.images.client.RegistryClient;
 import io.panal.images.mirror.PublicImages;
 import io.panal.images.mirror.Room;
@@ -88,9 +88,9 @@ record RegistryProcess(LabSite site) {
 
     /// @return false if it has ended or makes no progress
     private boolean awaitListening(ProcessHandle process) {
-        var patience = new Patience(STANDSTILL, System::nanoTime);
+        var timeout = new ProgressTimeout(STANDSTILL, System::nanoTime);
         while (!isListening()) {
-            if (!process.isAlive() || patience.isOver(ProcessActivity.of(process))) {
+            if (!process.isAlive() || timeout.isOver(ProcessActivity.of(process))) {
                 return false;
             }
             LockSupport.parkNanos(LOOK_AGAIN.toNanos());

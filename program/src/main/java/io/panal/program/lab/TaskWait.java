@@ -1,7 +1,7 @@
 package io.panal.program.lab;
 
 import io.panal.client.session.CommandFailure;
-import io.panal.core.Patience;
+import io.panal.core.ProgressTimeout;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
@@ -14,9 +14,9 @@ record TaskWait(Function<String[], LabCommands.Ran> docker) {
 
     /// @throws CommandFailure if no further task runs for two minutes; the message says what delays the tasks
     void await(String service, int tasks) throws CommandFailure {
-        var patience = new Patience(STANDSTILL, System::nanoTime);
+        var timeout = new ProgressTimeout(STANDSTILL, System::nanoTime);
         String replicas = "";
-        while (!patience.isOver(replicas)) {
+        while (!timeout.isOver(replicas)) {
             LabCommands.Ran ran = docker.apply(
                     new String[] {"service", "ls", "--filter", "name=" + service, "--format", "{{.Replicas}}"});
             replicas = ran.isWell() ? ran.output().strip() : "";
@@ -29,7 +29,7 @@ record TaskWait(Function<String[], LabCommands.Ran> docker) {
                 .formatted(
                         tasks,
                         service,
-                        patience.spent(),
+                        timeout.spent(),
                         docker.apply(new String[] {"service", "ps", "--no-trunc", service})
                                 .output()));
     }

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /// Runs programs of this host and waits for their end.
 final class Commands {
     /// No command here takes long, so a timeout means an error.
-    private static final Duration PATIENCE = Duration.ofSeconds(240);
+    private static final Duration TIMEOUT = Duration.ofSeconds(240);
 
     private Commands() {}
 
@@ -22,11 +22,11 @@ final class Commands {
 
     /// @param environment additional variables
     static Ran run(Map<String, String> environment, List<String> words) {
-        return run(environment, words, PATIENCE);
+        return run(environment, words, TIMEOUT);
     }
 
-    /// @param patience the time limit; after that the program is killed and the test fails
-    static Ran run(Map<String, String> environment, List<String> words, Duration patience) {
+    /// @param timeout the time limit; after that the program is killed and the test fails
+    static Ran run(Map<String, String> environment, List<String> words, Duration timeout) {
         String line = String.join(" ", words);
         try {
             Path out = Files.createTempFile("panal-it-", ".out");
@@ -38,10 +38,10 @@ final class Commands {
                         .redirectError(err.toFile());
                 builder.environment().putAll(environment);
                 Process process = builder.start();
-                if (!process.waitFor(patience.toMillis(), TimeUnit.MILLISECONDS)) {
+                if (!process.waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
                     process.destroyForcibly();
                     throw new AssertionError("%s has not ended after %d s:%n%s%s"
-                            .formatted(line, patience.toSeconds(), Files.readString(out), Files.readString(err)));
+                            .formatted(line, timeout.toSeconds(), Files.readString(out), Files.readString(err)));
                 }
                 return new Ran(line, process.exitValue(), Files.readString(out), Files.readString(err));
             } finally {

@@ -11,7 +11,7 @@ import java.util.function.Supplier;
 
 /// Waits for conditions.
 final class Eventually {
-    private static final Duration PATIENCE = Duration.ofSeconds(180);
+    private static final Duration TIMEOUT = Duration.ofSeconds(180);
     /// Most checks start a program; more frequent checks would slow down the tested system.
     private static final Duration LOOK_AGAIN = Duration.ofMillis(250);
 
@@ -25,7 +25,7 @@ final class Eventually {
     /// @return the first value that fulfils the condition
     static <T> T holds(String what, Supplier<T> look, Predicate<T> wanted) {
         T seen = last(look, wanted);
-        assertThat(seen).as(what).matches(wanted, "comes true in " + PATIENCE.toSeconds() + " s");
+        assertThat(seen).as(what).matches(wanted, "comes true in " + TIMEOUT.toSeconds() + " s");
         return seen;
     }
 
@@ -49,7 +49,7 @@ final class Eventually {
     }
 
     private static <T> T last(Supplier<T> look, Predicate<T> wanted) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         T seen = look.get();
         while (!wanted.test(seen) && System.nanoTime() < deadline) {
             LockSupport.parkNanos(LOOK_AGAIN.toNanos());

@@ -17,7 +17,7 @@ class GuideIT {
     private static final Path PAGE = Path.of("..", "docs", "lab.md");
     private static final String NETWORK = "192.168.183.";
     private static final String CIDR = NETWORK + "1/24";
-    private static final Duration PATIENCE = Duration.ofMinutes(20);
+    private static final Duration TIMEOUT = Duration.ofMinutes(20);
 
     /// Commands that may be repeated.
     private static final Pattern REPEATABLE = Pattern.compile(
@@ -28,7 +28,7 @@ class GuideIT {
 
     @AfterEach
     void clear() {
-        Commands.run(environment(), List.of(launcher(), "lab", "rm"), PATIENCE);
+        Commands.run(environment(), List.of(launcher(), "lab", "rm"), TIMEOUT);
         place.close();
     }
 
@@ -40,7 +40,7 @@ class GuideIT {
         String script = Guide.script(page, Path.of("..").toRealPath(), GuideIT::inPlace);
         Path file = Files.writeString(place.storage().resolve("guide.sh"), script);
 
-        Ran ran = Commands.run(environment(), List.of("bash", file.toString()), PATIENCE);
+        Ran ran = Commands.run(environment(), List.of("bash", file.toString()), TIMEOUT);
 
         assertThat(ran.must())
                 .contains("+ docker node ls")

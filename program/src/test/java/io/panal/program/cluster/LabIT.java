@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 /// The lab, created by a user who interrupts it several times.
 class LabIT {
     private static final String NETWORK = "192.168.184.";
-    private static final Duration PATIENCE = Duration.ofMinutes(12);
+    private static final Duration TIMEOUT = Duration.ofMinutes(12);
 
     /// Beginnings of output lines: while machines are created, nodes join and tasks start.
     private static final List<String> MOMENTS =
@@ -88,7 +88,7 @@ class LabIT {
         // This process leads the group that setsid created.
         Commands.run("kill", "-INT", "--", "-" + lab.pid()).must();
 
-        assertThat(lab.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+        assertThat(lab.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
         assertThat(lab.exitValue()).as(moment).isEqualTo(130);
         assertThat(read(err).strip())
                 .as(moment)
@@ -133,7 +133,7 @@ class LabIT {
     private Ran lab(String... words) {
         List<String> line = new ArrayList<>(List.of(place.launcher().toString(), "lab"));
         line.addAll(List.of(words));
-        return Commands.run(environment(), line, PATIENCE);
+        return Commands.run(environment(), line, TIMEOUT);
     }
 
     private Map<String, String> environment() {

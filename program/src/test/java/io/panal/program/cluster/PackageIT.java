@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 ///
 /// If `PANAL_FORMER_PACKAGE` is the absolute path of a released package, the server begins with that one.
 class PackageIT {
-    private static final Duration PATIENCE = Duration.ofMinutes(10);
+    private static final Duration TIMEOUT = Duration.ofMinutes(10);
     /// Without containerd, which the distribution provides.
     private static final long LARGEST_KB = 220_000_000 / 1024;
 
@@ -65,7 +65,7 @@ class PackageIT {
     }
 
     private static String run(String... words) {
-        return Commands.run(Map.of("JAVA_HOME", System.getProperty("java.home")), List.of(words), PATIENCE)
+        return Commands.run(Map.of("JAVA_HOME", System.getProperty("java.home")), List.of(words), TIMEOUT)
                 .must();
     }
 }

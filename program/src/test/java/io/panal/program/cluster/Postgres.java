@@ -13,14 +13,14 @@ import java.util.List;
 /// A connection to PostgreSQL as the user `postgres`, without a password (protocol 3.0, simple queries).
 final class Postgres implements AutoCloseable {
     private static final int VERSION = 3 << 16;
-    private static final int PATIENCE_MILLIS = 5_000;
+    private static final int TIMEOUT_MILLIS = 5_000;
 
     private final Socket socket = new Socket();
 
     Postgres(String host, int port) throws IOException {
         try {
-            socket.connect(new InetSocketAddress(host, port), PATIENCE_MILLIS / 5);
-            socket.setSoTimeout(PATIENCE_MILLIS);
+            socket.connect(new InetSocketAddress(host, port), TIMEOUT_MILLIS / 5);
+            socket.setSoTimeout(TIMEOUT_MILLIS);
             byte[] user = "user\0postgres\0\0".getBytes(StandardCharsets.UTF_8);
             socket.getOutputStream()
                     .write(ByteBuffer.allocate(8 + user.length)

@@ -15,7 +15,7 @@ import java.util.concurrent.locks.LockSupport;
 /// Clients that repeat a request immediately, each time on a new connection, until they are closed. Failures are
 /// recorded.
 final class Requests implements AutoCloseable {
-    private static final int PATIENCE_MILLIS = 5000;
+    private static final int TIMEOUT_MILLIS = 5000;
     private static final Duration BREATH = Duration.ofMillis(10);
     private static final byte[] REQUEST = "GET / HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
 
@@ -41,8 +41,8 @@ final class Requests implements AutoCloseable {
             LockSupport.parkNanos(BREATH.toNanos());
             made.incrementAndGet();
             try (Socket socket = new Socket()) {
-                socket.setSoTimeout(PATIENCE_MILLIS);
-                socket.connect(server, PATIENCE_MILLIS);
+                socket.setSoTimeout(TIMEOUT_MILLIS);
+                socket.connect(server, TIMEOUT_MILLIS);
                 socket.getOutputStream().write(REQUEST);
                 String answer = new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
                 if (!answer.startsWith("HTTP/1.1 200 ")) {

@@ -39,11 +39,11 @@ import org.shredzone.acme4j.provider.GenericAcmeProvider;
 
 /// The swarm's account at one ACME directory (RFC 8555), through acme4j. Only one thread may use it.
 final class AcmeClient implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final Duration STEP_PATIENCE = Duration.ofSeconds(45);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration STEP_TIMEOUT = Duration.ofSeconds(45);
 
     /// For all requests of a call together, because acme4j does not limit the wait for an answer's body.
-    private static final Duration CALL_PATIENCE = Duration.ofSeconds(60);
+    private static final Duration CALL_TIMEOUT = Duration.ofSeconds(60);
 
     /// RFC 9773, 4.3.2: a client asks at most each minute and at least each day, and after 6 hours by default.
     private static final Duration USUAL_INQUIRY = Duration.ofHours(6);
@@ -53,7 +53,7 @@ final class AcmeClient implements AutoCloseable {
 
     private final HttpsSettings settings;
     private final KeyPair account;
-    private final WebClient web = new WebClient(Outside.ofProcess(), PATIENCE);
+    private final WebClient web = new WebClient(Outside.ofProcess(), TIMEOUT);
     private final HttpClient http;
     private final Session session;
     private Optional<Login> login = Optional.empty();
@@ -94,7 +94,7 @@ final class AcmeClient implements AutoCloseable {
                 return new LimitedConnection(createHttpConnector(network, own));
             }
         });
-        session.networkSettings().setTimeout(PATIENCE);
+        session.networkSettings().setTimeout(TIMEOUT);
     }
 
     private interface Step<T> {
@@ -120,7 +120,7 @@ final class AcmeClient implements AutoCloseable {
 
     private void abortLater() {
         try {
-            Thread.sleep(CALL_PATIENCE);
+            Thread.sleep(CALL_TIMEOUT);
             isAborted = true;
             http.shutdownNow();
         } catch (InterruptedException _) {
@@ -132,7 +132,7 @@ final class AcmeClient implements AutoCloseable {
         String authority = URI.create(settings.directory()).getHost();
         if (isAborted) {
             return new IOException(
-                    "%s has not finished its answer within %d s".formatted(authority, CALL_PATIENCE.toSeconds()),
+                    "%s has not finished its answer within %d s".formatted(authority, CALL_TIMEOUT.toSeconds()),
                     failure);
         }
         return switch (failure) {
@@ -220,12 +220,12 @@ final class AcmeClient implements AutoCloseable {
                     authorize(authorization);
                 }
                 order.fetch();
-                order.waitUntilReady(STEP_PATIENCE);
+                order.waitUntilReady(STEP_TIMEOUT);
             }
             if (order.getStatus() == Status.READY) {
                 order.execute(keys);
             }
-            if (order.waitForCompletion(STEP_PATIENCE) != Status.VALID) {
+            if (order.waitForCompletion(STEP_TIMEOUT) != Status.VALID) {
                 throw invalid(order.getError());
             }
             return order.getCertificate().getCertificateChain();
@@ -248,7 +248,7 @@ final class AcmeClient implements AutoCloseable {
             if (challenge.getStatus() == Status.PENDING) {
                 challenge.trigger();
             }
-            if (challenge.waitForCompletion(STEP_PATIENCE) != Status.VALID) {
+            if (challenge.waitForCompletion(STEP_TIMEOUT) != Status.VALID) {
                 throw invalid(challenge.getError());
             }
         }

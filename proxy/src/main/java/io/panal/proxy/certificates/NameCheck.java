@@ -20,11 +20,11 @@ import java.util.UUID;
 
 /// Fetches a test token through a host name, as the authority will. A failure here costs none of its few attempts.
 final class NameCheck {
-    private static final int PATIENCE_MILLIS = 3000;
+    private static final int TIMEOUT_MILLIS = 3000;
     private static final int ANSWER_BYTES_MAX = 4096;
 
     /// With a swarm's first route, HAProxy is still starting.
-    private static final Duration NODE_PATIENCE = Duration.ofSeconds(8);
+    private static final Duration NODE_TIMEOUT = Duration.ofSeconds(8);
 
     private static final Duration LOOK_AGAIN = Duration.ofMillis(250);
 
@@ -47,7 +47,7 @@ final class NameCheck {
                     .filter(own -> own.senderAddresses().contains(shown)
                             || own.senderAddresses().contains(address.getHostAddress()))
                     .findFirst();
-            Deadline end = Deadline.after(node.isPresent() ? NODE_PATIENCE : Duration.ZERO);
+            Deadline end = Deadline.after(node.isPresent() ? NODE_TIMEOUT : Duration.ZERO);
             while (isRoutable(address, addresses) && !answers(address, host, thumbprint)) {
                 if (end.isOver()) {
                     throw new IOException(node.map(own ->
@@ -75,8 +75,8 @@ final class NameCheck {
     private static boolean answers(InetAddress address, String host, String thumbprint) {
         String token = "panal-" + UUID.randomUUID();
         try (var socket = new Socket()) {
-            socket.connect(new InetSocketAddress(address, 80), PATIENCE_MILLIS);
-            socket.setSoTimeout(PATIENCE_MILLIS);
+            socket.connect(new InetSocketAddress(address, 80), TIMEOUT_MILLIS);
+            socket.setSoTimeout(TIMEOUT_MILLIS);
             socket.getOutputStream()
                     .write("GET /.well-known/acme-challenge/%s HTTP/1.1\r\nHost: %s\r\nConnection: close\r\n\r\n"
                             .formatted(token, host)

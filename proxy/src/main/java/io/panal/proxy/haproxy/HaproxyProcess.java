@@ -24,8 +24,8 @@ import java.util.stream.Collectors;
 final class HaproxyProcess {
     static final List<Integer> PORTS = List.of(80, 443);
 
-    private static final Duration START_PATIENCE = Duration.ofSeconds(60);
-    private static final Duration STOP_PATIENCE = Duration.ofSeconds(5);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration LOOK_AGAIN = Duration.ofMillis(10);
     private static final Pattern CERTIFICATE_FILE = Pattern.compile("[0-9a-f]{32}\\.pem");
 
@@ -180,7 +180,7 @@ final class HaproxyProcess {
     }
 
     private void awaitAnswer(Process started) throws IOException, InterruptedException {
-        Deadline end = Deadline.after(START_PATIENCE);
+        Deadline end = Deadline.after(START_TIMEOUT);
         while (new HaproxySocket(files)
                 .process()
                 .filter(own -> own.pid() == started.pid())
@@ -198,7 +198,7 @@ final class HaproxyProcess {
             if (end.isOver()) {
                 started.destroyForcibly();
                 throw new IOException("HAProxy has not started within %d s; see %s"
-                        .formatted(START_PATIENCE.toSeconds(), files.messages()));
+                        .formatted(START_TIMEOUT.toSeconds(), files.messages()));
             }
         }
     }
@@ -211,7 +211,7 @@ final class HaproxyProcess {
 
     private void end(List<ProcessHandle> processes) throws InterruptedException {
         processes.forEach(ProcessHandle::destroyForcibly);
-        Deadline end = Deadline.after(STOP_PATIENCE);
+        Deadline end = Deadline.after(STOP_TIMEOUT);
         while (processes.stream().anyMatch(this::isOurs) && !end.isOver()) {
             Thread.sleep(LOOK_AGAIN);
         }

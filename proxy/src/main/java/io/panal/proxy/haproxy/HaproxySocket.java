@@ -24,14 +24,14 @@ import java.util.stream.Stream;
 ///
 /// HAProxy has no status codes, so each command names the answer that means success.
 record HaproxySocket(HaproxyFiles files) {
-    private static final Duration PATIENCE = Duration.ofSeconds(10);
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Pattern PROCESS = Pattern.compile("(?m)^Pid: ([0-9]{1,9})$");
 
     /// The column `scur` of `show stat`.
     private static final int REQUESTS_COLUMN = 4;
 
     private String ask(String command) throws IOException {
-        Deadline end = Deadline.after(PATIENCE);
+        Deadline end = Deadline.after(TIMEOUT);
         try (var channel = SocketChannel.open(StandardProtocolFamily.UNIX);
                 var selector = Selector.open()) {
             channel.configureBlocking(false);

@@ -127,10 +127,10 @@ public final class HttpsProxy implements AutoCloseable {
         return log.tail(count);
     }
 
-    private Optional<Order> take(Duration patience) throws InterruptedException {
+    private Optional<Order> take(Duration timeout) throws InterruptedException {
         lock.lockInterruptibly();
         try {
-            long left = patience.toNanos();
+            long left = timeout.toNanos();
             while (pending.isEmpty() && left > 0) {
                 left = changed.awaitNanos(left);
             }

@@ -29,7 +29,7 @@ import java.util.Optional;
 final class Dumps {
     private static final int NOT_FOUND = 127;
     private static final int KEPT_CHARACTERS = 300;
-    private static final Duration START_PATIENCE = Duration.ofSeconds(30);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration LOOK = Duration.ofMillis(200);
 
     private final Containers containers;
@@ -68,7 +68,7 @@ final class Dumps {
     }
 
     void load(Path data, String command, Path file, DurableFile note) throws IOException, InterruptedException {
-        Deadline started = Deadline.after(START_PATIENCE);
+        Deadline started = Deadline.after(START_TIMEOUT);
         while (candidates(data).isEmpty() && !started.isOver()) {
             Thread.sleep(LOOK);
         }

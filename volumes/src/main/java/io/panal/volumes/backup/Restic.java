@@ -146,7 +146,7 @@ public final class Restic implements AutoCloseable {
 
     /// The snapshots with a tag, oldest first. Reading takes no lock, so that of a dead node is no obstacle.
     List<Backup> list(String tag) throws IOException, InterruptedException {
-        String answer = patiently(List.of("snapshots", "--json", "--no-lock", "--tag", tag));
+        String answer = runWatched(List.of("snapshots", "--json", "--no-lock", "--tag", tag));
         return Codec.JSON
                 .read(answer.getBytes(StandardCharsets.UTF_8), JsonNode.class)
                 .valueStream()
@@ -175,7 +175,7 @@ public final class Restic implements AutoCloseable {
                     return savedId(restic.output());
                 }
                 if (restic.status() == INCOMPLETE) {
-                    String _ = unlocked(setup.locked(), () -> patiently(List.of("forget", savedId(restic.output()))));
+                    String _ = unlocked(setup.locked(), () -> runWatched(List.of("forget", savedId(restic.output()))));
                     throw new IOException(
                             "restic could not read all files, so no backup was kept: check this node's disk"
                                     + quoted(restic.errors()));
@@ -221,7 +221,7 @@ public final class Restic implements AutoCloseable {
         }
         List<String> words = new ArrayList<>(List.of("forget", "--prune", "--tag", tag, "--group-by", ""));
         rules.forEach((unit, count) -> words.add("--keep-%s=%d".formatted(unit, count)));
-        String _ = unlocked(setup.locked().dividedBy(10), () -> patiently(words));
+        String _ = unlocked(setup.locked().dividedBy(10), () -> runWatched(words));
     }
 
     /// Writes a snapshot's file or directory into a directory, and reads it again to compare it.
@@ -230,7 +230,7 @@ public final class Restic implements AutoCloseable {
     void restore(Backup backup, Path target, LongConsumer progress) throws IOException, InterruptedException {
         List<String> words = new ArrayList<>(
                 List.of("restore", backup.id(), "--no-lock", "--verify", "--target", target.toString()));
-        boolean keepsHoles = patiently(List.of("help", "restore")).contains("--sparse");
+        boolean keepsHoles = runWatched(List.of("help", "restore")).contains("--sparse");
         if (keepsHoles) {
             words.add("--sparse");
         } else {
@@ -283,8 +283,8 @@ public final class Restic implements AutoCloseable {
     /// Repeats what a lock prevents. `restic unlock` removes only the locks of this host's dead processes, and
     /// those
     /// that nobody has renewed for 30 minutes.
-    private String unlocked(Duration patience, Attempt attempt) throws IOException, InterruptedException {
-        Deadline deadline = Deadline.after(patience);
+    private String unlocked(Duration timeout, Attempt attempt) throws IOException, InterruptedException {
+        Deadline deadline = Deadline.after(timeout);
         for (boolean isFirst = true; ; isFirst = false) {
             try {
                 return attempt.make();
@@ -294,7 +294,7 @@ public final class Restic implements AutoCloseable {
                 }
             }
             Thread.sleep(isFirst ? Duration.ZERO : AGAIN.multipliedBy(3));
-            String _ = patiently(List.of("unlock"));
+            String _ = runWatched(List.of("unlock"));
         }
     }
 
@@ -310,7 +310,7 @@ public final class Restic implements AutoCloseable {
         }
     }
 
-    private String patiently(List<String> words) throws IOException, InterruptedException {
+    private String runWatched(List<String> words) throws IOException, InterruptedException {
         try (ResticProcess restic = start(words, own)) {
             watch(restic);
             return result(restic);

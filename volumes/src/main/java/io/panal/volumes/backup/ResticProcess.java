@@ -134,8 +134,8 @@ final class ResticProcess implements AutoCloseable {
     }
 
     /// @return whether restic has ended, and all its words have been read
-    boolean await(Duration patience) throws InterruptedException {
-        if (!process.waitFor(patience)) {
+    boolean await(Duration timeout) throws InterruptedException {
+        if (!process.waitFor(timeout)) {
             return false;
         }
         for (Thread pipe : pipes) {

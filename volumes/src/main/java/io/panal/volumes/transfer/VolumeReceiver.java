@@ -41,7 +41,7 @@ public final class VolumeReceiver {
     /// @throws CopyRefusedException if another attempt is pointless
     public static void receive(Pass pass, Socket from, Path staging, Progress progress)
             throws IOException, InterruptedException {
-        receive(pass, Wire.over(from, Wire.PATIENCE), staging, progress);
+        receive(pass, Wire.over(from, Wire.TIMEOUT), staging, progress);
     }
 
     static void receive(Pass pass, Wire wire, Path staging, Progress progress)

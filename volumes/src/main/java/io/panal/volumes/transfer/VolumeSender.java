@@ -38,7 +38,7 @@ public final class VolumeSender implements Closeable {
     /// @param to connected, and for this call only
     /// @throws CopyRefusedException if another attempt is pointless
     public void send(Pass pass, Socket to) throws IOException, InterruptedException {
-        send(pass, Wire.over(to, Wire.PATIENCE));
+        send(pass, Wire.over(to, Wire.TIMEOUT));
     }
 
     /// The same on this host: makes `_data` in `staging`.

@@ -32,7 +32,7 @@ import java.util.concurrent.locks.ReentrantLock;
 ///
 /// A frame is a kind, a length and that many bytes. Heartbeats tell a side that works in silence from one that is gone.
 final class Wire {
-    static final Duration PATIENCE = Duration.ofSeconds(30);
+    static final Duration TIMEOUT = Duration.ofSeconds(30);
     static final int FRAME_BYTES = 65536;
 
     private static final System.Logger LOG = System.getLogger(Wire.class.getName());
@@ -50,7 +50,7 @@ final class Wire {
     private final DataInputStream source;
     private final OutputStream sink;
     private final Closeable connection;
-    private final Duration patience;
+    private final Duration timeout;
     private final BlockingQueue<byte[]> received = new ArrayBlockingQueue<>(16);
     private final ReentrantLock writing = new ReentrantLock();
     private final AtomicLong sentBytes = new AtomicLong();
@@ -62,23 +62,23 @@ final class Wire {
         void run() throws IOException, InterruptedException;
     }
 
-    private Wire(InputStream source, OutputStream sink, Closeable connection, Duration patience) {
+    private Wire(InputStream source, OutputStream sink, Closeable connection, Duration timeout) {
         this.source = new DataInputStream(source);
         this.sink = sink;
         this.connection = connection;
-        this.patience = patience;
+        this.timeout = timeout;
     }
 
-    /// @param patience how long the other side may be silent
-    static Wire over(Socket socket, Duration patience) throws IOException {
-        socket.setSoTimeout((int) patience.toMillis());
+    /// @param timeout how long the other side may be silent
+    static Wire over(Socket socket, Duration timeout) throws IOException {
+        socket.setSoTimeout((int) timeout.toMillis());
         socket.setTcpNoDelay(true);
         Closeable reset = () -> {
             // Otherwise TLS would wait for a writer that the other side has blocked.
             socket.setSoLinger(true, 0);
             socket.close();
         };
-        return new Wire(socket.getInputStream(), socket.getOutputStream(), reset, patience);
+        return new Wire(socket.getInputStream(), socket.getOutputStream(), reset, timeout);
     }
 
     static Wire over(Pipe.SourceChannel source, Pipe.SinkChannel sink) {
@@ -86,7 +86,7 @@ final class Wire {
             source.close();
             sink.close();
         };
-        return new Wire(Channels.newInputStream(source), Channels.newOutputStream(sink), both, PATIENCE);
+        return new Wire(Channels.newInputStream(source), Channels.newOutputStream(sink), both, TIMEOUT);
     }
 
     /// Runs this side's work, and returns only when it has ended. Any failure reaches the other side and closes the
@@ -138,7 +138,7 @@ final class Wire {
     /// Sends heartbeats while the work runs, and then its result.
     private void beat(CompletableFuture<Throwable> failure) {
         try {
-            while (!workEnded.await(patience.toMillis() / 10, TimeUnit.MILLISECONDS)) {
+            while (!workEnded.await(timeout.toMillis() / 10, TimeUnit.MILLISECONDS)) {
                 send(HEARTBEAT, new byte[0], 0, 0);
             }
             Throwable thrown = failure.getNow(null);
@@ -184,7 +184,7 @@ final class Wire {
             case CopyRefusedException refused -> refused;
             case PeerFailure failure -> failure;
             case SocketTimeoutException _ ->
-                new IOException("the other node sent nothing for %d s".formatted(patience.toSeconds()), thrown);
+                new IOException("the other node sent nothing for %d s".formatted(timeout.toSeconds()), thrown);
             case EOFException _ -> new IOException("the other node closed the connection", thrown);
             default -> new IOException("the connection to the other node broke: " + thrown.getMessage(), thrown);
         };

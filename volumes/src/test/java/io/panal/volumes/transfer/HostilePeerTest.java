@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /// The other node of a copy lies, falls silent or dies. Marker files show what it could reach.
 @Timeout(60)
 class HostilePeerTest {
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     @TempDir
     Path place;
@@ -96,7 +96,7 @@ class HostilePeerTest {
         try (var connection = Connection.open()) {
             Side receiving = Side.start(() ->
                     VolumeReceiver.receive(Pass.FIRST, connection.target(), place.resolve("staging"), (_, _) -> {}));
-            Wire wire = Wire.over(connection.source(), Wire.PATIENCE);
+            Wire wire = Wire.over(connection.source(), Wire.TIMEOUT);
             wire.run(() -> {
                 wire.out.writeInt(Request.VERSION);
                 wire.out.writeUTF(Pass.FIRST.name());
@@ -119,7 +119,7 @@ class HostilePeerTest {
         try (var connection = Connection.open()) {
             var sender = new VolumeSender(place.resolve("data"), place.resolve("scratch"));
             Side sending = Side.start(() -> sender.send(Pass.FIRST, connection.source()));
-            Wire wire = Wire.over(connection.target(), Wire.PATIENCE);
+            Wire wire = Wire.over(connection.target(), Wire.TIMEOUT);
             var heard = new StringBuilder();
 
             assertThatThrownBy(() -> wire.run(() -> {
@@ -151,7 +151,7 @@ class HostilePeerTest {
         try (var connection = Connection.open()) {
             Side receiving = Side.start(() ->
                     VolumeReceiver.receive(Pass.FIRST, connection.target(), place.resolve("staging"), (_, _) -> {}));
-            Wire wire = Wire.over(connection.source(), Wire.PATIENCE);
+            Wire wire = Wire.over(connection.source(), Wire.TIMEOUT);
             Side.start(() -> wire.run(() -> {
                 wire.out.writeInt(Request.VERSION);
                 wire.out.writeUTF(Pass.FIRST.name());
@@ -184,13 +184,13 @@ class HostilePeerTest {
     @Test
     void aSilentPeerIsGivenUpEvenWhileWeWriteButOneThatWorksIsNot() throws Exception {
         try (var connection = Connection.open()) {
-            Wire writer = Wire.over(connection.source(), PATIENCE);
+            Wire writer = Wire.over(connection.source(), TIMEOUT);
             Side writing = Side.start(() -> writer.run(() -> writer.out.write(new byte[64 << 20])));
             try (var other = Connection.open()) {
-                Wire slow = Wire.over(other.target(), PATIENCE);
-                Wire waiting = Wire.over(other.source(), PATIENCE);
+                Wire slow = Wire.over(other.target(), TIMEOUT);
+                Wire waiting = Wire.over(other.source(), TIMEOUT);
                 Side.start(() -> slow.run(() -> {
-                    new CountDownLatch(1).await(2 * PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+                    new CountDownLatch(1).await(2 * TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
                     slow.out.write(7);
                 }));
                 waiting.run(() -> assertThat(waiting.in.read()).isEqualTo(7));
@@ -236,7 +236,7 @@ class HostilePeerTest {
         static void main(String[] arguments) throws Exception {
             Path place = Path.of(arguments[0]);
             Wire wire = Wire.over(
-                    new Socket(InetAddress.getLoopbackAddress(), Integer.parseInt(arguments[1])), Wire.PATIENCE);
+                    new Socket(InetAddress.getLoopbackAddress(), Integer.parseInt(arguments[1])), Wire.TIMEOUT);
             List<String> command = List.of("sh", "-c", "setsid sleep 100 & : > /data/started; sleep 100");
             List<String> line = Sandbox.writing(place.resolve("root"), place.resolve("data"))
                     .around(command);

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeoutException;
 /// A cluster's managers, of which any may answer.
 public final class Managers implements AutoCloseable {
     /// A manager that is slower than this counts as gone.
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final Places places;
     private final ExecutorService asking = Executors.newVirtualThreadPerTaskExecutor();
@@ -62,11 +62,11 @@ public final class Managers implements AutoCloseable {
                 .<Callable<DaemonAddress>>map(manager -> () -> Lookout.probed(manager))
                 .toList();
         try {
-            return asking.invokeAny(probes, PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+            return asking.invokeAny(probes, TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException refused) {
             throw failure(refused);
         } catch (TimeoutException _) {
-            throw new IOException("no answer within %d seconds".formatted(PATIENCE.toSeconds()));
+            throw new IOException("no answer within %d seconds".formatted(TIMEOUT.toSeconds()));
         } catch (RejectedExecutionException closed) {
             throw new IOException("the cluster is no longer watched", closed);
         } catch (InterruptedException _) {

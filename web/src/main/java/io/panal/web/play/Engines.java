@@ -54,13 +54,13 @@ public record Engines(Machines machines) {
         }
     }
 
-    <T> T ask(MachineName name, Duration patience, Question<T> question) throws IOException {
+    <T> T ask(MachineName name, Duration timeout, Question<T> question) throws IOException {
         DaemonAddress endpoint = endpoint(name);
         try (var engine = new EngineClient(() -> new HttpConnection(endpoint), ApiVersion.NEWEST.toString());
                 var scope = Executors.newVirtualThreadPerTaskExecutor()) {
             Future<T> answer = scope.submit(() -> question.ask(engine));
             try {
-                return answer.get(patience.toMillis(), TimeUnit.MILLISECONDS);
+                return answer.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
             } catch (TimeoutException silent) {
                 // The interrupt closes the request's socket.
                 answer.cancel(true);

@@ -2,7 +2,7 @@ package io.panal.web.play;
 
 import io.panal.client.engine.RefusedException;
 import io.panal.client.json.JsonObject;
-import io.panal.core.Patience;
+import io.panal.core.ProgressTimeout;
 import io.panal.machines.model.Machine;
 import io.panal.machines.model.MachineName;
 import java.io.IOException;
@@ -119,11 +119,11 @@ final class Enrolment {
 
     /// Waits until a manager reports this number of nodes as ready.
     void awaitReady(MachineName manager, int nodes) throws IOException {
-        var patience = new Patience(Engines.SLOW, System::nanoTime);
+        var timeout = new ProgressTimeout(Engines.SLOW, System::nanoTime);
         for (long ready = ready(manager); ready < nodes; ready = ready(manager)) {
-            if (patience.isOver(ready)) {
+            if (timeout.isOver(ready)) {
                 throw new IOException(
-                        "only %d of %d machines are ready in the swarm %s".formatted(ready, nodes, patience.spent()));
+                        "only %d of %d machines are ready in the swarm %s".formatted(ready, nodes, timeout.spent()));
             }
             LockSupport.parkNanos(LOOK_AGAIN.toNanos());
         }

@@ -4,8 +4,8 @@ import io.panal.machines.Machines;
 import io.panal.machines.model.MachineFailure;
 import io.panal.machines.model.MachineName;
 import io.panal.machines.model.MachineState;
+import io.panal.web.play.Observer.NodeRole;
 import io.panal.web.play.Observer.Observed;
-import io.panal.web.play.Observer.Seat;
 import io.panal.web.play.SessionView.Load;
 import io.panal.web.play.SessionView.MachineView;
 import java.io.IOException;
@@ -69,15 +69,15 @@ final class MachineStates {
     List<MachineView> views(Observed seen) throws IOException {
         var views = new ArrayList<MachineView>();
         for (MachineName name : machines.names()) {
-            Seat seat = seen.seats().getOrDefault(name.text(), Seat.NONE);
+            NodeRole observed = seen.roles().getOrDefault(name.text(), NodeRole.NONE);
             String state = state(name);
             boolean isRunning = state.equals("running");
             views.add(new MachineView(
                     name.text(),
                     address(name),
                     state,
-                    seat.role(),
-                    seat.leader() && isRunning,
+                    observed.role(),
+                    observed.leader() && isRunning,
                     isRunning ? seen.ports().getOrDefault(name.text(), List.of()) : List.of(),
                     record.get().faultsOf(name.text()),
                     state.equals("failed") ? "its creation was not finished: delete it and create it again" : ""));

@@ -31,18 +31,18 @@ final class Observer {
         this.engines = engines;
     }
 
-    /// @param seats by machine, for machines in the swarm
+    /// @param roles by machine, for machines in the swarm
     /// @param ports by machine
-    record Observed(Map<String, Seat> seats, Map<String, List<Integer>> ports) {
+    record Observed(Map<String, NodeRole> roles, Map<String, List<Integer>> ports) {
         Observed {
-            seats = Map.copyOf(seats);
+            roles = Map.copyOf(roles);
             ports = Map.copyOf(ports);
         }
     }
 
     /// @param role `manager` or `worker`
-    record Seat(String role, boolean leader) {
-        static final Seat NONE = new Seat("", false);
+    record NodeRole(String role, boolean leader) {
+        static final NodeRole NONE = new NodeRole("", false);
     }
 
     Observed last() {
@@ -64,12 +64,12 @@ final class Observer {
     /// @param running machines whose engines can answer
     Observed look(List<MachineName> running) {
         lookedAtNanos = System.nanoTime();
-        var seats = new HashMap<String, Seat>();
+        var roles = new HashMap<String, NodeRole>();
         var shared = new TreeSet<Integer>();
         lastManager = running.stream()
                 .sorted((a, b) ->
                         Boolean.compare(lastManager.equals(Optional.of(b)), lastManager.equals(Optional.of(a))))
-                .filter(name -> isManager(name, seats, shared))
+                .filter(name -> isManager(name, roles, shared))
                 .findFirst();
         var ports = new TreeMap<String, List<Integer>>();
         try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -77,7 +77,7 @@ final class Observer {
             running.forEach(name -> asked.put(name.text(), scope.submit(() -> published(name))));
             for (var answer : asked.entrySet()) {
                 Set<Integer> own = answer.getValue().get();
-                if (seats.containsKey(answer.getKey())) {
+                if (roles.containsKey(answer.getKey())) {
                     own.addAll(shared);
                 }
                 ports.put(answer.getKey(), List.copyOf(own));
@@ -87,18 +87,18 @@ final class Observer {
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
         }
-        last = new Observed(seats, ports);
+        last = new Observed(roles, ports);
         return last;
     }
 
     /// Adds a manager's information; other machines refuse.
-    private boolean isManager(MachineName name, Map<String, Seat> seats, Set<Integer> ports) {
+    private boolean isManager(MachineName name, Map<String, NodeRole> roles, Set<Integer> ports) {
         try {
             List<JsonObject> nodes = engines.ask(name, Engines.QUICK, engine -> engine.list("/nodes"));
             for (JsonObject node : nodes) {
-                seats.put(
+                roles.put(
                         node.text("Description.Hostname"),
-                        new Seat(node.text("Spec.Role"), node.isTrue("ManagerStatus.Leader")));
+                        new NodeRole(node.text("Spec.Role"), node.isTrue("ManagerStatus.Leader")));
             }
             for (JsonObject service : engines.ask(name, Engines.QUICK, engine -> engine.list("/services"))) {
                 addPorts(service.trees("Endpoint.Ports"), "PublishedPort", ports);

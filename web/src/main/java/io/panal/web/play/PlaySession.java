@@ -8,7 +8,7 @@ import io.panal.machines.model.MachineFailure;
 import io.panal.machines.model.MachineName;
 import io.panal.machines.model.MachineState;
 import io.panal.machines.model.MachineSubnet;
-import io.panal.web.play.Observer.Seat;
+import io.panal.web.play.Observer.NodeRole;
 import io.panal.web.play.SessionView.Load;
 import io.panal.web.terminal.SessionTerminals;
 import java.io.IOException;
@@ -361,7 +361,7 @@ public final class PlaySession {
         terminals.end(name + "/");
         List<MachineName> others =
                 states.running().stream().filter(each -> !each.equals(machine)).toList();
-        if (observer.last().seats().containsKey(name)) {
+        if (observer.last().roles().containsKey(name)) {
             try {
                 Optional<MachineName> manager = manager(others);
                 if (manager.isPresent()) {
@@ -469,8 +469,8 @@ public final class PlaySession {
         var members = new ArrayList<SessionTemplate.Member>();
         observer.look(states.running());
         for (MachineName machine : machines.names()) {
-            Seat seat = observer.last().seats().getOrDefault(machine.text(), Seat.NONE);
-            members.add(SessionTemplate.Member.plain(machine.text(), seat.role()));
+            NodeRole observed = observer.last().roles().getOrDefault(machine.text(), NodeRole.NONE);
+            members.add(SessionTemplate.Member.plain(machine.text(), observed.role()));
         }
         return observer.manager().isPresent()
                 ? new Inventory(engines, observer.manager().orElseThrow()).template(name, title, members)

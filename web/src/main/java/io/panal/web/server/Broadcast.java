@@ -19,7 +19,7 @@ public final class Broadcast {
     private static final Logger LOG = System.getLogger(Broadcast.class.getName());
     private static final int MOST_WAITING = 500;
     private static final Duration PING = Duration.ofSeconds(20);
-    private static final Duration PATIENCE = Duration.ofSeconds(70);
+    private static final Duration TIMEOUT = Duration.ofSeconds(70);
 
     private final Set<BlockingQueue<String>> listeners = ConcurrentHashMap.newKeySet();
 
@@ -66,7 +66,7 @@ public final class Broadcast {
                 socket.send(message);
             }
             long pingedNanos = System.nanoTime();
-            while (listeners.contains(waiting) && socket.silentNanos() < PATIENCE.toNanos()) {
+            while (listeners.contains(waiting) && socket.silentNanos() < TIMEOUT.toNanos()) {
                 String next = waiting.poll(PING.toMillis(), TimeUnit.MILLISECONDS);
                 if (next != null) {
                     socket.send(next);

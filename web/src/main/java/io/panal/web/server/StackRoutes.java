@@ -121,7 +121,8 @@ final class StackRoutes implements RouteGroup {
         refuseIfChanging(stack);
         call.exchange().whenClientLeaves(() -> {});
         var output = new ByteArrayOutputStream();
-        try (var session = new ServerSession(access.manager(call), new PrintStream(output, true, StandardCharsets.UTF_8))) {
+        try (var session =
+                new ServerSession(access.manager(call), new PrintStream(output, true, StandardCharsets.UTF_8))) {
             forget(stack);
             new StackEditing(session).remove(stack.name());
         } catch (CommandFailure failed) {

@@ -23,7 +23,7 @@ public final class Terminal implements Closeable {
     private static final int MOST_TYPED = 256;
     private static final int MOST_SIDE = 1000;
     private static final Duration PING = Duration.ofSeconds(20);
-    private static final Duration PATIENCE = Duration.ofSeconds(70);
+    private static final Duration TIMEOUT = Duration.ofSeconds(70);
 
     private final PseudoTerminal screen;
     private final Process process;
@@ -156,7 +156,7 @@ public final class Terminal implements Closeable {
     /// A closed laptop does not end its connection.
     private static void keepAlive(WebSocket socket) {
         try {
-            while (socket.silentNanos() < PATIENCE.toNanos()) {
+            while (socket.silentNanos() < TIMEOUT.toNanos()) {
                 Thread.sleep(PING);
                 socket.ping();
             }

@@ -184,13 +184,13 @@ final class Restarts {
             }
             Instant start = startOf(task);
             Optional<Duration> grace = graceOfOthers(slot, task);
-            Instant patience = turn.dated(task.meta().createdAt())
+            Instant timeout = turn.dated(task.meta().createdAt())
                     .plus(turn.limits().oldTaskWait())
                     .plus(grace.orElse(Duration.ZERO));
             if (start.isAfter(turn.now())) {
                 plan.askAt(start);
-            } else if (grace.isPresent() && patience.isAfter(turn.now())) {
-                plan.askAt(patience);
+            } else if (grace.isPresent() && timeout.isAfter(turn.now())) {
+                plan.askAt(timeout);
             } else if (plan.hasRoom()) {
                 plan.put(task.wanted(Jobs.goal(service)));
             }

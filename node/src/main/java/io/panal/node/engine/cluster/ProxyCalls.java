@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
 /// listen on their ports, and for the last N lines of its access log. Docker has no such request.
 public record ProxyCalls(Swarm swarm, NodeProxies proxies) {
     /// For all nodes together.
-    private static final Duration PATIENCE = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /// Of all nodes together, so that a large swarm's answer fits into a manager's memory.
     private static final int REQUESTS_MAX = 10_000;
@@ -49,7 +49,7 @@ public record ProxyCalls(Swarm swarm, NodeProxies proxies) {
                     nodes.stream()
                             .<Callable<NodeProxies.Report>>map(node -> () -> proxies.ask(node.id(), each))
                             .toList(),
-                    PATIENCE.toMillis(),
+                    TIMEOUT.toMillis(),
                     TimeUnit.MILLISECONDS);
             List<Shown> shown = new ArrayList<>();
             for (int at = 0; at < nodes.size(); at++) {

@@ -18,7 +18,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// `/panal/registry`: this node's part of the swarm's own registry. Docker has no such request; a label of the swarm
 /// enables the registry.
 public final class SwarmRegistryCalls {
-    private static final Duration PATIENCE = Duration.ofSeconds(15);
+    private static final Duration TIMEOUT = Duration.ofSeconds(15);
 
     private final SwarmRegistry registry;
     private final Swarm swarm;
@@ -51,7 +51,7 @@ public final class SwarmRegistryCalls {
         Optional<Id<Node>> keeper = wanted.filter(id -> !id.isEmpty()).map(Id::new);
         try {
             SwarmRegistry.Status status = registry.await(
-                    now -> now.isKnown() && (wanted.isEmpty() || now.keeper().equals(keeper)), PATIENCE);
+                    now -> now.isKnown() && (wanted.isEmpty() || now.keeper().equals(keeper)), TIMEOUT);
             if (!status.isKnown()) {
                 throw new HttpRefusal(
                         503,

@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /// therefore follows the output: if the daemon dies in between, the client fails.
 final class Deliveries {
     /// A client may read only after it has the status, so the answer cannot wait for ever.
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final Set<Delivery> open = ConcurrentHashMap.newKeySet();
 
@@ -48,7 +48,7 @@ final class Deliveries {
 
     /// Waits until the clients of a container's ended run have their output, for at most a minute.
     synchronized void await(String container, Set<Delivery> ignored) throws InterruptedException {
-        Deadline deadline = Deadline.after(PATIENCE);
+        Deadline deadline = Deadline.after(TIMEOUT);
         while (!deadline.isOver()
                 && open.stream()
                         .anyMatch(one ->

@@ -43,7 +43,7 @@ import tools.jackson.databind.node.ObjectNode;
 public final class ExecCalls {
     private static final Logger LOG = System.getLogger(ExecCalls.class.getName());
     private static final int KEPT = 1000;
-    private static final Duration START_PATIENCE = Duration.ofSeconds(10);
+    private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
 
     private final Containers containers;
     private final ContainerServices host;
@@ -312,7 +312,7 @@ public final class ExecCalls {
 
     /// Waits for a process's start: a client sets the size as soon as it has the head of the start's response.
     private synchronized Asked tried(String id) throws IOException {
-        Deadline deadline = Deadline.after(START_PATIENCE);
+        Deadline deadline = Deadline.after(START_TIMEOUT);
         try {
             while (!require(id).isTried()) {
                 if (deadline.isOver()) {

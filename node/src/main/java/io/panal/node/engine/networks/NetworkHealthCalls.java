@@ -35,7 +35,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// A manager asks all nodes at the same time; any other node reports only about itself.
 public final class NetworkHealthCalls {
     /// For all nodes together; nodes that have not answered by then are reported as unreachable.
-    private static final Duration PATIENCE = Duration.ofSeconds(25);
+    private static final Duration TIMEOUT = Duration.ofSeconds(25);
 
     private final ContainerNetworks own;
     private final Swarm swarm;
@@ -107,7 +107,7 @@ public final class NetworkHealthCalls {
         ExecutorService askers = Executors.newVirtualThreadPerTaskExecutor();
         try {
             return askers.invokeAll(
-                    asked.stream().map(Asked::question).toList(), PATIENCE.toMillis(), TimeUnit.MILLISECONDS);
+                    asked.stream().map(Asked::question).toList(), TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("the client has left");
@@ -122,7 +122,7 @@ public final class NetworkHealthCalls {
         String error = "";
         try {
             if (answer.isCancelled()) {
-                error = "it has not answered for %d s".formatted(PATIENCE.toSeconds());
+                error = "it has not answered for %d s".formatted(TIMEOUT.toSeconds());
             } else {
                 health = answer.get();
             }

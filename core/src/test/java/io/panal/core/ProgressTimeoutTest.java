@@ -9,9 +9,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-class PatienceTest {
+class ProgressTimeoutTest {
     private long second;
-    private final Patience patience = new Patience(Duration.ofSeconds(60), () -> second * 1_000_000_000 - 7);
+    private final ProgressTimeout timeout =
+            new ProgressTimeout(Duration.ofSeconds(60), () -> second * 1_000_000_000 - 7);
 
     @ParameterizedTest(name = "{0}")
     @CsvSource(delimiter = '|', textBlock = """
@@ -21,18 +22,18 @@ class PatienceTest {
             busy without an end |  1 | 100000 | 100000 | after 3601 s, the last 0 s without progress
             """)
     void waitsWhileThereIsProgress(String name, int secondsPerStep, int stuckAt, int states, String spent) {
-        while (!patience.isOver(Math.min(second, stuckAt) / secondsPerStep % states)) {
+        while (!timeout.isOver(Math.min(second, stuckAt) / secondsPerStep % states)) {
             second++;
         }
 
-        assertThat(patience.spent()).isEqualTo(spent);
+        assertThat(timeout.spent()).isEqualTo(spent);
     }
 
     @Test
     void remindsEveryTenSeconds() {
         List<Long> reminded = new ArrayList<>();
         for (; second < 35; second++) {
-            if (patience.isReminderDue()) {
+            if (timeout.isReminderDue()) {
                 reminded.add(second);
             }
         }

@@ -15,9 +15,9 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 
-/// Laws of what services want beyond Docker's specification.
-final class ExtensionLaws {
-    private ExtensionLaws() {}
+/// Invariants of what services want beyond Docker's specification.
+final class ExtensionInvariants {
+    private ExtensionInvariants() {}
 
     /// The first task of a revision is given a node once every replica has reached the condition, in each service
     /// that it cannot do without.
@@ -33,8 +33,9 @@ final class ExtensionLaws {
                 .orElse(Map.of());
         wanted.forEach((name, dependency) -> {
             if (dependency.isRequired() && !runs(name, dependency.condition(), after)) {
-                throw new BrokenLaw("what a task depends on runs first: task %s of %s has a node, and %s does not run"
-                        .formatted(now.id(), now.serviceId(), name));
+                throw new InvariantViolation(
+                        "what a task depends on runs first: task %s of %s has a node, and %s does not run"
+                                .formatted(now.id(), now.serviceId(), name));
             }
         });
     }
@@ -76,7 +77,7 @@ final class ExtensionLaws {
         Cron cron = Cron.of(schedule.get().cron(), schedule.get().timeZone());
         if (iteration(now) != iteration(then) + 1
                 || cron.next(from).filter(time -> !time.isAfter(to)).isEmpty()) {
-            throw new BrokenLaw(
+            throw new InvariantViolation(
                     "a scheduled run has its time: service %s runs for the time %d, and none was between %s and %s"
                             .formatted(now.spec().name(), iteration(now), from, to));
         }

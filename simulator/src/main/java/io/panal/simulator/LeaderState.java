@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /// A manager's work as leader of the log: it writes entries, and commits those that a majority has.
-final class Lead {
+final class LeaderState {
     private static final Duration HEARTBEAT = Duration.ofMillis(2_500);
 
     private final Replicas all;
@@ -24,7 +24,7 @@ final class Lead {
     private int first;
     private boolean isReady;
 
-    Lead(Replicas all, Replica replica) {
+    LeaderState(Replicas all, Replica replica) {
         this.all = all;
         this.replica = replica;
         this.replacement = new Replacement(all, replica);
@@ -56,7 +56,7 @@ final class Lead {
     /// @param next the next leader, if this manager knows it
     void end(Optional<Id<Node>> next) {
         isReady = false;
-        replica.seat().deposed();
+        replica.manager().deposed();
         followers.forget();
         awaited.lose();
         replacement.end(next);
@@ -126,20 +126,22 @@ final class Lead {
     void look() {
         if (replica.role() == Role.LEADER && !isReady && replica.copy().applied() > first) {
             isReady = true;
-            replica.seat().led(replica.term());
+            replica.manager().led(replica.term());
         }
     }
 
     void propose(long inTerm, long number, Batch changes) {
-        ManagerSeat seat = replica.seat();
-        Runnable lost = () ->
-                replica.later(Replica.TICK, () -> seat.hear(new ManagerEvent.Abandoned(number, "the lead was lost")));
+        SimulatedManagerRole manager = replica.manager();
+        Runnable lost = () -> replica.later(
+                Replica.TICK, () -> manager.hear(new ManagerEvent.Abandoned(number, "the lead was lost")));
         if (!isReady || !replica.leads(inTerm)) {
             lost.run();
             return;
         }
         awaited.add(
-                replica.copy().length() + 1, () -> seat.hear(new ManagerEvent.Committed(number, seat.view())), lost);
+                replica.copy().length() + 1,
+                () -> manager.hear(new ManagerEvent.Committed(number, manager.view())),
+                lost);
         write(new Entry.Content.Changes(changes));
     }
 
@@ -168,9 +170,9 @@ final class Lead {
                 .max((one, other) -> Integer.compare(followers.matched(one), followers.matched(other)))
                 .map(MemberId::node)
                 .flatMap(all::of)
-                .filter(next -> all.ether()
-                        .reaches(replica.seat().machine(), next.seat().machine()))
+                .filter(next -> all.network()
+                        .reaches(replica.manager().machine(), next.manager().machine()))
                 .ifPresent(next -> all.world()
-                        .after(all.ether().delay(), () -> next.standing().stand(true)));
+                        .after(all.network().delay(), () -> next.standing().stand(true)));
     }
 }

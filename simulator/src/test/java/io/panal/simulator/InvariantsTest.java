@@ -33,7 +33,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /// Each rule detects its defect. The tests add the defect to the state of a healthy swarm.
-class LawsTest {
+class InvariantsTest {
     private static final String WEB = """
             {"Name": "web", "Mode": {"Replicated": {"Replicas": 2}},
              "TaskTemplate": {"ContainerSpec": {"Image": "web:1"}},
@@ -91,11 +91,13 @@ class LawsTest {
     private void check(Stored<?>... planted) {
         Batch batch = new Batch(
                 world.now(), Stream.of(planted).<Change>map(Change.Put::new).toList());
-        new Laws().check(view, batch, view.after(batch));
+        new Invariants().check(view, batch, view.after(batch));
     }
 
-    private void breaks(String law, Stored<?>... planted) {
-        assertThatThrownBy(() -> check(planted)).isInstanceOf(BrokenLaw.class).hasMessageContaining(law);
+    private void breaks(String invariant, Stored<?>... planted) {
+        assertThatThrownBy(() -> check(planted))
+                .isInstanceOf(InvariantViolation.class)
+                .hasMessageContaining(invariant);
     }
 
     private static Task like(Task task, String id, TaskStatus status, List<Task.Attachment> attachments) {
@@ -113,7 +115,7 @@ class LawsTest {
     @Test
     void aHealthySwarmBreaksNone() {
         check(service("web"), task("web"));
-        assertThat(Wishes.open(swarm)).isEmpty();
+        assertThat(ConvergenceChecks.open(swarm)).isEmpty();
     }
 
     @Test
@@ -264,8 +266,8 @@ class LawsTest {
                 .scheduled(world.now());
         Service.JobStatus status = job.jobStatus().orElseThrow();
         Service begun = job.iterated(status.settled(world.now().plusSeconds(9)).again(world.now()));
-        assertThatThrownBy(() -> ExtensionLaws.aScheduledRunHasItsTime(job, begun))
-                .isInstanceOf(BrokenLaw.class)
+        assertThatThrownBy(() -> ExtensionInvariants.aScheduledRunHasItsTime(job, begun))
+                .isInstanceOf(InvariantViolation.class)
                 .hasMessageContaining("a scheduled run has its time");
     }
 
@@ -275,40 +277,41 @@ class LawsTest {
     }
 
     @Test
-    void aTaskLeftOnADrainedNodeIsAnOpenWish() {
+    void aTaskLeftOnADrainedNodeHasNotConverged() {
         View planted = view.after(new Batch(world.now(), List.of(new Change.Put(drained(nodeOf(task("web")))))));
-        assertThat(Wishes.open(swarm, planted)).anyMatch(open -> open.contains("on a drained node"));
+        assertThat(ConvergenceChecks.open(swarm, planted)).anyMatch(open -> open.contains("on a drained node"));
     }
 
     @Test
-    void anEndpointThatOutlivesItsLeaseIsAnOpenWish() {
-        assertThat(EndpointLaws.outliving(swarm, view)).isEmpty();
+    void anEndpointThatOutlivesItsLeaseHasNotConverged() {
+        assertThat(EndpointInvariants.outliving(swarm, view)).isEmpty();
         Task web = task("web");
         View gone = view.after(new Batch(
                 world.now(),
                 List.of(new Change.Delete(Kind.TASK.name(), web.id().value()))));
-        assertThat(EndpointLaws.outliving(swarm, gone))
+        assertThat(EndpointInvariants.outliving(swarm, gone))
                 .anyMatch(open -> open.contains("which nobody has"))
                 .anyMatch(open -> open.contains("for web, which has no such task"));
     }
 
     @Test
-    void wishesThatAreNotFulfilledAreOpen() {
+    void specsThatAreNotFulfilledHaveNotConverged() {
         Task web = task("web");
         View gone = view.after(new Batch(
                 world.now(),
                 List.of(new Change.Delete(Kind.TASK.name(), web.id().value()))));
-        assertThat(Wishes.open(swarm, gone))
+        assertThat(ConvergenceChecks.open(swarm, gone))
                 .anyMatch(open -> open.contains("service web has 1 live tasks"))
                 .anyMatch(open -> open.contains("containers run for"));
         View orphaned = view.after(new Batch(
                 world.now(),
                 List.of(new Change.Delete(
                         Kind.SERVICE.name(), service("web").id().value()))));
-        assertThat(Wishes.open(swarm, orphaned)).anyMatch(open -> open.contains("belongs to a removed service"));
+        assertThat(ConvergenceChecks.open(swarm, orphaned))
+                .anyMatch(open -> open.contains("belongs to a removed service"));
         swarm.crash(swarm.machine("docker-swarm-worker-2").orElseThrow());
         world.advance(Duration.ofSeconds(30));
-        assertThat(Wishes.open(swarm)).anyMatch(open -> open.contains("node docker-swarm-worker-2 is DOWN"));
+        assertThat(ConvergenceChecks.open(swarm)).anyMatch(open -> open.contains("node docker-swarm-worker-2 is DOWN"));
     }
 
     @Test
@@ -318,7 +321,7 @@ class LawsTest {
         acknowledged.check(view);
         View without = view.after(new Batch(world.now(), List.of(new Change.Delete(Kind.SERVICE.name(), id.value()))));
         assertThatThrownBy(() -> acknowledged.check(without))
-                .isInstanceOf(BrokenLaw.class)
+                .isInstanceOf(InvariantViolation.class)
                 .hasMessageContaining("no acknowledged write is lost: service %s is missing".formatted(id));
     }
 
@@ -327,7 +330,7 @@ class LawsTest {
         Command.RemoveService removal = new Command.RemoveService(service("web").id());
         acknowledged.asked(removal);
         assertThatThrownBy(() -> acknowledged.add(removal, done(view), view))
-                .isInstanceOf(BrokenLaw.class)
+                .isInstanceOf(InvariantViolation.class)
                 .hasMessageContaining("exists again after its removal");
     }
 
@@ -340,7 +343,7 @@ class LawsTest {
                 new Batch(world.now(), List.of(new Change.Put(web.respecified(web.spec(), web.revision())))));
         acknowledged.add(update, done(updated), updated);
         assertThatThrownBy(() -> acknowledged.check(view))
-                .isInstanceOf(BrokenLaw.class)
+                .isInstanceOf(InvariantViolation.class)
                 .hasMessageContaining("service %s has its old spec".formatted(web.id()));
     }
 
@@ -350,7 +353,7 @@ class LawsTest {
                 new Command.CreateService(service("web").id(), service("web").spec(), "");
         Answer early = new Answer.Done("web", view.version() + 1, List.of());
         assertThatThrownBy(() -> acknowledged.add(command, early, view))
-                .isInstanceOf(BrokenLaw.class)
+                .isInstanceOf(InvariantViolation.class)
                 .hasMessageContaining("every acknowledged write is in the log");
         acknowledged.add(command, Answers.NO_LEADER, view);
     }
@@ -363,7 +366,7 @@ class LawsTest {
     void aContainerThatIsMadeOrStartedTwiceIsTold() {
         Task web = task("web");
         SimulatedMachine host = swarm.machine("docker-swarm-worker-1").orElseThrow();
-        var volumes = new SimulatedVolumes(world, swarm.ether(), host, new VolumeLaws(), _ -> {});
+        var volumes = new SimulatedVolumes(world, swarm.network(), host, new VolumeInvariants(), _ -> {});
         var containers = new SimulatedContainers(world, host, swarm.images(), volumes, _ -> {});
         AgentEffect prepare = new AgentEffect.Prepare(assignment(web));
         AgentEffect start = new AgentEffect.Start(web.id(), "");
@@ -374,9 +377,13 @@ class LawsTest {
         assertThat(containers.running()).containsExactly(web.id());
 
         containers.perform(prepare);
-        assertThatThrownBy(swarm::settle).isInstanceOf(BrokenLaw.class).hasMessageContaining("is prepared twice");
+        assertThatThrownBy(swarm::settle)
+                .isInstanceOf(InvariantViolation.class)
+                .hasMessageContaining("is prepared twice");
         containers.perform(start);
-        assertThatThrownBy(swarm::settle).isInstanceOf(BrokenLaw.class).hasMessageContaining("is started again");
+        assertThatThrownBy(swarm::settle)
+                .isInstanceOf(InvariantViolation.class)
+                .hasMessageContaining("is started again");
     }
 
     private Assignment assignment(Task task) {
@@ -397,10 +404,10 @@ class LawsTest {
 
     @Test
     void aManagerWhoseStateDiffersIsTold() {
-        ManagerSeat seat = swarm.managers().getLast();
+        SimulatedManagerRole manager = swarm.managers().getLast();
         int last = swarm.log().length() - 1;
-        assertThatThrownBy(() -> swarm.log().compare(seat, last, 1))
-                .isInstanceOf(BrokenLaw.class)
+        assertThatThrownBy(() -> swarm.log().compare(manager, last, 1))
+                .isInstanceOf(InvariantViolation.class)
                 .hasMessageContaining("all managers have the same state after the same entry");
     }
 }

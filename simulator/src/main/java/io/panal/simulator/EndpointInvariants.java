@@ -10,9 +10,9 @@ import io.panal.core.store.View;
 import java.util.ArrayList;
 import java.util.List;
 
-/// Compares the endpoints in the machines' kernels with the leases in the state. [Laws] sees only the state.
-final class EndpointLaws {
-    private EndpointLaws() {}
+/// Compares the endpoints in the machines' kernels with the leases in the state. [Invariants] sees only the state.
+final class EndpointInvariants {
+    private EndpointInvariants() {}
 
     /// Endpoints whose lease has ended but which a kernel still has. These may exist while changes are on their
     /// way, but not at rest.
@@ -39,7 +39,7 @@ final class EndpointLaws {
         return outliving;
     }
 
-    /// @throws BrokenLaw if a machine sends a service's clients to another service's task
+    /// @throws InvariantViolation if a machine sends a service's clients to another service's task
     static void check(SimulatedSwarm swarm) {
         View view = swarm.view();
         for (SimulatedMachine machine : swarm.machines()) {
@@ -49,7 +49,7 @@ final class EndpointLaws {
                         boolean isAnothers = owners(overlay.id(), backend.ip(), view).stream()
                                 .anyMatch(task -> !task.serviceId().equals(service.id()));
                         if (isAnothers) {
-                            throw new BrokenLaw(
+                            throw new InvariantViolation(
                                     "an address is reused only when nobody sends to it any more: %s sends to %s for %s"
                                             .formatted(machine, backend.ip(), service.name()));
                         }

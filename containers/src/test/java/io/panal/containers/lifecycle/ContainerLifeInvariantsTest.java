@@ -18,8 +18,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/// Tests [ContainerLife] in a simulated host, which checks the laws at each step.
-class ContainerLifeLawsTest {
+/// Tests [ContainerLife] in a simulated host, which checks the invariants at each step.
+class ContainerLifeInvariantsTest {
     private static final int SEEDS = Integer.getInteger("panal.life.seeds", 20_000);
     private static final Duration GRACE = Duration.ofSeconds(10);
     private static final LifePolicy REMOVED = new LifePolicy(new RestartPolicy("", 0), true);
@@ -41,7 +41,7 @@ class ContainerLifeLawsTest {
     }
 
     @Test
-    void theLawsHoldForAnyOrderOfRequestsEventsAndFaults() {
+    void theInvariantsHoldForAnyOrderOfRequestsEventsAndFaults() {
         int starts = 0;
         for (int seed = 0; seed < SEEDS; seed++) {
             try {

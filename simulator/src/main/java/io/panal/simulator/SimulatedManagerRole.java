@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /// A machine's part as a manager: its copy of the state, and the leader's work while it leads.
-final class ManagerSeat {
+final class SimulatedManagerRole {
     private static final Duration SOON = Duration.ofMillis(1);
     private static final int CONSENSUS_PORT = 2377;
 
@@ -41,7 +41,7 @@ final class ManagerSeat {
     private long wakings;
     private Duration skew = Duration.ZERO;
 
-    ManagerSeat(World world, Log log, SimulatedMachine machine) {
+    SimulatedManagerRole(World world, Log log, SimulatedMachine machine) {
         this.world = world;
         this.log = log;
         this.machine = machine;
@@ -74,7 +74,7 @@ final class ManagerSeat {
     }
 
     /// The leader, as far as this manager knows.
-    Optional<ManagerSeat> leaderSeen() {
+    Optional<SimulatedManagerRole> leaderSeen() {
         return log.leaderSeenBy(this);
     }
 

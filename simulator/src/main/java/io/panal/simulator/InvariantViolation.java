@@ -1,10 +1,10 @@
 package io.panal.simulator;
 
 /// The cluster broke a rule that must always hold.
-public final class BrokenLaw extends IllegalStateException {
+public final class InvariantViolation extends IllegalStateException {
     private static final long serialVersionUID = 1L;
 
-    public BrokenLaw(String what) {
+    public InvariantViolation(String what) {
         super(what);
     }
 }

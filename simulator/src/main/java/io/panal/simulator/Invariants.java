@@ -22,12 +22,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /// Rules that hold for every committed state, whatever faults occur.
-final class Laws {
+final class Invariants {
     private static final long LAST_ADDRESS = 0xFFFF_FFFFL;
 
     private final TreeSet<Id<Service>> everStartFirst = new TreeSet<>();
 
-    /// @throws BrokenLaw if a change of the state breaks a rule
+    /// @throws InvariantViolation if a change of the state breaks a rule
     void check(View before, Batch batch, View after) {
         TreeSet<Id<Service>> touched = new TreeSet<>();
         for (Change change : batch.changes()) {
@@ -37,14 +37,14 @@ final class Laws {
                     after.tasks().find(task.id()).ifPresent(now -> {
                         before.tasks().find(task.id()).ifPresent(then -> statesOnlyAdvance(then, now));
                         onlyAnActiveNodeIsGivenTasks(before.tasks().find(task.id()), now, after);
-                        ExtensionLaws.whatATaskDependsOnRunsFirst(before, now, after);
+                        ExtensionInvariants.whatATaskDependsOnRunsFirst(before, now, after);
                     });
                 } else if (object instanceof Service service) {
                     touched.add(service.id());
                     remember(service);
                     before.services()
                             .find(service.id())
-                            .ifPresent(then -> ExtensionLaws.aScheduledRunHasItsTime(then, service));
+                            .ifPresent(then -> ExtensionInvariants.aScheduledRunHasItsTime(then, service));
                 }
             }
         }
@@ -75,7 +75,7 @@ final class Laws {
             boolean isSame = view.leases().count(network.id(), 0, LAST_ADDRESS) == addresses.size()
                     && addresses.stream().allMatch(address -> view.leases().isTaken(network.id(), address));
             if (!isSame) {
-                throw new BrokenLaw("leases match their owners: they differ in network %s"
+                throw new InvariantViolation("leases match their owners: they differ in network %s"
                         .formatted(network.spec().name()));
             }
         }
@@ -104,8 +104,9 @@ final class Laws {
         for (Guest guest : view.guests().all()) {
             leasedIn(guest.network(), "container " + guest.container(), view);
             if (view.nodes().find(guest.node()).isEmpty()) {
-                throw new BrokenLaw("every lease has an owner: container %s has an address, but its node is gone"
-                        .formatted(guest.container()));
+                throw new InvariantViolation(
+                        "every lease has an owner: container %s has an address, but its node is gone"
+                                .formatted(guest.container()));
             }
         }
         for (Service service : view.services().all()) {
@@ -116,22 +117,23 @@ final class Laws {
         }
         for (Network network : view.networks().all()) {
             if (network.departing() && view.tasksIn(network.id()).isEmpty()) {
-                throw new BrokenLaw("every lease has an owner: removed network %s stays although nobody uses it"
-                        .formatted(network.spec().name()));
+                throw new InvariantViolation(
+                        "every lease has an owner: removed network %s stays although nobody uses it"
+                                .formatted(network.spec().name()));
             }
         }
     }
 
     private static void leasedIn(Id<Network> network, String owner, View view) {
         if (view.networks().find(network).isEmpty()) {
-            throw new BrokenLaw("every lease has an owner: %s has an address in network %s, which is gone"
+            throw new InvariantViolation("every lease has an owner: %s has an address in network %s, which is gone"
                     .formatted(owner, network));
         }
     }
 
     private void remember(Service service) {
         boolean isStartFirst = isStartFirst(service.spec())
-                || service.previousSpec().filter(Laws::isStartFirst).isPresent();
+                || service.previousSpec().filter(Invariants::isStartFirst).isPresent();
         if (isStartFirst) {
             everStartFirst.add(service.id());
         }
@@ -150,7 +152,7 @@ final class Laws {
         boolean goesBack = now.status().state().compareTo(then.status().state()) < 0
                 || now.desiredState().compareTo(then.desiredState()) < 0;
         if (goesBack) {
-            throw new BrokenLaw("states only advance: task %s was %s (wanted %s), is %s (wanted %s)"
+            throw new InvariantViolation("states only advance: task %s was %s (wanted %s), is %s (wanted %s)"
                     .formatted(
                             now.id(),
                             then.status().state(),
@@ -160,7 +162,7 @@ final class Laws {
         }
         Optional<Id<Node>> node = then.nodeId();
         if (node.isPresent() && !node.equals(now.nodeId())) {
-            throw new BrokenLaw(
+            throw new InvariantViolation(
                     "a task keeps its node: task %s was on %s, is on %s".formatted(now.id(), node.get(), now.nodeId()));
         }
     }
@@ -172,7 +174,7 @@ final class Laws {
         boolean isActive = node.filter(own -> own.spec().availability() == Node.Availability.ACTIVE)
                 .isPresent();
         if (isGiven && !isActive) {
-            throw new BrokenLaw("only an active node is given tasks: task %s is given to %s"
+            throw new InvariantViolation("only an active node is given tasks: task %s is given to %s"
                     .formatted(
                             now.id(),
                             node.map(own -> own.spec().availability() + " " + own.hostname())
@@ -191,7 +193,7 @@ final class Laws {
                 // Runs of a job may overlap; each has slots of its own.
                 String slot = place + " of iteration " + task.origin().jobIteration();
                 if (filled.merge(slot, 1, Integer::sum) > most) {
-                    throw new BrokenLaw("a slot has at most %d live tasks: service %s has more in %s"
+                    throw new InvariantViolation("a slot has at most %d live tasks: service %s has more in %s"
                             .formatted(most, service, place));
                 }
             }
@@ -265,7 +267,7 @@ final class Laws {
 
     private static void give(String what, String value, Set<String> given) {
         if (!given.add(value)) {
-            throw new BrokenLaw("no %s is given twice: %s is".formatted(what, value));
+            throw new InvariantViolation("no %s is given twice: %s is".formatted(what, value));
         }
     }
 }

@@ -10,7 +10,7 @@ import java.util.TreeMap;
 /// The rules about pinned volumes, and what they need to know: the rows that tasks have acknowledged.
 ///
 /// A volume's data begins when a node creates it empty, and is the same data in all its copies.
-final class VolumeLaws {
+final class VolumeInvariants {
     private final Map<String, Integer> beginnings = new TreeMap<>();
     private final Map<String, Integer> losses = new TreeMap<>();
     private final Map<Data, Long> acknowledged =
@@ -36,7 +36,8 @@ final class VolumeLaws {
     Data begun(String volume, SimulatedMachine where) {
         int number = beginnings.merge(volume, 1, Integer::sum);
         if (number > 1 + losses.getOrDefault(volume, 0)) {
-            throw new BrokenLaw("a volume never starts empty in silence: %s does on %s".formatted(volume, where));
+            throw new InvariantViolation(
+                    "a volume never starts empty in silence: %s does on %s".formatted(volume, where));
         }
         return new Data(volume, number);
     }
@@ -47,7 +48,7 @@ final class VolumeLaws {
     void written(Data data, long rows, SimulatedMachine where) {
         long all = acknowledged.getOrDefault(data, 0L);
         if (rows != all) {
-            throw new BrokenLaw("a task finds every acknowledged row: %s on %s has %d of %d"
+            throw new InvariantViolation("a task finds every acknowledged row: %s on %s has %d of %d"
                     .formatted(data.volume(), where, rows, all));
         }
         acknowledged.put(data, all + 1);

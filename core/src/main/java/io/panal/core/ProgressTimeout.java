@@ -10,7 +10,7 @@ import java.util.function.LongSupplier;
 ///
 /// Progress is a state that was not seen before, so something that goes round in circles makes none. Something that
 /// only looks busy is given up after an hour. One thread uses one object for one wait.
-public final class Patience {
+public final class ProgressTimeout {
     private static final Duration LONGEST = Duration.ofHours(1);
     private static final Duration REMINDER = Duration.ofSeconds(10);
 
@@ -25,7 +25,7 @@ public final class Patience {
     ///
     /// @param standstill how long to wait without progress
     /// @param nanos a monotonic clock
-    public Patience(Duration standstill, LongSupplier nanos) {
+    public ProgressTimeout(Duration standstill, LongSupplier nanos) {
         this.standstill = standstill;
         this.nanos = nanos;
         this.began = nanos.getAsLong();

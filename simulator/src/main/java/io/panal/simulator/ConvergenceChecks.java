@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.TreeSet;
 
 /// Checks, after all faults have ended, that the cluster is as its specs say.
-final class Wishes {
-    private Wishes() {}
+final class ConvergenceChecks {
+    private ConvergenceChecks() {}
 
     /// @return the differences; empty if there are none
     static List<String> open(SimulatedSwarm swarm) {
@@ -45,13 +45,14 @@ final class Wishes {
         if (!really.equals(wanted)) {
             open.add("containers run for %s, the state says %s".formatted(really, wanted));
         }
-        for (ManagerSeat seat : swarm.managers()) {
-            if (seat.index() != swarm.log().length()) {
+        for (SimulatedManagerRole manager : swarm.managers()) {
+            if (manager.index() != swarm.log().length()) {
                 open.add("%s has %d of %d entries"
-                        .formatted(seat.machine(), seat.index(), swarm.log().length()));
+                        .formatted(
+                                manager.machine(), manager.index(), swarm.log().length()));
             }
         }
-        open.addAll(EndpointLaws.outliving(swarm, view));
+        open.addAll(EndpointInvariants.outliving(swarm, view));
         return open;
     }
 

@@ -11,19 +11,20 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// One [LeaderRequest] of a simulated manager, from the question to the answer.
-final class Asking {
+final class PendingRequest {
     private static final Duration LOOK_AGAIN = Duration.ofMillis(20);
 
     private final SimulatedSwarm swarm;
     private final World world;
-    private final ManagerSeat by;
+    private final SimulatedManagerRole by;
     private final int life;
     private final LeaderRequest request;
     private final Consumer<Answer> answered;
     /// The number of the current effect. Results of earlier effects are ignored.
     private int step;
 
-    private Asking(SimulatedSwarm swarm, ManagerSeat by, LeaderRequest request, Consumer<Answer> answered) {
+    private PendingRequest(
+            SimulatedSwarm swarm, SimulatedManagerRole by, LeaderRequest request, Consumer<Answer> answered) {
         this.swarm = swarm;
         this.world = swarm.world();
         this.by = by;
@@ -33,8 +34,8 @@ final class Asking {
     }
 
     /// @param answered gets the answer, or is never called if the manager dies
-    static void begin(SimulatedSwarm swarm, ManagerSeat by, LeaderRequest request, Consumer<Answer> answered) {
-        new Asking(swarm, by, request, answered).hear(0, new LeaderRequest.Begun());
+    static void begin(SimulatedSwarm swarm, SimulatedManagerRole by, LeaderRequest request, Consumer<Answer> answered) {
+        new PendingRequest(swarm, by, request, answered).hear(0, new LeaderRequest.Begun());
     }
 
     private void hear(int ofStep, LeaderRequest.Event event) {
@@ -48,7 +49,7 @@ final class Asking {
             case LeaderRequest.AwaitView(long version, Instant until) ->
                 await(now, () -> by.view().version() >= version, until, () -> new LeaderRequest.Viewed(by.view()));
             case LeaderRequest.AwaitLeader(Instant until) -> {
-                Optional<ManagerSeat> known = swarm.log().leaderSeenBy(by);
+                Optional<SimulatedManagerRole> known = swarm.log().leaderSeenBy(by);
                 await(now, () -> !swarm.log().leaderSeenBy(by).equals(known), until, LeaderRequest.Waited::new);
             }
             case LeaderRequest.End(Answer answer) -> answered.accept(answer);
@@ -66,13 +67,13 @@ final class Asking {
     }
 
     private void ask(int ofStep, Optional<Command> command) {
-        Optional<ManagerSeat> leader = swarm.log().leaderSeenBy(by);
+        Optional<SimulatedManagerRole> leader = swarm.log().leaderSeenBy(by);
         if (by.isLeading()) {
             answer(by, command, event -> hear(ofStep, event));
         } else if (leader.isEmpty() || leader.get().equals(by)) {
             hear(ofStep, new LeaderRequest.NotLed(leader.isPresent()));
         } else {
-            swarm.ether()
+            swarm.network()
                     .<LeaderRequest.Event>call(
                             by.machine(),
                             leader.get().machine(),
@@ -83,7 +84,7 @@ final class Asking {
         }
     }
 
-    private void answer(ManagerSeat leader, Optional<Command> command, Consumer<LeaderRequest.Event> reply) {
+    private void answer(SimulatedManagerRole leader, Optional<Command> command, Consumer<LeaderRequest.Event> reply) {
         if (!leader.isLeading()) {
             reply.accept(
                     new LeaderRequest.NotLed(swarm.log().leaderSeenBy(leader).isPresent()));

@@ -7,17 +7,17 @@ import java.util.List;
 import java.util.Optional;
 
 /// Faults of a minority of followers never disturb the majority: its leader stays, in the same term, and answers.
-final class MajorityLaw {
-    private static final Duration PATIENCE = Duration.ofSeconds(2);
+final class MajorityInvariant {
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
     /// Longer than every timeout that a fault may have started.
     private static final Duration AFTERMATH = Duration.ofSeconds(15);
 
     private final SimulatedSwarm swarm;
-    private final ManagerSeat leader;
+    private final SimulatedManagerRole leader;
     private final long term;
 
     /// @param swarm has a leader and no fault
-    MajorityLaw(SimulatedSwarm swarm) {
+    MajorityInvariant(SimulatedSwarm swarm) {
         this.swarm = swarm;
         leader = swarm.log().leader().orElseThrow();
         term = leader.term();
@@ -26,9 +26,9 @@ final class MajorityLaw {
     /// As many followers as may fail together, beginning with the one at `first`.
     List<SimulatedMachine> minority(int first) {
         List<SimulatedMachine> followers = swarm.managers().stream()
-                .filter(seat -> !seat.equals(leader)
-                        && swarm.log().members().contains(seat.machine().id()))
-                .map(ManagerSeat::machine)
+                .filter(manager -> !manager.equals(leader)
+                        && swarm.log().members().contains(manager.machine().id()))
+                .map(SimulatedManagerRole::machine)
                 .toList();
         List<SimulatedMachine> chosen = new ArrayList<>();
         for (int i = 0; i < followers.size() / 2; i++) {
@@ -39,7 +39,7 @@ final class MajorityLaw {
 
     /// Lets the present faults last, ends them, and waits for their consequences.
     ///
-    /// @throws BrokenLaw if the leader changes or does not answer
+    /// @throws InvariantViolation if the leader changes or does not answer
     void checkThrough(Duration faults) {
         swarm.world().advance(faults);
         check();
@@ -51,13 +51,14 @@ final class MajorityLaw {
 
     private void check() {
         List<Answer> answers = new ArrayList<>();
-        swarm.read(leader, PATIENCE, answers::add);
-        boolean _ = swarm.world().until(() -> !answers.isEmpty(), PATIENCE);
+        swarm.read(leader, TIMEOUT, answers::add);
+        boolean _ = swarm.world().until(() -> !answers.isEmpty(), TIMEOUT);
         if (!swarm.log().leader().equals(Optional.of(leader))
                 || leader.term() != term
                 || answers.stream().noneMatch(Answer.Done.class::isInstance)) {
-            throw new BrokenLaw("a minority never disturbs the majority: %s led in term %d, answers %s; the log is %s"
-                    .formatted(leader.machine(), term, answers, swarm.log()));
+            throw new InvariantViolation(
+                    "a minority never disturbs the majority: %s led in term %d, answers %s; the log is %s"
+                            .formatted(leader.machine(), term, answers, swarm.log()));
         }
     }
 }

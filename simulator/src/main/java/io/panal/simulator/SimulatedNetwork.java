@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /// The network between the machines: who reaches whom, and how long it takes.
-final class Ether {
+final class SimulatedNetwork {
     /// The loss of a direction that is cut, per mille.
     static final int ALL = 1000;
 
@@ -28,7 +28,7 @@ final class Ether {
 
     private record Direction(SimulatedMachine from, SimulatedMachine to) {}
 
-    Ether(World world) {
+    SimulatedNetwork(World world) {
         this.world = world;
     }
 

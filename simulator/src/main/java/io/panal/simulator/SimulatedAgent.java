@@ -14,16 +14,16 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /// A machine's part that runs tasks: its agent, its containers, and its connection to the leader.
-final class AgentSeat {
+final class SimulatedAgent {
     private static final Duration FIRST_BEAT = Duration.ofSeconds(5);
     private static final Duration SOON = Duration.ofMillis(1);
 
     private final World world;
-    private final Ether ether;
+    private final SimulatedNetwork network;
     private final SimulatedMachine machine;
     private final SimulatedContainers containers;
     private final SimulatedVolumes volumes;
-    private final Supplier<List<ManagerSeat>> managers;
+    private final Supplier<List<SimulatedManagerRole>> managers;
     private Agent agent = new Agent();
     private Optional<Link> link = Optional.empty();
     private Duration period = FIRST_BEAT;
@@ -33,19 +33,23 @@ final class AgentSeat {
     private Duration skew = Duration.ZERO;
 
     /// @param managers which the agent may contact
-    AgentSeat(
+    SimulatedAgent(
             World world,
-            Ether ether,
+            SimulatedNetwork network,
             SimulatedMachine machine,
             ImageBehaviour images,
-            VolumeLaws laws,
-            Supplier<List<ManagerSeat>> managers) {
+            VolumeInvariants invariants,
+            Supplier<List<SimulatedManagerRole>> managers) {
         this.world = world;
-        this.ether = ether;
+        this.network = network;
         this.machine = machine;
         this.managers = managers;
         this.volumes = new SimulatedVolumes(
-                world, ether, machine, laws, reports -> link.ifPresent(open -> open.up(new Upward.OfVolumes(reports))));
+                world,
+                network,
+                machine,
+                invariants,
+                reports -> link.ifPresent(open -> open.up(new Upward.OfVolumes(reports))));
         this.containers = new SimulatedContainers(world, machine, images, volumes, this::hear);
     }
 
@@ -82,8 +86,8 @@ final class AgentSeat {
         isLooking = true;
         inThisLife(world.between(20, 400), () -> {
             isLooking = false;
-            List<ManagerSeat> known = managers.get();
-            Optional<ManagerSeat> leader = known.isEmpty()
+            List<SimulatedManagerRole> known = managers.get();
+            Optional<SimulatedManagerRole> leader = known.isEmpty()
                     ? Optional.empty()
                     : leaderBy(known.get(world.chance().nextInt(known.size())));
             leader.ifPresentOrElse(this::dial, this::look);
@@ -91,24 +95,24 @@ final class AgentSeat {
     }
 
     /// The leader, as the asked manager knows it.
-    private Optional<ManagerSeat> leaderBy(ManagerSeat asked) {
-        return ether.reaches(machine, asked.machine()) ? asked.leaderSeen() : Optional.empty();
+    private Optional<SimulatedManagerRole> leaderBy(SimulatedManagerRole asked) {
+        return network.reaches(machine, asked.machine()) ? asked.leaderSeen() : Optional.empty();
     }
 
-    private void dial(ManagerSeat manager) {
-        if (!ether.reaches(machine, manager.machine())) {
+    private void dial(SimulatedManagerRole manager) {
+        if (!network.reaches(machine, manager.machine())) {
             look();
             return;
         }
-        Link opened = new Link(world, ether, this, manager);
+        Link opened = new Link(world, network, this, manager);
         link = Optional.of(opened);
-        Optional<ManagerSeat> own = managers.get().stream()
-                .filter(seat -> seat.machine().equals(machine))
+        Optional<SimulatedManagerRole> own = managers.get().stream()
+                .filter(each -> each.machine().equals(machine))
                 .findFirst();
         opened.up(new Upward.Hello(
                 description(),
                 machine.address(),
-                own.map(ManagerSeat::managerAddress).orElse("")));
+                own.map(SimulatedManagerRole::managerAddress).orElse("")));
         beat(opened);
     }
 
