@@ -108,7 +108,7 @@ mkdir -p "$home" "$root/usr/bin" "$root/usr/lib/systemd/system" "$root/etc/defau
     "$root/usr/share/bash-completion/completions" "$root/usr/share/man/man1" "$root/DEBIAN"
 
 say "$name"
-cp -R "$built/lib" "$built/examples" "$built/panal" "$built/host.sh" "$home/"
+cp -R "$built/lib" "$built/examples" "$built/panal" "$built/host.sh" "$built/caches.sh" "$home/"
 rm -rf "$home"/examples/*/*/target
 cp -RL "$built/page" "$home/page"
 ln -s panal "$home/docker-machine"

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/// How the launcher stores builds, tested with a fake Java and jars that differ only in their content.
+/// How the launcher stores builds, tested with a fake Java, a fake Maven and jars that differ only in their content.
 class LauncherTest {
     /// The fake Java creates no class caches. As a daemon it is a shell that waits for the end of its input.
     private static final String WAITING_JAVA = """
@@ -23,6 +23,16 @@ class LauncherTest {
             case "$*" in *AOTCacheOutput* | *ArchiveClassesAtExit*) exit 1 ;; esac
             echo "runs $*"
             read -r _
+            """;
+
+    /// The fake Maven copies the only source into the jar. Like Debian's, it ends with a colour code.
+    private static final String MAVEN = """
+            #!/bin/sh
+            trap 'printf "\\033[0m"' EXIT
+            echo '[INFO] Building Panal core 0.2.0       [2/22]'
+            ! grep ERROR program/src/main/source || exit 1
+            mkdir -p program/target/jars tidy/target && touch tidy/target/class-path
+            cp program/src/main/source program/target/jars/panal-program.jar
             """;
 
     @TempDir
@@ -33,11 +43,15 @@ class LauncherTest {
 
     @BeforeEach
     void makeTree() throws IOException {
-        Files.createDirectories(jar().getParent());
+        Files.createDirectories(source().getParent());
         Files.createDirectories(tree().resolve("setup"));
         Files.createDirectories(tree().resolve("examples"));
         Files.copy(Path.of("..", "panal"), tree().resolve("panal"));
-        Files.copy(Path.of("..", "setup", "host.sh"), tree().resolve("setup").resolve("host.sh"));
+        for (String script : List.of("setup/host.sh", "setup/compile.sh", "setup/caches.sh", "setup/build.sh")) {
+            Files.copy(Path.of("..", script), tree().resolve(script));
+        }
+        Path maven = Files.createDirectory(place.resolve("bin")).resolve("mvn");
+        assertThat(Files.writeString(maven, MAVEN).toFile().setExecutable(true)).isTrue();
         Path java = Files.createDirectories(place.resolve("jdk").resolve("bin")).resolve("java");
         Files.writeString(java, WAITING_JAVA);
         assertThat(java.toFile().setExecutable(true)).isTrue();
@@ -78,6 +92,31 @@ class LauncherTest {
         Files.createFile(first.resolve("seen"));
         assertThat(built("one")).isEqualTo(first);
         assertThat(first.resolve("seen")).exists();
+    }
+
+    @Test
+    void aBuildShowsItsProgressAndCompilesOnlyAfterAChange() throws IOException {
+        Files.writeString(source(), "one");
+        Path other = Files.createFile(source().resolveSibling("other"));
+        assertThat(buildSays()).contains("module  1 of 21: core").doesNotContain("\033");
+        assertThat(buildSays()).isEmpty();
+        Files.delete(other);
+        assertThat(buildSays()).contains("core");
+    }
+
+    @Test
+    void aFailedBuildShowsItsErrorsEachTimeAndKeepsTheFormerProgram() throws IOException, InterruptedException {
+        Path first = built("one");
+        Files.writeString(source(), "[ERROR] cannot find symbol\n");
+        assertThat(launch("build").waitFor()).isOne();
+        assertThat(buildSays())
+                .contains("cannot find symbol", "the build failed")
+                .doesNotContain("\033");
+        assertThat(target().resolve("panal").toRealPath()).isEqualTo(first);
+    }
+
+    private String buildSays() throws IOException {
+        return new String(launch("build").getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
     }
 
     @Test
@@ -153,13 +192,13 @@ class LauncherTest {
         return tree().resolve("program").resolve("target");
     }
 
-    private Path jar() {
-        return target().resolve("jars").resolve("panal-program.jar");
+    private Path source() {
+        return tree().resolve("program/src/main/source");
     }
 
     private Path built(String content) throws IOException, InterruptedException {
-        Files.writeString(jar(), content);
-        Process build = launch("build", "--packaged");
+        Files.writeString(source(), content);
+        Process build = launch("build");
         String said = new String(build.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(build.waitFor()).as(said).isZero();
         try (Stream<Path> drafts = Files.list(target())) {
@@ -183,6 +222,7 @@ class LauncherTest {
         line.addAll(List.of(words));
         ProcessBuilder builder = new ProcessBuilder(line);
         builder.environment().put("JAVA_HOME", place.resolve("jdk").toString());
+        builder.environment().put("PATH", place.resolve("bin") + ":" + System.getenv("PATH"));
         builder.environment().put("PANAL_DAEMON_HEAP", heap);
         Process process = builder.start();
         started.add(process);

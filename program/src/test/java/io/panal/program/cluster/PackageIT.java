@@ -39,7 +39,7 @@ class PackageIT {
     @Test
     void aServerIsInstalledUpgradedAndCleaned() throws IOException {
         Path _ = Distribution.launcher();
-        run("../panal", "package", "--packaged", folder.toString());
+        run("../panal", "package", folder.toString());
         Path made = made();
         assertThat(Long.parseLong(run("dpkg-deb", "--field", made.toString(), "Installed-Size")))
                 .isLessThan(LARGEST_KB);

@@ -1,0 +1,120 @@
+# Builds Panal in its source tree. Sourced by the launcher, which sets tree, dist and java_home.
+# Each build has its own directory, named by its content; program/target/panal is a link to the newest. So running programs
+# keep their build until they restart.
+load host.sh
+load compile.sh
+load caches.sh
+
+# One build at a time; the lock is file 9.
+lock() {
+    # A shell ends at once if exec cannot open a file, so check this first.
+    { mkdir -p "$tree/program/target" && true >>"$tree/program/target/build.lock"; } 2>/dev/null \
+        || fail "cannot write to $tree/program/target: build as its owner or root, or in a copy of the source tree"
+    exec 9>"$tree/program/target/build.lock"
+    ! command -v flock >/dev/null 2>&1 || flock 9
+}
+
+# build [always]: builds if sources have changed.
+build() {
+    [ "${1:-}" = always ] || ! is_current || return 0
+    command -v mvn >/dev/null 2>&1 || fail "cannot build, because Maven is missing: apt-get install maven"
+    lock
+    # Another call may have built it in the meantime.
+    take "$tree/program/target/panal"
+    if [ "${1:-}" = always ] || ! is_current; then
+        : >"$tree/program/target/began"
+        (cd "$tree" && JAVA_HOME=$java_home && export JAVA_HOME && panal_compile 9>&-) || exit 1
+        lay_out
+    fi
+    exec 9>&-
+}
+
+# Creates a program directory from Maven's jars, and makes it the current program.
+lay_out() {
+    target=$tree/program/target
+    content=$(cat "$tree/panal" "$tree/setup/host.sh" "$tree/setup/caches.sh" "$java_home/release" "$target"/jars/*.jar | sha256sum) || exit 1
+    take "$target/panal-$(printf %.12s "$content")"
+    if ! is_built; then
+        rm -rf "$dist"
+        mkdir -p "$dist" && cp -R "$target/jars" "$lib" && cp "$tree/panal" "$tree/setup/host.sh" "$tree/setup/caches.sh" "$dist/" && ln -sfn panal "$dist/docker-machine" \
+            && cp -R "$tree/examples" "$dist/" && rm -rf "$dist"/examples/*/*/target \
+            && echo "$java_home" >"$dist/jdk" && { git -C "$tree" rev-parse --short HEAD 2>/dev/null || :; } >"$dist/commit" || { rm -rf "$dist"; fail "cannot write to $dist: is the disk full?"; }
+        panal_say "making the class caches, with which Panal starts quickly ..."
+        make_caches
+    fi
+    # Sources that changed while Maven was running are newer than this build.
+    touch -r "$target/began" "$dist/built" || fail "cannot write to $dist: is the disk full?"
+    rm -f "$target/began"
+    previous=$(readlink "$target/panal") || previous=panal-before
+    # Older versions had a directory instead of a link here.
+    [ -L "$target/panal" ] || [ ! -d "$target/panal" ] || mv "$target/panal" "$target/panal-before"
+    ln -sfn "${dist##*/}" "$target/panal.new" && mv -T "$target/panal.new" "$target/panal" || fail "cannot write to $target"
+    [ "$previous" = "${dist##*/}" ] || remove_unused
+}
+
+# Removes builds that no process uses. The previous one stays, because a command may just be starting from it.
+remove_unused() {
+    for old in "$target"/panal-*; do
+        case ${old##*/} in
+            "${dist##*/}" | "$previous") continue ;;
+            panal-before) path=$target/panal/ ;;
+            *) path=$old/ ;;
+        esac
+        # Running commands and machines have the path without links in their command lines.
+        echo "$path" | grep -q -s -a -F -f - /proc/[0-9]*/cmdline || rm -rf "$old"
+    done
+}
+
+is_current() {
+    is_built && ! (cd "$tree" && panal_has_changed "$dist/built" panal setup/host.sh setup/caches.sh ./*/src/main)
+}
+
+# Builds the page of playground and dashboard if its sources changed.
+build_page() {
+    page=$tree/program/target/page
+    sources=$tree/web/page
+    if has_page_changed; then
+        panal_needs npm:npm
+        lock
+    fi
+    # Another call may have built it in the meantime.
+    if has_page_changed; then
+        echo "panal: building the page (the first time takes a minute) ..." >&2
+        rm -rf "$page.new"
+        (
+            cd "$sources" || exit 1
+            [ node_modules/.package-lock.json -nt package-lock.json ] || npm ci --no-audit --no-fund || exit 1
+            node build.mjs "$page.new"
+        ) >"$page.log" 2>&1 9>&- || { tail -n 20 "$page.log" >&2; fail "the page could not be built"; }
+        rm -rf "$page" && mv "$page.new" "$page"
+    fi
+    exec 9>&-
+    ln -sfn "$page" "$dist/page"
+}
+
+has_page_changed() {
+    [ ! -e "$page/index.html" ] || [ -n "$(find "$sources" -name node_modules -prune -o -newer "$page/index.html" -type f -print -quit)" ]
+}
+
+# pack package|release|play-image OPTIONS...
+pack() {
+    command=${1#play-} directory= architecture= runtime=
+    shift
+    while [ $# -gt 0 ]; do
+        case $command,$1,${2:+more},$directory in
+            package,--arch,more,* | image,--arch,more,*) architecture=$2 && shift ;;
+            *,--jdk,more,*) runtime=$2 && shift ;;
+            image,--output,more,) directory=$2 && shift ;;
+            image,*) fail "usage: panal image [--arch amd64|arm64] [--jdk JDK] [--output DIRECTORY]   creates an image of the playground, for docker load" ;;
+            "$command",[!-]*,) directory=$1 ;;
+            package,*) fail "usage: panal package [--arch amd64|arm64] [--jdk JDK] [DIRECTORY]   creates a Debian package and an archive that contain a Java runtime" ;;
+            *) fail "usage: panal release [--jdk JDK-FOR-THE-OTHER-PROCESSOR] [DIRECTORY]   creates the packages for amd64 and arm64, and their checksums" ;;
+        esac
+        shift
+    done
+    [ "$command" != release ] || "$tree/setup/release.sh" --check || exit 1
+    if [ "$command" = release ]; then build always; else build; fi
+    build_page
+    [ "$command" != release ] || : "${directory:=$tree/target/release}"
+    exec "$tree/setup/$command.sh" "$dist" "$java_home" "${directory:-.}" ${architecture:+--arch "$architecture"} ${runtime:+--jdk "$runtime"}
+}

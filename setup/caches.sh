@@ -1,0 +1,52 @@
+# Makes the class caches of the program in $dist. Sourced by the launcher, whose Java, flags and class paths they must have.
+
+# Creates a cache of loaded and linked classes. Arguments: the cache's file, then the command that writes FILE.new.
+make_cache() {
+    cache=$1
+    shift
+    rm -f "$cache" "$cache.new"
+    if "$@" >"$dist/cache.log" 2>&1 && [ -s "$cache.new" ]; then
+        mv "$cache.new" "$cache"
+    else
+        rm -f "$cache.new"
+        echo "panal: could not create the class cache, so Panal starts more slowly (see $dist/cache.log)" >&2
+    fi
+}
+
+# learn FILE: java's options to write its classes to FILE.new. A cache NAME.jsa is based on another one and contains only the
+# additional classes. This halves the disk space, and all processes share the memory of the first one.
+learn() {
+    case $1 in
+        *.aot) learns=-XX:AOTCacheOutput=$dist/$1.new ;;
+        *.jsa) learns=-XX:ArchiveClassesAtExit=$dist/$1.new ;;
+    esac
+}
+
+# command_cache FILE BELOW ARGUMENTS: runs the commands in the process that writes the cache.
+# shellcheck disable=SC2086
+command_cache() {
+    learn "$1"
+    make_cache "$dist/$1" "$java_home/bin/java" $cli_flags ${2:+"-XX:SharedArchiveFile=$dist/$2"} "$learns" -cp "$cli_path" \
+        io.panal.program.CommandRehearsal ${3:-}
+}
+
+# daemon_cache FILE BELOW ROLE: runs a daemon, which another process uses. The daemon changes its host's network, so it runs
+# in its own network namespace, which needs root.
+# shellcheck disable=SC2086
+daemon_cache() {
+    learn "$1"
+    path=$(daemon_path)
+    MALLOC_ARENA_MAX=2 make_cache "$dist/$1" timeout -k 5 180 unshare --net --mount -- \
+        "$java_home/bin/java" $cli_flags -cp "$path" io.panal.program.DaemonRehearsal "$3" \
+        "$java_home/bin/java" $daemon_flags -Xmx1024m ${2:+"-XX:SharedArchiveFile=$dist/$2"} "$learns" -cp "$path" \
+        io.panal.program.Main
+}
+
+make_caches() {
+    command_cache cli.aot ''
+    command_cache machine.jsa cli.aot machine
+    if [ "$(id -u)" -eq 0 ] && command -v unshare >/dev/null 2>&1; then
+        daemon_cache daemon.aot '' worker
+        daemon_cache manager.jsa daemon.aot manager
+    fi
+}
