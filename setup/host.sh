@@ -7,6 +7,10 @@ PANAL_NEEDS='containerd:containerd runc:runc nft:nftables ip:iproute2 iptables:i
 PANAL_TEST_NEEDS='git:git bzip2:bzip2 xz:xz-utils zstd:zstd skopeo:skopeo docker-registry:docker-registry htpasswd:apache2-utils busybox:busybox-static python3:python3 curl:curl openssl:openssl wrk:wrk npm:npm chromium:chromium buildah:buildah debootstrap:debootstrap zip:zip strip:binutils ssh:openssh-client dropbear:dropbear-bin cfssl:golang-cfssl btrfs:btrfs-progs haproxy:haproxy certutil:libnss3-tools'
 
 PANAL_JDK=openjdk-25-jdk-headless
+# For distributions without that package. The checksums are those that Adoptium's own images verify (adoptium/containers).
+PANAL_TEMURIN_VERSION=25.0.3 PANAL_TEMURIN_BUILD=9
+PANAL_TEMURIN_X64=69264a7a211bf5029830d07bc3370f879769d62ebc5b5488e90c9343a2da0e1f
+PANAL_TEMURIN_AARCH64=3e4287cb98870ba824ed698854bdc27cff984254caf66dd12cc291e7bfdde26b
 # The playground looks here.
 PANAL_MACHINE_TOOLS=/var/cache/panal/machine-tools
 
@@ -33,15 +37,51 @@ panal_find_jdk() {
 
 panal_offers_jdk() { apt-cache policy "$PANAL_JDK" 2>/dev/null | grep -q 'Candidate: [0-9]'; }
 
-# A JDK 25 as JAVA_HOME. Root gets the distribution's if there is none.
+# A JDK 25 as JAVA_HOME. If there is none, root gets the distribution's, or else Eclipse Temurin.
 panal_jdk() {
     panal_find_jdk && return 0
-    if [ "$(id -u)" -eq 0 ] && { panal_offers_jdk || { apt-get update -q >/dev/null 2>&1; panal_offers_jdk; }; }; then
+    [ "$(id -u)" -eq 0 ] || panal_no_jdk
+    if panal_offers_jdk || { panal_say "there is no JDK 25 here; asking apt for one"; apt-get update -q >/dev/null 2>&1; panal_offers_jdk; }; then
         panal_install "$PANAL_JDK"
-        panal_find_jdk && return 0
+    else
+        panal_fetch_jdk || [ $? -ne 130 ] || exit 130
     fi
-    panal_no_jdk
+    panal_find_jdk || panal_no_jdk
 }
+
+# Fetches Temurin into /usr/lib/jvm, where it appears whole and verified, or not at all.
+# PANAL_JDK_URL names a mirror's copy of the archive; another archive also needs PANAL_JDK_SHA256.
+panal_fetch_jdk() (
+    case $(uname -m) in
+        x86_64) processor=x64 wanted=$PANAL_TEMURIN_X64 ;;
+        aarch64) processor=aarch64 wanted=$PANAL_TEMURIN_AARCH64 ;;
+        *) exit 1 ;;
+    esac
+    release=https://github.com/adoptium/temurin25-binaries/releases/download/jdk-$PANAL_TEMURIN_VERSION%2B$PANAL_TEMURIN_BUILD
+    url=${PANAL_JDK_URL:-$release/OpenJDK25U-jdk_${processor}_linux_hotspot_${PANAL_TEMURIN_VERSION}_$PANAL_TEMURIN_BUILD.tar.gz}
+    wanted=${PANAL_JDK_SHA256:-$wanted}
+    place=/usr/lib/jvm/temurin-25
+    draft=/usr/lib/jvm/.panal-download
+    umask 022
+    mkdir -p /usr/lib/jvm && exec 8</usr/lib/jvm && flock 8 || exit 1
+    # Another call may have fetched it in the meantime.
+    ! panal_find_jdk || exit 0
+    [ -z "$(ls -A "$place" 2>/dev/null)" ] || panal_fail "$place is no whole JDK 25: remove it, then run this again"
+    panal_needs curl:curl
+    ! command -v apt-get >/dev/null 2>&1 || panal_needs update-ca-certificates:ca-certificates
+    trap 'rm -rf "$draft"' EXIT
+    trap 'exit 130' INT TERM HUP
+    rm -rf "$draft" && mkdir -p "$draft/jdk" || exit 1
+    panal_say "fetching a JDK 25 into $place, from $(printf %s "$url" | sed 's,//[^/]*@,//,')"
+    if [ -t 2 ]; then progress=--progress-bar; else progress=--no-progress-meter; fi
+    curl -fL "$progress" --connect-timeout 20 --speed-limit 1000 --speed-time 60 -o "$draft/archive" --url "$url" || panal_fail "could not fetch the JDK"
+    found=$(sha256sum <"$draft/archive" | cut -d ' ' -f 1)
+    [ "$found" = "$wanted" ] || panal_fail "the JDK was not installed, because its SHA-256 is $found instead of $wanted"
+    tar -xzf "$draft/archive" --no-same-owner --strip-components=1 -C "$draft/jdk" || panal_fail "could not unpack the JDK"
+    "$draft/jdk/bin/javac" -version 2>&1 | grep -q '^javac 25' || panal_fail "the archive has no JDK 25 that runs on this host"
+    sync -f "$draft" && mv -T "$draft/jdk" "$place" || exit 1
+    panal_say "the JDK's SHA-256 is right, and it is installed"
+)
 
 # Says how to get a JDK 25 on this host, and fails. Panal never adds a source of packages itself.
 panal_no_jdk() {
