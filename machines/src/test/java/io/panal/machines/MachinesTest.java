@@ -7,7 +7,10 @@ import io.panal.machines.model.MachineFailure;
 import io.panal.machines.model.MachineState;
 import io.panal.machines.model.ReportedEngine;
 import io.panal.machines.model.StepProgress;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class MachinesTest {
@@ -50,6 +53,21 @@ class MachinesTest {
             assertThat(lab.machines.existing(name).address()).hasToString("10.231.8.100");
         }
         Traces.none("10.231.8.0");
+    }
+
+    @Test
+    void theStoragesControlGroupStaysWhileAnotherMachineStarts() throws Exception {
+        try (var lab = Lab.in("10.231.8.1/24")) {
+            var name = lab.create("node1");
+            // A start that has not made its own group yet.
+            var starting = Files.createDirectory(lab.site.runDirectory().resolve("machines/node2"));
+
+            lab.machines.kill(name, StepProgress.silent());
+
+            assertThat(List.of("/sys/fs/cgroup", "/sys/fs/cgroup/cpuset"))
+                    .anyMatch(hierarchy -> Files.isDirectory(Path.of(hierarchy, lab.site.key())));
+            Files.delete(starting);
+        }
     }
 
     @Test

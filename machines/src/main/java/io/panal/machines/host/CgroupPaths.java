@@ -143,7 +143,7 @@ public final class CgroupPaths {
         Files.writeString(hierarchy.resolve(group.substring(1)).resolve(setting), value);
     }
 
-    /// Removes a group and all groups in it, and its parent if that is then empty.
+    /// Removes a group and all groups in it.
     ///
     /// Its processes have ended, but the kernel may still count them for a moment.
     static void remove(String group, Duration timeout) throws IOException {
@@ -156,10 +156,13 @@ public final class CgroupPaths {
                 }
                 Pause.briefly();
             }
-            var parent = directory.getParent();
-            if (parent != null && !parent.equals(hierarchy)) {
-                removeIfEmpty(parent);
-            }
+        }
+    }
+
+    /// Removes a group from each hierarchy in which it has neither processes nor groups.
+    static void removeUnused(String group) throws IOException {
+        for (var hierarchy : hierarchies()) {
+            removeIfEmpty(hierarchy.resolve(group.substring(1)));
         }
     }
 

@@ -6,6 +6,7 @@ import io.panal.machines.model.MachineName;
 import io.panal.machines.model.MachineSite;
 import io.panal.machines.model.MachineSubnet;
 import io.panal.machines.model.MachineUsage;
+import io.panal.machines.store.Exclusive;
 import io.panal.machines.store.Folder;
 import io.panal.machines.store.MachineStorage;
 import java.io.IOException;
@@ -59,9 +60,10 @@ public final class LocalHost {
         CgroupPaths.require(site.limits().together());
         clear();
         unplug(machine);
-        for (var directory : List.of(folder.root(), folder.disk(), StartScript.runDirectory(site, name))) {
+        for (var directory : List.of(folder.root(), folder.disk())) {
             Files.createDirectories(directory);
         }
+        Exclusive.during(groupLock(), _ -> Files.createDirectories(StartScript.runDirectory(site, name)));
         EtcFiles.write(machine, folder);
         if (!Files.exists(folder.log())) {
             Files.createFile(folder.log());
@@ -106,6 +108,17 @@ public final class LocalHost {
         }
         CgroupPaths.remove(group(), UNPLUGGED);
         DirectoryTrees.delete(StartScript.runDirectory(site, name));
+        Exclusive.during(groupLock(), _ -> {
+            if (isEmpty(site.runDirectory().resolve("machines"))) {
+                CgroupPaths.removeUnused("/" + site.key());
+            }
+        });
+    }
+
+    /// runc makes the storage's control group before the machine's, and fails if it is removed in between. So it
+    /// stays while any machine has a run directory; this lock covers that check and the making of such a directory.
+    private Path groupLock() {
+        return site.runDirectory().resolve("group.lock");
     }
 
     /// Removes the machine's disk and everything else that belongs to it.
