@@ -152,7 +152,8 @@ step('the picture changes a node', async () => {
     await until('/engine/nodes/node2', (node) => node.Spec.Labels.zone === 'a' && !node.ManagerStatus);
 
     await page.locator('.lists').getByRole('button', { name: 'node1' }).click();
-    await choose('Faults of node1', 'Shut down');
+    // The node is down before its machine is. A machine that is deleted in between makes this request fail.
+    await Promise.all([page.waitForResponse(/node1\/faults$/), choose('Faults of node1', 'Shut down')]);
     await page.locator('.details', { hasText: 'Does not answer' }).waitFor();
     await choose('Change', 'Remove');
     await confirm('Remove');
