@@ -41,11 +41,8 @@
         <maven.compiler.release>25</maven.compiler.release>
         <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
         <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
-        <!-- What asks a real kernel and real machines is tried once more when it fails, and told as a flake if it passes then. -->
-        <tests.again>1</tests.again>
         <!-- `-Dtest=SomeTest` names a test of one module; the modules that it needs have none of that name. -->
         <surefire.failIfNoSpecifiedTests>false</surefire.failIfNoSpecifiedTests>
-        <failsafe.failIfNoSpecifiedTests>false</failsafe.failIfNoSpecifiedTests>
         <acme4j.version>4.0.0</acme4j.version>
         <archunit.version>1.5.0</archunit.version>
         <assertj.version>3.27.7</assertj.version>
@@ -236,17 +233,6 @@
                         <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx768m</argLine>
                         <trimStackTrace>true</trimStackTrace>
                         <runOrder>alphabetical</runOrder>
-                        <rerunFailingTestsCount>${tests.again}</rerunFailingTestsCount>
-                    </configuration>
-                </plugin>
-                <plugin>
-                    <artifactId>maven-failsafe-plugin</artifactId>
-                    <version>3.5.4</version>
-                    <configuration>
-                        <argLine>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx512m</argLine>
-                        <trimStackTrace>true</trimStackTrace>
-                        <runOrder>alphabetical</runOrder>
-                        <rerunFailingTestsCount>${tests.again}</rerunFailingTestsCount>
                     </configuration>
                 </plugin>
                 <plugin>

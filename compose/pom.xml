@@ -9,10 +9,6 @@
     <artifactId>panal-compose</artifactId>
     <name>Panal compose</name>
 
-    <properties>
-        <tests.again>0</tests.again>
-    </properties>
-
     <dependencies>
         <dependency>
             <groupId>io.panal</groupId>

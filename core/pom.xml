@@ -9,10 +9,6 @@
     <artifactId>panal-core</artifactId>
     <name>Panal core</name>
 
-    <properties>
-        <tests.again>0</tests.again>
-    </properties>
-
     <dependencies>
         <dependency>
             <groupId>tools.jackson.core</groupId>

@@ -50,38 +50,9 @@
             <plugin>
                 <artifactId>maven-surefire-plugin</artifactId>
                 <configuration>
-                    <!-- These tests mostly wait for daemons, each with its own directory and network. -->
-                    <forkCount>3</forkCount>
+                    <!-- These tests start the built program, which Maven alone does not make: ./test runs them. -->
+                    <skipTests>true</skipTests>
                 </configuration>
-            </plugin>
-            <!-- Tests of the installed program, on real machines: after its jars are laid out. -->
-            <plugin>
-                <artifactId>maven-failsafe-plugin</artifactId>
-                <configuration>
-                    <!-- Much of these tests' time is waiting for what machines do: three classes at once, one of them with the
-                         cluster that most share. -->
-                    <properties>
-                        <configurationParameters>
-                            junit.jupiter.execution.parallel.enabled = true
-                            junit.jupiter.execution.parallel.mode.default = same_thread
-                            junit.jupiter.execution.parallel.mode.classes.default = concurrent
-                            junit.jupiter.execution.parallel.config.executor-service = WORKER_THREAD_POOL
-                            junit.jupiter.execution.parallel.config.strategy = fixed
-                            junit.jupiter.execution.parallel.config.fixed.parallelism = 3
-                            junit.jupiter.extensions.autodetection.enabled = true
-                            junit.jupiter.execution.timeout.default = 20 m
-                            junit.jupiter.execution.timeout.threaddump.enabled = true
-                        </configurationParameters>
-                    </properties>
-                </configuration>
-                <executions>
-                    <execution>
-                        <goals>
-                            <goal>integration-test</goal>
-                            <goal>verify</goal>
-                        </goals>
-                    </execution>
-                </executions>
             </plugin>
             <plugin>
                 <artifactId>maven-dependency-plugin</artifactId>

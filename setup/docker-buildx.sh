@@ -1,5 +1,5 @@
 #!/bin/sh
-# docker-buildx.sh DIR: the docker client with its buildx plugin, out of Debian's packages, unpacked under DIR and not installed. Debian 12 has
+# docker-buildx.sh DIR: the docker client with its buildx plugin, out of Debian's packages, unpacked once, linked under DIR and not installed. Debian 12 has
 # no buildx: it comes from the release after it. Prints nothing when it is there.
 #
 #   DOCKER_CONFIG=DIR/config DIR/usr/bin/docker buildx version
@@ -7,7 +7,11 @@ set -eu
 . "$(dirname "$0")/host.sh"
 mkdir -p "$1"
 dir=$(cd "$1" && pwd)
+cache=${PANAL_CACHE:-/var/cache/panal}/docker-buildx
+mkdir -p "$cache" "$dir/config"
+exec 8>"$cache/lock"
+flock 8
+[ -e "$cache/whole" ] || { panal_unpack_newer "$cache" docker-cli docker-buildx; : >"$cache/whole"; }
 [ ! -x "$dir/config/cli-plugins/docker-buildx" ] || exit 0
-panal_unpack_newer "$dir" docker-cli docker-buildx
-mkdir -p "$dir/config"
+ln -sfn "$cache/usr" "$dir/usr"
 ln -sfn "$dir/usr/libexec/docker/cli-plugins" "$dir/config/cli-plugins"

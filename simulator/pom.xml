@@ -9,10 +9,6 @@
     <artifactId>panal-simulator</artifactId>
     <name>Panal simulator</name>
 
-    <properties>
-        <tests.again>0</tests.again>
-    </properties>
-
     <dependencies>
         <dependency>
             <groupId>io.panal</groupId>

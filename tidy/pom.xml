@@ -9,10 +9,6 @@
     <artifactId>panal-tidy</artifactId>
     <name>Panal tidy</name>
 
-    <properties>
-        <tests.again>0</tests.again>
-    </properties>
-
     <dependencies>
         <dependency>
             <groupId>io.panal</groupId>

@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
-"""Tests what `./test` has no time for. Two parts run at the same time, in a little more than an hour:
+"""Tests what `./test` has no time for. The first part takes some minutes; the other two run at the same time, for an hour:
 
+  streams  sends every kind of stream over every route, with the program of this tree
   server   installs the package on three servers with Debian 13, two of them virtual machines, and checks them
   faults   applies real faults to a swarm of five machines (bench/chaos.py)
 
@@ -55,9 +56,9 @@ def parse():
     parser.add_argument("--again", action="store_true", help="runs only the named checks, on the servers that --keep has left")
     parser.add_argument("--inside", action="store_true", help=argparse.SUPPRESS)
     options = parser.parse_args()
-    if unknown := set(options.names) - {"server", "faults", *checks.ALL}:
+    if unknown := set(options.names) - {"streams", "server", "faults", *checks.ALL}:
         parser.error(f"no such part or check: {', '.join(unknown)}; --help lists them")
-    options.names = options.names or ["server", "faults"]
+    options.names = options.names or ["streams", "server", "faults"]
     return options
 
 
@@ -107,6 +108,12 @@ def folder_of(image):
     return CACHE / "images" / image.replace(":", "-")
 
 
+def streams():
+    status = start("streams", TREE / "test", "StreamsIT", "-Dpanal.streams=all").wait()
+    expect(status == 0, f"see {LOGS / 'streams.log'}")
+    return (LOGS / "streams.log").read_text().splitlines()[-1]
+
+
 def outside(options):
     CACHE.mkdir(parents=True, exist_ok=True)
     lock = open(CACHE / "lock", "a")
@@ -117,6 +124,13 @@ def outside(options):
     shutil.rmtree(LOGS, ignore_errors=True)
     LOGS.mkdir(parents=True)
     WORK.mkdir()
+    results = {}
+    if "streams" in options.names:
+        say("sending every stream over every route")
+        attempt("streams", streams, results)
+    if set(options.names) == {"streams"}:
+        return results["streams"][0] != "passed"
+    (WORK / "results.json").write_text(json.dumps(results))
     try:
         prepare_package(options.package)
         prepare_images()
@@ -168,7 +182,7 @@ def attempt(name, action, results):
 
 
 def selected(options):
-    wanted = set(checks.ALL) if "server" in options.names else set(options.names) - {"faults"}
+    wanted = set(checks.ALL) if "server" in options.names else set(options.names) - {"streams", "faults"}
     for name, check in reversed(checks.ALL.items()):
         if name in wanted and not options.again:
             wanted.update(check.after)
@@ -193,7 +207,7 @@ def check_servers(options, results):
 
 
 def inside(options):
-    began, results = time.monotonic(), {}
+    began, results = time.monotonic(), {} if options.again else json.loads((WORK / "results.json").read_text())
     for name in [name for name in os.environ if name.startswith("DOCKER_") or name.lower().endswith("_proxy")]:
         del os.environ[name]
     if not options.again:

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/// `./test` runs Maven by `setup/clean-run`. Here a shell takes its place, and makes what a machine consists of.
+/// `./test` runs tests by `setup/clean-run`. Here a shell takes their place, and makes what a machine consists of.
 class CleanRunTest {
     private static final String TESTS = """
             set -e

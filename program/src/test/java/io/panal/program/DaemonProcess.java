@@ -3,6 +3,7 @@ package io.panal.program;
 import io.panal.cli.Cli;
 import io.panal.cli.command.Session;
 import io.panal.kernel.time.Deadline;
+import io.panal.program.cluster.Distribution;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -24,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
-/// A daemon built from these classes, with its own process, directory and network. Its mounts end with it.
+/// A daemon of the built program, with its own process, directory and network. Its mounts end with it.
 public final class DaemonProcess implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
@@ -45,13 +46,7 @@ public final class DaemonProcess implements AutoCloseable {
         List<String> line = new ArrayList<>(List.of("unshare", "--net", "--mount", "--", "sh", "-c", IN_NETWORK, "sh"));
         line.addAll(before);
         line.addAll(List.of(
-                Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                "--enable-native-access=ALL-UNNAMED",
-                "-XX:+UseSerialGC",
-                "-XX:TieredStopAtLevel=1",
-                "-cp",
-                System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
-                "io.panal.program.Main",
+                Distribution.launcher().toString(),
                 "daemon",
                 "--data-root",
                 place.resolve("data").toString(),

@@ -92,10 +92,8 @@ class RunAndServiceTest {
     private static final String SERVICE =
             "docker service create --detach --no-resolve-image --restart-condition none --name @ ";
 
-    private static final String OWN_CLIENT = "%s/bin/java -cp '%s' io.panal.program.Main"
-            .formatted(
-                    System.getProperty("java.home"),
-                    System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")));
+    private static final String OWN_CLIENT =
+            "'%s'".formatted(Path.of("target/panal/panal").toAbsolutePath());
 
     @TempDir
     private static Path place;

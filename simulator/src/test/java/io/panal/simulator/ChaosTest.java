@@ -56,8 +56,8 @@ class ChaosTest {
             run.apply(seed, STEPS);
             return Optional.empty();
         } catch (InvariantViolation broken) {
-            return Optional.of("git checkout %s && mvn -pl simulator -am test -Dtest=ChaosTest -Dpanal.seed=%d %s # %s"
-                    .formatted(commit(), seed, "-Dsurefire.failIfNoSpecifiedTests=false", broken.getMessage()));
+            return Optional.of("git checkout %s && ./test ChaosTest -Dpanal.seed=%d # %s"
+                    .formatted(commit(), seed, broken.getMessage()));
         }
     }
 

@@ -154,6 +154,6 @@ final class Host implements AutoCloseable {
         killDaemon();
         process.close();
         Temporary.delete(directory);
-        ControlGroupsOfTest.remove("panal-test-" + directory.getFileName());
+        EmptyControlGroups.remove("panal-test-" + directory.getFileName());
     }
 }

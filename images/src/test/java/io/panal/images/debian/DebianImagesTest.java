@@ -205,8 +205,10 @@ class DebianImagesTest {
                         "no public registry answers, and for nginx only version 1\\.[0-9.]+ is available here, not 0\\.9");
     }
 
+    /// The large images are made once for all tests and the lab, and again when their recipe changes.
     private static OciLayout found(String name, String tag) throws Exception {
-        return DebianImages.find("library/" + name, tag, cache, _ -> {}).orElseThrow();
+        return DebianImages.find("library/" + name, tag, Path.of("/var/cache/panal/images"), _ -> {})
+                .orElseThrow();
     }
 
     @Test

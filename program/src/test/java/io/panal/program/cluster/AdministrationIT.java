@@ -26,7 +26,7 @@ class AdministrationIT {
 
     @BeforeAll
     void makeThreeManagers() throws Exception {
-        swarm = ThreeManagers.in("192.168.182.1/24");
+        swarm = ThreeManagers.make("busybox");
         place = swarm.place();
     }
 
@@ -182,7 +182,7 @@ class AdministrationIT {
 
         assertThat(swarm.status("one", "three")).startsWith("Down");
         // Do not use REPLICAS: as in Docker, it still counts the last tasks of a node that is down.
-        Eventually.asserted(() -> assertThat(place.docker(
+        Eventually.asserted(() -> assertThat(place.panal(
                                 "one",
                                 "service",
                                 "ps",

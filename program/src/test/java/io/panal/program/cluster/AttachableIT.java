@@ -141,7 +141,7 @@ class AttachableIT {
 
         place.inside("worker-1", FaultIT.toDaemon("KILL")).must();
         ping("manager-2", called("worker-1")).must();
-        Eventually.asserted(() -> place.docker("worker-1", "version").must());
+        Eventually.asserted(() -> place.panal("worker-1", "version").must());
         ping("manager-2", called("worker-1")).must();
 
         String process = place.docker("worker-1", "inspect", "-f", "{{.State.Pid}}", called("worker-1"))

@@ -2,16 +2,8 @@ package io.panal.program.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.images.client.RegistryClient;
-import io.panal.images.debian.DebianImages;
-import io.panal.images.outside.Outside;
-import io.panal.images.reference.InvalidReferenceException;
-import io.panal.images.reference.Reference;
-import io.panal.images.registry.RegistryServer;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -26,47 +18,26 @@ final class Cluster implements AutoCloseable {
     static final List<String> MACHINES =
             Stream.concat(MANAGERS.stream(), WORKERS.stream()).toList();
 
-    private static final Path CACHE = Path.of("/var/cache/panal/images");
-    private static final int REGISTRY_PORT = 5000;
-
     private final AtomicInteger ports = new AtomicInteger(8100);
     private final Place place;
-    private final RegistryServer registry;
+    private final ImageRegistry registry;
 
-    private Cluster(Place place, RegistryServer registry) {
+    private Cluster(Place place, ImageRegistry registry) {
         this.place = place;
         this.registry = registry;
     }
 
     static Cluster make() throws IOException {
-        Place place = Place.in("192.168.181.1/24");
+        Place place = Place.make();
         try {
             place.create(MACHINES.toArray(String[]::new));
-            RegistryServer registry = RegistryServer.start(
-                    new InetSocketAddress(place.host(), REGISTRY_PORT),
-                    place.storage().resolve("registry"));
+            ImageRegistry registry = ImageRegistry.in(place, "busybox", "nginx");
             Cluster cluster = new Cluster(place, registry);
-            cluster.fill();
             cluster.join();
             return cluster;
         } catch (IOException | RuntimeException | AssertionError failed) {
             place.close();
             throw failed;
-        }
-    }
-
-    private void fill() throws IOException {
-        try (RegistryClient client = new RegistryClient("panal-it", List.of(), List.of(), Outside.direct())) {
-            DebianImages.push(DebianImages.busybox(CACHE, _ -> {}), reference("busybox"), client);
-            DebianImages.push(DebianImages.nginx(CACHE, _ -> {}), reference("nginx"), client);
-        }
-    }
-
-    private Reference reference(String image) throws IOException {
-        try {
-            return Reference.parse(image(image)).taggedByDefault();
-        } catch (InvalidReferenceException invalid) {
-            throw new IOException(invalid.getMessage(), invalid);
         }
     }
 
@@ -95,7 +66,7 @@ final class Cluster implements AutoCloseable {
 
     /// The name of an image in the cluster's registry.
     String image(String name) {
-        return "%s:%d/%s".formatted(place.host(), REGISTRY_PORT, name);
+        return registry.image(name);
     }
 
     /// A port that no other test publishes.
@@ -106,6 +77,11 @@ final class Cluster implements AutoCloseable {
     /// Runs the docker client on the first manager that answers.
     Ran docker(String... words) {
         return place.docker(manager(), words);
+    }
+
+    /// Asks the API of the same manager with panal's client, which starts no process.
+    Ran panal(String... words) {
+        return place.panal(manager(), words);
     }
 
     String address(String machine) {
@@ -128,7 +104,7 @@ final class Cluster implements AutoCloseable {
     String leader() {
         return Eventually.holds(
                 "the swarm's leader",
-                () -> docker("node", "ls", "--format", "{{.Hostname}} {{.ManagerStatus}}")
+                () -> panal("node", "ls", "--format", "{{.Hostname}} {{.ManagerStatus}}")
                         .out()
                         .lines()
                         .filter(line -> line.endsWith(" Leader"))
@@ -147,7 +123,7 @@ final class Cluster implements AutoCloseable {
     void awaitWhole() {
         for (String manager : MANAGERS) {
             Eventually.asserted(() -> {
-                List<String> nodes = place.docker(manager, "node", "ls", "--format", "{{.Status}} {{.ManagerStatus}}")
+                List<String> nodes = place.panal(manager, "node", "ls", "--format", "{{.Status}} {{.ManagerStatus}}")
                         .must()
                         .lines()
                         .map(String::strip)
@@ -161,7 +137,7 @@ final class Cluster implements AutoCloseable {
 
     /// The states of a service's current tasks, such as `Running`.
     List<String> states(String service) {
-        return docker("service", "ps", "--filter", "desired-state=running", "--format", "{{.CurrentState}}", service)
+        return panal("service", "ps", "--filter", "desired-state=running", "--format", "{{.CurrentState}}", service)
                 .out()
                 .lines()
                 .map(line -> line.split(" ")[0])
@@ -170,7 +146,7 @@ final class Cluster implements AutoCloseable {
 
     /// The machines on which a service's tasks run.
     List<String> machinesOf(String service) {
-        return docker(
+        return panal(
                         "service",
                         "ps",
                         "--filter",
@@ -191,7 +167,7 @@ final class Cluster implements AutoCloseable {
         Eventually.is(
                 "running tasks of " + service,
                 "%d/%d".formatted(tasks, tasks),
-                () -> docker("service", "ls", "--filter", "name=" + service, "--format", "{{.Name}} {{.Replicas}}")
+                () -> panal("service", "ls", "--filter", "name=" + service, "--format", "{{.Name}} {{.Replicas}}")
                         .out()
                         .lines()
                         .filter(line -> line.startsWith(service + " "))

@@ -42,7 +42,7 @@ class DataIT {
     }
 
     private String reason() {
-        return cluster.docker("service", "ps", "--no-trunc", "--format", "{{.CurrentState}} {{.Error}}", name)
+        return cluster.panal("service", "ps", "--no-trunc", "--format", "{{.CurrentState}} {{.Error}}", name)
                 .must();
     }
 

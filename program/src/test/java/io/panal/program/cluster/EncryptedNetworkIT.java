@@ -40,7 +40,7 @@ class EncryptedNetworkIT {
 
         assertThat(place.inside("worker-1", "cat /proc/net/udp").out()).contains(":12B6 ");
         place.inside("worker-1", FaultIT.toDaemon("KILL")).must();
-        Eventually.asserted(() -> place.docker("worker-1", "version").must());
+        Eventually.asserted(() -> place.panal("worker-1", "version").must());
         awaitMore();
 
         assertThat(cluster.docker("service", "ps", "-q", CALLER).must().lines()).hasSize(1);

@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 /// Waits for conditions.
 final class Eventually {
     private static final Duration TIMEOUT = Duration.ofSeconds(180);
-    /// Most checks start a program; more frequent checks would slow down the tested system.
+    /// Each check costs the tested system something, also one that asks the API as [Place#panal] does.
     private static final Duration LOOK_AGAIN = Duration.ofMillis(250);
 
     private Eventually() {}

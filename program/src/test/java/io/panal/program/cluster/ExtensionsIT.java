@@ -57,7 +57,7 @@ class ExtensionsIT {
     }
 
     private String states(String service) {
-        return cluster.docker("service", "ps", "--no-trunc", "--format", "{{.Error}}", service)
+        return cluster.panal("service", "ps", "--no-trunc", "--format", "{{.Error}}", service)
                 .must()
                 .replace("\"", "");
     }
@@ -130,7 +130,7 @@ class ExtensionsIT {
                         "io.panal.schedule={\"cron\":\"* * * * *\"}")
                 .must();
         assertThat(cluster.docker("service", "ps", "-q", NAME).must()).isEmpty();
-        Eventually.asserted(() -> assertThat(cluster.docker("service", "ps", "--format", "{{.CurrentState}}", NAME)
+        Eventually.asserted(() -> assertThat(cluster.panal("service", "ps", "--format", "{{.CurrentState}}", NAME)
                         .must())
                 .startsWith("Complete"));
     }

@@ -50,7 +50,7 @@ class FaultIT {
 
         Eventually.holds(
                 "another leader",
-                () -> place.docker(other, "node", "ls", "--format", "{{.Hostname}} {{.ManagerStatus}}")
+                () -> place.panal(other, "node", "ls", "--format", "{{.Hostname}} {{.ManagerStatus}}")
                         .out(),
                 said -> said.contains(" Leader") && !said.contains(leader + " Leader"));
         assertThat(place.docker(other, "service", "inspect", "--format", "{{.Spec.Name}}", NAME)
@@ -61,7 +61,7 @@ class FaultIT {
         Eventually.is(
                 "tasks",
                 "3/3",
-                () -> place.docker(other, "service", "ls", "--filter", "name=" + NAME, "--format", "{{.Replicas}}")
+                () -> place.panal(other, "service", "ls", "--filter", "name=" + NAME, "--format", "{{.Replicas}}")
                         .out()
                         .strip());
         place.machine("start", leader).must();
@@ -133,7 +133,7 @@ class FaultIT {
         place.inside(cutOff, "nft '%s'".formatted(rules)).must();
         try {
             Eventually.asserted(
-                    () -> assertThat(cluster.docker("node", "inspect", "--format", "{{.Status.State}}", cutOff)
+                    () -> assertThat(cluster.panal("node", "inspect", "--format", "{{.Status.State}}", cutOff)
                                     .must())
                             .isEqualTo("down"));
             Eventually.asserted(
@@ -169,7 +169,7 @@ class FaultIT {
             place.inside(deaf, "nft delete table inet cut").must();
         }
 
-        Eventually.asserted(() -> place.docker(deaf, "node", "ls").must());
+        Eventually.asserted(() -> place.panal(deaf, "node", "ls").must());
         assertThat(place.inside(deaf, term).must()).isEqualTo(before);
         assertThat(cluster.leader()).isEqualTo(leader);
     }
@@ -190,7 +190,7 @@ class FaultIT {
 
         Eventually.asserted(() -> {
             assertThat(place.inside(damaged, member).must()).isNotEqualTo(before);
-            assertThat(place.docker(damaged, "service", "ls").must()).contains(NAME);
+            assertThat(place.panal(damaged, "service", "ls").must()).contains(NAME);
         });
         place.docker(damaged, "service", "update", "-d", "--label-add", "after=damage", NAME)
                 .must();
@@ -227,7 +227,7 @@ class FaultIT {
     }
 
     private String state(String machine) {
-        return cluster.docker("node", "inspect", "--format", "{{.Status.State}}", machine)
+        return cluster.panal("node", "inspect", "--format", "{{.Status.State}}", machine)
                 .out()
                 .strip();
     }
@@ -270,7 +270,7 @@ class FaultIT {
             place.inside("worker-1", killed.equals("containerd") ? killContainerd() : toDaemon("KILL"))
                     .must();
 
-            Eventually.asserted(() -> place.docker("worker-1", "version").must());
+            Eventually.asserted(() -> place.panal("worker-1", "version").must());
             Eventually.is("the container after " + killed + " was killed", process, this::containerProcess);
             cluster.awaitWhole();
             cluster.awaitRunning(NAME, 1);
@@ -301,7 +301,7 @@ class FaultIT {
     }
 
     private List<String> containers(String machine) {
-        return place.docker(machine, "ps", "-q", "--no-trunc", "--filter", "name=" + NAME + ".")
+        return place.panal(machine, "ps", "-q", "--no-trunc", "--filter", "name=" + NAME + ".")
                 .out()
                 .lines()
                 .toList();

@@ -15,15 +15,15 @@ import org.junit.jupiter.api.Test;
 /// All commands in docs/lab.md behave as the page says, with the docker client and with panal.
 class GuideIT {
     private static final Path PAGE = Path.of("..", "docs", "lab.md");
-    private static final String NETWORK = "192.168.183.";
-    private static final String CIDR = NETWORK + "1/24";
     private static final Duration TIMEOUT = Duration.ofMinutes(20);
 
+    /// The page's block of the lab's own commands, which [LabIT] runs.
+    private static final String WHOLE_LAB = "```sh\n(panal lab( status| stop| start| rm)? +#.*\n){5}```";
     /// Commands that may be repeated.
     private static final Pattern REPEATABLE = Pattern.compile(
             "docker (ps|(node|service) (ls|ps|inspect|logs)|swarm join-token|node (update|promote|demote))\\b.*");
 
-    private final Place place = Place.in(CIDR);
+    private final Place place = Place.make();
     private boolean isTurnOfDocker;
 
     @AfterEach
@@ -34,10 +34,12 @@ class GuideIT {
 
     @Test
     void theLabsPageIsTrueOfTheDockerClientAndOfOurOwn() throws IOException {
-        List<String> page = Files.readAllLines(PAGE).stream()
+        List<String> page = Files.readString(PAGE)
+                .replaceFirst(WHOLE_LAB, "")
+                .lines()
                 .flatMap(line -> said(line).stream())
                 .toList();
-        String script = Guide.script(page, Path.of("..").toRealPath(), GuideIT::inPlace);
+        String script = Guide.script(page, Path.of("..").toRealPath(), this::inPlace);
         Path file = Files.writeString(place.storage().resolve("guide.sh"), script);
 
         Ran ran = Commands.run(environment(), List.of("bash", file.toString()), TIMEOUT);
@@ -64,12 +66,12 @@ class GuideIT {
     }
 
     /// Replaces the page's network and program by the test's own.
-    private static String inPlace(String line) {
-        return line.replace("192.168.66.", NETWORK)
+    private String inPlace(String line) {
+        return line.replace("192.168.66.", place.network())
                 .replace(
                         "machine create --driver local docker",
-                        "machine create --driver local --cidr " + CIDR + " docker")
-                .replaceFirst("^panal lab(?= |$)(?! status| rm)", "panal lab --cidr " + CIDR)
+                        "machine create --driver local --cidr " + place.cidr() + " docker")
+                .replaceFirst("^panal lab(?= |$)(?! status| rm)", "panal lab --cidr " + place.cidr())
                 .replaceFirst("^\\./panal build.*", "true")
                 .replaceFirst("^export PATH=.*", "true");
     }

@@ -54,7 +54,7 @@ class HandoverIT {
             awaitUpdate("rollback_completed");
             availability("drain");
             Eventually.asserted(
-                    () -> assertThat(cluster.docker("node", "ps", "--filter", "desired-state=running", "-q", DRAINED)
+                    () -> assertThat(cluster.panal("node", "ps", "--filter", "desired-state=running", "-q", DRAINED)
                                     .must())
                             .isEmpty());
             Eventually.is("tasks elsewhere", "4", this::running);
@@ -131,7 +131,7 @@ class HandoverIT {
     }
 
     private String running() {
-        List<String> states = cluster.docker("service", "ps", "--format", "{{.CurrentState}}", NAME)
+        List<String> states = cluster.panal("service", "ps", "--format", "{{.CurrentState}}", NAME)
                 .out()
                 .lines()
                 .filter(state -> state.startsWith("Running"))
@@ -143,7 +143,7 @@ class HandoverIT {
         Eventually.is(
                 "the update",
                 state,
-                () -> cluster.docker("service", "inspect", "--format", "{{.UpdateStatus.State}}", NAME)
+                () -> cluster.panal("service", "inspect", "--format", "{{.UpdateStatus.State}}", NAME)
                         .out()
                         .strip());
     }

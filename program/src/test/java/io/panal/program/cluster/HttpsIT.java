@@ -32,7 +32,7 @@ class HttpsIT {
     private static final List<String> MACHINES = List.of("a", "b", "c");
     private static final String HAPROXY = "pgrep -f '[-]db -f /run/panal/https/haproxy'";
 
-    private final Place place = Place.in("192.168.164.1/24");
+    private final Place place = Place.make();
     private final Path root = place.storage().resolve("root.pem");
     private Path programs;
 
@@ -364,7 +364,7 @@ class HttpsIT {
         Eventually.is(
                 "the update",
                 state,
-                () -> docker("service inspect -f {{.UpdateStatus.State}} web")
+                () -> panal("service inspect -f {{.UpdateStatus.State}} web")
                         .out()
                         .strip());
     }
@@ -377,7 +377,7 @@ class HttpsIT {
         Eventually.is(
                 "the tasks",
                 replicas + "/" + replicas,
-                () -> docker("service ls -f name=web --format {{.Replicas}}").must());
+                () -> panal("service ls -f name=web --format {{.Replicas}}").must());
         try (var _ = new Load()) {
             // The new tasks have another port, and the only one starts more slowly than HAProxy repeats a refused
             // connection.
@@ -397,7 +397,7 @@ class HttpsIT {
             docker("node update --availability drain " + node).must();
             Eventually.holds(
                     "all tasks elsewhere",
-                    () -> docker(tasks).out(),
+                    () -> panal(tasks).out(),
                     now -> !now.contains(node + "=Running")
                             && now.lines()
                                             .filter(line -> line.contains("=Running"))
@@ -493,7 +493,7 @@ class HttpsIT {
         Eventually.is(
                 "all nodes",
                 "Ready\nReady\nReady",
-                () -> place.docker(machine, "node", "ls", "--format", "{{.Status}}")
+                () -> place.panal(machine, "node", "ls", "--format", "{{.Status}}")
                         .out()
                         .strip());
     }
@@ -569,7 +569,7 @@ class HttpsIT {
         Eventually.is(
                 "blog",
                 "1/1",
-                () -> docker("service ls -f name=blog --format {{.Replicas}}").must());
+                () -> panal("service ls -f name=blog --format {{.Replicas}}").must());
         assertThat(panal("route ls").must()).doesNotContain("blog", "admin", "inner");
 
         panal("route settings --traefik-labels").must();

@@ -189,7 +189,7 @@ class ImageIT {
         assertThat(ran.err()).contains("image %s could not be accessed on a registry to record".formatted(missing));
         Eventually.holds(
                 "the task's error",
-                () -> cluster.docker("service", "ps", "--no-trunc", "--format", "{{.CurrentState}} {{.Error}}", NAME)
+                () -> cluster.panal("service", "ps", "--no-trunc", "--format", "{{.CurrentState}} {{.Error}}", NAME)
                         .must(),
                 said -> said.contains("Rejected") && (said.contains("unknown") || said.contains("No such image")));
     }

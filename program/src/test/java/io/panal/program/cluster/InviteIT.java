@@ -39,7 +39,7 @@ class InviteIT {
             echo changed >/etc/default/panal
             """;
 
-    private final Place place = Place.in("192.168.178.1/24");
+    private final Place place = Place.make();
 
     @BeforeEach
     void make() throws IOException {

@@ -2,28 +2,23 @@ package io.panal.program.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.images.client.RegistryClient;
-import io.panal.images.debian.DebianImages;
-import io.panal.images.outside.Outside;
-import io.panal.images.reference.Reference;
-import io.panal.images.registry.RegistryServer;
-import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
 
 /// A swarm whose nodes use IPv6 between each other. One of them also has IPv4.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class Ipv6IT {
     private static final String MANAGER = "fd00:6::1";
     private static final String WORKER = "fd00:6::2";
-    private static final int REGISTRY_PORT = 5000;
 
-    private final Place place = Place.in("192.168.179.1/24");
+    private final Place place = Place.make();
     private String image = "";
 
-    @BeforeEach
+    @BeforeAll
     void make() throws Exception {
         place.create("both", "six");
         address("both", MANAGER);
@@ -33,15 +28,8 @@ class Ipv6IT {
                         "ip address flush dev eth0 scope global && ip address add %s/64 dev eth0 nodad"
                                 .formatted(WORKER))
                 .must();
-        image = "%s:%d/busybox".formatted(place.host(), REGISTRY_PORT);
-        try (RegistryServer _ = RegistryServer.start(
-                        new InetSocketAddress(place.host(), REGISTRY_PORT),
-                        place.storage().resolve("registry"));
-                RegistryClient client = new RegistryClient("panal-it", List.of(), List.of(), Outside.direct())) {
-            DebianImages.push(
-                    DebianImages.busybox(Path.of("/var/cache/panal/images"), _ -> {}),
-                    Reference.parse(image).taggedByDefault(),
-                    client);
+        try (var registry = ImageRegistry.in(place, "busybox")) {
+            image = registry.image("busybox");
             place.docker("both", "pull", image).must();
         }
     }
@@ -52,6 +40,11 @@ class Ipv6IT {
     }
 
     @AfterEach
+    void leave() {
+        List.of("six", "both").forEach(machine -> place.docker(machine, "swarm", "leave", "--force"));
+    }
+
+    @AfterAll
     void clear() {
         place.close();
     }
@@ -107,7 +100,7 @@ class Ipv6IT {
         Eventually.is(
                 "running tasks",
                 "2/2",
-                () -> place.docker("both", "service", "ls", "--format", "{{.Replicas}}")
+                () -> place.panal("both", "service", "ls", "--format", "{{.Replicas}}")
                         .out()
                         .strip());
     }

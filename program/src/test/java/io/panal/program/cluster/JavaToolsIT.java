@@ -2,6 +2,7 @@ package io.panal.program.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,19 +15,21 @@ import org.junit.jupiter.api.TestInstance;
 
 /// What Java teams build and test with, in the versions of its day, on the challenge's backend.
 ///
-/// Its images come from the public registry, or are made where that does not answer. `spring-boot:build-image` is not
-/// among them: it needs a builder image of buildpacks, which only a public registry has.
+/// `spring-boot:build-image` is not among them: it needs a builder image of buildpacks, which only a public
+/// registry has.
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class JavaToolsIT {
     private static final String MACHINE = "tools";
     private static final String JAVA = "eclipse-temurin:25-jre";
 
-    private final Place place = Place.in("192.168.187.1/24");
+    private final Place place = Place.make();
+    private ImageRegistry mirror;
     private Path backend;
 
     @BeforeAll
-    void copyTheBackend() {
+    void copyTheBackend() throws IOException {
         place.create(MACHINE);
+        mirror = ImageRegistry.in(place, "library/" + JAVA, "library/postgres");
         Commands.run("cp", "-r", "../examples/challenge", place.storage().toString())
                 .must();
         backend = place.storage().resolve("challenge/backend/pom.xml");
@@ -36,6 +39,7 @@ class JavaToolsIT {
     @AfterAll
     void clear() {
         place.close();
+        mirror.close();
     }
 
     private void maven(String... words) {

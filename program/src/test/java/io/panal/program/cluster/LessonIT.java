@@ -47,7 +47,7 @@ class LessonIT {
         var allowance = new Allowance(5, Duration.ofHours(1), MachineLimits.none(), MachineLimits.none(), 1);
         var playground = new Playground(directory, home, allowance, InstantSource.system());
         var courses = new Courses(List.of(Path.of("..", "examples", "lessons")));
-        try (var mirror = new Mirror(directory.resolve("images"), Path.of("/var/cache/panal/images"))) {
+        try (var mirror = new Mirror(directory.resolve("images"), ImageRegistry.CACHE)) {
             playground.provide(mirror);
             PlaySession session = playground.add("lessons");
             try {

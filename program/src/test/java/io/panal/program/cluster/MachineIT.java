@@ -12,21 +12,37 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 
 /// Creating, using and removing machines with `panal machine`.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class MachineIT {
-    private final Place place = Place.in("192.168.186.1/24");
+    private final Place place = Place.make();
 
-    @BeforeEach
+    @BeforeAll
     void makeOne() {
         place.create("solo");
     }
 
     @AfterEach
+    void removeOthers() {
+        place.machine("ls", "-q")
+                .must()
+                .lines()
+                .filter(name -> !name.equals("solo"))
+                .forEach(name -> place.machine("rm", "-f", "-y", name).must());
+    }
+
+    @AfterAll
     void clear() {
         place.close();
     }
@@ -45,7 +61,7 @@ class MachineIT {
         place.machine("start", "solo").must();
 
         assertThat(place.machine("status", "solo").must()).isEqualTo("Running");
-        assertThat(place.machine("ip", "solo").must()).isEqualTo(address).isEqualTo("192.168.186.100");
+        assertThat(place.machine("ip", "solo").must()).isEqualTo(address).isEqualTo(place.network() + "100");
         assertThat(place.inside("solo", "cat /root/file").must()).isEqualTo("kept");
         assertThat(marker).as("a machine's link leads to no file of the host").hasContent("of the host");
         place.inside("solo", "panal version").must();
@@ -98,8 +114,9 @@ class MachineIT {
     }
 
     @Test
-    void machinesOfAnotherNetworkAreOutOfReach() {
-        place.machine("create", "--cidr", "192.168.188.1/24", "stranger").must();
+    void machinesOfAnotherNetworkAreOutOfReach() throws IOException {
+        place.machine("create", "--cidr", Scratch.network() + "1/24", "stranger")
+                .must();
         String connect = "timeout 20 bash -c '</dev/tcp/%s/2376'".formatted(place.address("stranger"));
 
         Commands.run("sh", "-c", connect).must();
@@ -114,7 +131,7 @@ class MachineIT {
         assertThat(place.machine("create", "--driver", "hyperv", "other").isWell())
                 .isFalse();
         assertThat(place.machine("create", "not_a_host_name").isWell()).isFalse();
-        assertThat(place.machine("create", "--cidr", "192.168.186.1/24", "solo").said())
+        assertThat(place.machine("create", "--cidr", place.cidr(), "solo").said())
                 .contains("already exists");
     }
 
@@ -134,7 +151,7 @@ class MachineIT {
         assertThat(place.machine("ls").must()).contains("the disk of /var/lib/panal is full");
 
         place.inside("small", "kill -9 $(pgrep -f [i]o.panal.program.Main)").must();
-        Eventually.asserted(() -> assertThat(place.docker("small", "node", "ls").err())
+        Eventually.asserted(() -> assertThat(place.panal("small", "node", "ls").err())
                 .contains("the disk of /var/lib/panal/swarm/raft is full"));
         place.docker("small", "ps").must();
 
@@ -148,9 +165,10 @@ class MachineIT {
     }
 
     @Test
+    @Order(Integer.MAX_VALUE)
     void removalLeavesNothingOnTheHost() throws IOException {
         String key = place.key();
-        String network = hex("192.168.186.0").substring(0, 6);
+        String network = hex(place.network() + "0").substring(0, 6);
         long process = place.process("solo");
 
         place.machine("rm", "-y", "solo").must();

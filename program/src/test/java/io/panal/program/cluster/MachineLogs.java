@@ -5,8 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
@@ -17,18 +16,17 @@ import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
 public final class MachineLogs implements TestExecutionExceptionHandler {
     private static final int LINES = 40;
     private static final int REPEAT_DISTANCE = 5;
-    /// Storages of machines, each with the thread that made it. A class runs on one thread.
-    private static final Map<Path, Thread> OWNERS = new ConcurrentHashMap<>();
+    private static final List<Path> STORAGES = new CopyOnWriteArrayList<>();
 
     static void watch(Path storage) {
-        OWNERS.put(storage, Thread.currentThread());
+        STORAGES.add(storage);
     }
 
     @Override
     public void handleTestExecutionException(ExtensionContext context, Throwable failure) throws Throwable {
-        for (var owned : OWNERS.entrySet()) {
-            Path machines = owned.getKey().resolve("machines");
-            if (owned.getValue() == Thread.currentThread() && Files.isDirectory(machines)) {
+        for (Path storage : STORAGES) {
+            Path machines = storage.resolve("machines");
+            if (Files.isDirectory(machines)) {
                 try (Stream<Path> all = Files.list(machines)) {
                     for (Path machine : all.sorted().toList()) {
                         print(context, machine);

@@ -5,12 +5,9 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
-import org.junit.jupiter.api.parallel.ResourceLock;
 
-/// Marks tests that use the run's single [Cluster]. Only one class uses it at a time; classes with their own
-/// machines run in parallel.
+/// Marks tests that share one [Cluster] with the other classes of their line in `setup/suites.txt`.
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @ExtendWith(SharedCluster.class)
-@ResourceLock("the shared cluster")
 @interface OnSharedCluster {}

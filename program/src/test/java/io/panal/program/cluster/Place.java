@@ -28,23 +28,22 @@ import java.util.stream.Stream;
 final class Place implements AutoCloseable {
     private final Path launcher;
     private final Path storage;
-    private final String cidr;
+    private final String network;
     private final Path docker;
     private final Map<String, String> addresses = new ConcurrentHashMap<>();
 
-    private Place(Path launcher, Path storage, String cidr, Path docker) {
+    private Place(Path launcher, Path storage, String network, Path docker) {
         this.launcher = launcher;
         this.storage = storage;
-        this.cidr = cidr;
+        this.network = network;
         this.docker = docker;
     }
 
-    /// @param cidr the host's address in the machines' network, such as `192.168.181.1/24`
-    static Place in(String cidr) {
+    static Place make() {
         try {
             Path storage = Scratch.directory("");
             MachineLogs.watch(storage);
-            return new Place(Distribution.launcher(), storage, cidr, Commands.require("docker"));
+            return new Place(Distribution.launcher(), storage, Scratch.network(), Commands.require("docker"));
         } catch (IOException failed) {
             throw new UncheckedIOException(failed);
         }
@@ -69,7 +68,16 @@ final class Place implements AutoCloseable {
 
     /// This host's address in the machines' network.
     String host() {
-        return cidr.substring(0, cidr.indexOf('/'));
+        return network + "1";
+    }
+
+    /// The beginning of the machines' addresses, such as `192.168.160.`.
+    String network() {
+        return network;
+    }
+
+    String cidr() {
+        return host() + "/24";
     }
 
     /// Runs `panal machine ...`.
@@ -85,7 +93,7 @@ final class Place implements AutoCloseable {
     }
 
     void create(String... names) {
-        List<String> words = new ArrayList<>(List.of("create", "--cidr", cidr));
+        List<String> words = new ArrayList<>(List.of("create", "--cidr", cidr()));
         words.addAll(List.of(names));
         machine(words.toArray(String[]::new)).must();
     }
@@ -104,7 +112,7 @@ final class Place implements AutoCloseable {
         return Commands.run(surroundings(machine), line);
     }
 
-    /// Runs panal's own client in the same way.
+    /// Runs panal's own client in the same way. It asks the API from this process, so use it to wait for something.
     Ran panal(String machine, String... words) {
         return here(surroundings(machine), List.of(words));
     }

@@ -3,30 +3,20 @@ package io.panal.program.cluster;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.concurrent.TimeUnit;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestFactory;
 
 /// The playground, used by its commands and by a real browser.
 class PlayIT {
-    private static final Path LAUNCHER = Path.of("..", "panal").toAbsolutePath().normalize();
-    /// Two of these tests run whole lessons.
-    private static final Duration WHOLE_LESSONS = Duration.ofMinutes(15);
-    private static final Path PAGE = Path.of("..", "web", "page");
-    private static final Pattern GREETING =
-            Pattern.compile("The playground is open: (http://127\\.0\\.0\\.1:\\d+/\\?token=[\\w-]{22})");
-
     /// The browser tests find the session by this name (`web/page/test/shared.mjs`).
     private static final String SHARED = "shared by the tests";
 
@@ -53,7 +43,7 @@ class PlayIT {
     }
 
     private static Ran play(String... words) {
-        List<String> line = new ArrayList<>(List.of(LAUNCHER.toString(), "play", "--directory", directory.toString()));
+        List<String> line = new ArrayList<>(List.of(PageServer.LAUNCHER, "play", "--directory", directory.toString()));
         line.addAll(List.of(words));
         return Commands.run(Map.of(), line);
     }
@@ -75,61 +65,47 @@ class PlayIT {
         assertThat(play("exec", "none", "worker1", "true").err()).contains("there is no session \"none\"");
     }
 
-    /// Runs the browser tests of the page in Chromium, which must press every control. Then the server is killed.
-    @Test
-    void thePageDoesWhatItsOwnTestsSayAndSessionsOutliveTheServer() throws Exception {
-        Path log = directory.resolve("server.log");
-        Process server = serve(log);
-        try {
-            String url = awaitGreeting(log);
-            Ran tests = Commands.run(
-                    Map.of("PANAL_PLAY", url), List.of("npm", "--prefix", PAGE.toString(), "test"), WHOLE_LESSONS);
-            assertThat(tests.status()).as(tests.out() + tests.err()).isZero();
-        } finally {
-            // The launcher's process becomes the server.
-            server.destroyForcibly();
-            assertThat(server.waitFor(10, TimeUnit.SECONDS)).isTrue();
+    /// Each test of each file in `web/page/test`, in Chromium. Together they must press every control.
+    ///
+    /// `-Dpanal.pages=buttons.test.mjs,pages/map.mjs` runs only these files.
+    @TestFactory
+    List<DynamicTest> thePage() throws Exception {
+        String named = System.getProperty("panal.pages", "");
+        Stream<String> files = named.isEmpty()
+                ? Stream.of(PageServer.PAGE.resolve("test").toFile().list())
+                        .filter(name -> name.endsWith(".test.mjs"))
+                        .sorted()
+                : Stream.of(named.split(","));
+        Files.deleteIfExists(PageServer.PAGE.resolve("../target/presses"));
+        try (PageServer server = serve()) {
+            List<DynamicTest> tests =
+                    new ArrayList<>(files.flatMap(server::tests).toList());
+            if (named.isEmpty()) {
+                tests.add(DynamicTest.dynamicTest("every control is pressed", server.run("unpressed.mjs")::must));
+            }
+            return tests;
         }
+    }
 
-        Process again = serve(log);
-        try {
-            String url = awaitGreeting(log);
-            assertThat(Commands.run("curl", "-s", url.replaceFirst("[?].*", "api/sessions"))
+    @Test
+    void sessionsOutliveAKilledServer() throws Exception {
+        try (PageServer killed = serve()) {
+            // The launcher's process becomes the server.
+            killed.process().destroyForcibly();
+        }
+        try (PageServer server = serve()) {
+            assertThat(directory.resolve("server.log")).content().contains("The playground is open: " + server.link());
+            assertThat(Commands.run("curl", "-s", server.link().replaceFirst("[?].*", "api/sessions"))
                             .must())
                     .as("root on 127.0.0.1, without the token")
                     .contains("only a teacher");
-            assertThat(Commands.run("curl", "-s", url.replace("/?", "/api/sessions?"))
+            assertThat(Commands.run("curl", "-s", server.link().replace("/?", "/api/sessions?"))
                             .must())
                     .contains("\"name\":\"%s\"".formatted(SHARED), "\"state\":\"running\"");
-        } finally {
-            again.destroy();
-            assertThat(again.waitFor(20, TimeUnit.SECONDS)).isTrue();
         }
     }
 
-    private Process serve(Path log) throws IOException {
-        return new ProcessBuilder(
-                        LAUNCHER.toString(), "play", "--directory", directory.toString(), "--listen", "127.0.0.1:0")
-                .redirectErrorStream(true)
-                .redirectOutput(log.toFile())
-                .start();
-    }
-
-    private static String read(Path file) {
-        try {
-            return Files.readString(file);
-        } catch (IOException failed) {
-            throw new UncheckedIOException(failed);
-        }
-    }
-
-    private static String awaitGreeting(Path log) {
-        String said = Eventually.holds(
-                "the playground's address",
-                () -> read(log),
-                text -> GREETING.matcher(text).find());
-        Matcher greeting = GREETING.matcher(said);
-        assertThat(greeting.find()).isTrue();
-        return greeting.group(1);
+    private static PageServer serve() throws IOException {
+        return PageServer.start(directory.resolve("server.log"), Map.of(), "play", "--directory", directory.toString());
     }
 }

@@ -1,12 +1,38 @@
 package io.panal.program.cluster;
 
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import org.jspecify.annotations.Nullable;
 
-/// Directories for tests that make machines.
+/// Directories and networks for tests that make machines.
 final class Scratch {
+    /// A process locks one byte of this file for each of its networks, until it ends.
+    private static final Path NETWORKS = Path.of("/run/panal-test-networks");
+
+    private static final int LAST_NETWORK = 209;
+
+    private static @Nullable FileChannel locks;
+    private static int next = 160;
+
     private Scratch() {}
+
+    /// The beginning of the addresses of a /24 that neither this host nor another test has, such as `192.168.160.`.
+    static synchronized String network() throws IOException {
+        if (locks == null) {
+            locks = FileChannel.open(NETWORKS, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        }
+        String routes = Commands.run("ip", "route").must();
+        while (next <= LAST_NETWORK) {
+            String network = "192.168.%d.".formatted(next);
+            if (locks.tryLock(next++, 1, false) != null && !routes.contains(network)) {
+                return network;
+            }
+        }
+        throw new IOException("all networks for tests are in use: wait for other runs of ./test");
+    }
 
     /// A new directory, which `setup/clean-run` finds by the run's name. It is not in /tmp, because a machine's own
     /// /tmp would hide a storage that should not be visible.

@@ -186,7 +186,7 @@ class ServiceIT {
 
     /// The service's running tasks.
     private List<String> containers(String machine) {
-        return place.docker(machine, "ps", "-q", "--no-trunc", "--filter", "name=" + NAME + ".")
+        return place.panal(machine, "ps", "-q", "--no-trunc", "--filter", "name=" + NAME + ".")
                 .must()
                 .lines()
                 .toList();

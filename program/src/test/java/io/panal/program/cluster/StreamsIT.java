@@ -80,11 +80,23 @@ class StreamsIT {
             this.host = host;
         }
 
+        /// The routes to a worker take turns with the streams of tasks, and the others with those of hosts. Each
+        /// also has the stream that needs most of a route. With `-Dpanal.streams=all`, each has all.
         Stream<Row> rows() {
-            return (host.equals("worker-1") ? OF_TASKS : OF_TASKS + OF_HOSTS)
-                    .lines()
-                    .map(line -> line.split(" : ", 2))
-                    .map(parts -> new Row(parts[0].strip(), parts[1]));
+            boolean isRelayed = host.equals("worker-1");
+            if (System.getProperty("panal.streams", "").equals("all")) {
+                return parse(isRelayed ? OF_TASKS : OF_TASKS + OF_HOSTS);
+            }
+            List<Route> turns = isRelayed ? List.of(LEADER, FOLLOWER) : List.of(UNIX, TCP, TLS);
+            List<Row> rows = parse(isRelayed ? OF_TASKS : OF_HOSTS).toList();
+            return Stream.concat(
+                            rows.stream().filter(row -> rows.indexOf(row) % turns.size() == turns.indexOf(this)),
+                            parse(OF_TASKS).filter(row -> row.name().equals("exec, both directions")))
+                    .distinct();
+        }
+
+        private static Stream<Row> parse(String table) {
+            return table.lines().map(line -> line.split(" : ", 2)).map(parts -> new Row(parts[0].strip(), parts[1]));
         }
     }
 
@@ -130,7 +142,7 @@ class StreamsIT {
 
     @BeforeAll
     void start() throws IOException {
-        place = Place.in("192.168.189.1/24");
+        place = Place.make();
         work = Files.createDirectory(place.storage().resolve("streams"));
         try (var script = StreamsIT.class.getResourceAsStream("streams.sh")) {
             Files.copy(script, work.resolve("streams.sh"));

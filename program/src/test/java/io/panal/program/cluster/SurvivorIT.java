@@ -17,7 +17,7 @@ class SurvivorIT {
 
     @BeforeEach
     void makeThreeManagers() throws Exception {
-        swarm = ThreeManagers.in("192.168.185.1/24");
+        swarm = ThreeManagers.make("busybox");
         place = swarm.place();
     }
 
@@ -67,8 +67,8 @@ class SurvivorIT {
         Eventually.is("the other former manager", "Ready", () -> swarm.status("three", "two"));
         assertThat(swarm.status("three", "three")).isEqualTo("ReadyLeader");
         // Its agent may connect before its manager has stepped down.
-        Eventually.asserted(() ->
-                assertThat(place.docker("one", "node", "ls").err()).contains("This node is not a swarm manager."));
+        Eventually.asserted(
+                () -> assertThat(place.panal("one", "node", "ls").err()).contains("This node is not a swarm manager."));
         swarm.awaitReplicas("three", "5/5");
 
         // A manager that stepped down continues with its own log, and the others become its workers.
@@ -84,7 +84,7 @@ class SurvivorIT {
                 place.docker("two", "swarm", "join-token", "-q", "manager").must();
         place.docker("one", "swarm", "join", "--token", token, place.address("two") + ":2377")
                 .must();
-        Eventually.asserted(() -> assertThat(place.docker("one", "node", "ls", "--format", "{{.ManagerStatus}}")
+        Eventually.asserted(() -> assertThat(place.panal("one", "node", "ls", "--format", "{{.ManagerStatus}}")
                         .must()
                         .lines())
                 .contains("Leader", "Reachable"));
@@ -103,9 +103,9 @@ class SurvivorIT {
         String key = place.docker("two", "swarm", "unlock-key", "-q").must();
         // The worker may still run tasks of the swarm that it led.
         Eventually.asserted(() -> assertThat(
-                        place.docker("three", "ps", "--format", TASK_ID).must().lines())
+                        place.panal("three", "ps", "--format", TASK_ID).must().lines())
                 .containsExactlyInAnyOrderElementsOf(
-                        place.docker("two", "node", "ps", "-q", "--no-trunc", "-f", "desired-state=running", "three")
+                        place.panal("two", "node", "ps", "-q", "--no-trunc", "-f", "desired-state=running", "three")
                                 .must()
                                 .lines()
                                 .toList()));
@@ -132,7 +132,7 @@ class SurvivorIT {
         place.machine("start", "one").must();
         Eventually.asserted(() -> place.inside("one", "echo %s | docker swarm unlock".formatted(key))
                 .must());
-        Eventually.asserted(() ->
-                assertThat(place.docker("one", "node", "ls").err()).contains("This node is not a swarm manager."));
+        Eventually.asserted(
+                () -> assertThat(place.panal("one", "node", "ls").err()).contains("This node is not a swarm manager."));
     }
 }

@@ -112,7 +112,7 @@ class SwarmIT {
         cluster.docker("node", "update", "--availability", "drain", "stranger").must();
         Eventually.asserted(() -> {
             assertThat(cluster.machinesOf(EVERYWHERE)).containsExactlyInAnyOrderElementsOf(Cluster.MACHINES);
-            assertThat(place.docker("stranger", "ps", "-q").must()).isEmpty();
+            assertThat(place.panal("stranger", "ps", "-q").must()).isEmpty();
         });
         cluster.docker("node", "update", "--availability", "active", "stranger").must();
         Eventually.asserted(
@@ -138,13 +138,13 @@ class SwarmIT {
             Eventually.is(
                     "the task",
                     "1/1",
-                    () -> place.docker(
+                    () -> place.panal(
                                     follower, "service", "ls", "--filter", "name=follows", "--format", "{{.Replicas}}")
                             .must());
             place.docker(follower, "service", "scale", "-d", "follows=2").must();
             Eventually.holds(
                     "tasks of the service",
-                    () -> place.docker(follower, "service", "ps", "follows", "--format", "{{.CurrentState}}")
+                    () -> place.panal(follower, "service", "ps", "follows", "--format", "{{.CurrentState}}")
                             .must(),
                     said -> said.lines()
                                     .filter(line -> line.startsWith("Running"))
@@ -188,7 +188,7 @@ class SwarmIT {
     }
 
     private String status(String node) {
-        return cluster.docker("node", "ls", "--filter", "name=" + node, "--format", "{{.Status}}")
+        return cluster.panal("node", "ls", "--filter", "name=" + node, "--format", "{{.Status}}")
                 .must();
     }
 }

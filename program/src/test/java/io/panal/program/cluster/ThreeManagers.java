@@ -2,57 +2,36 @@ package io.panal.program.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.images.client.RegistryClient;
-import io.panal.images.debian.DebianImages;
-import io.panal.images.outside.Outside;
-import io.panal.images.reference.Reference;
-import io.panal.images.registry.RegistryServer;
-import java.net.InetSocketAddress;
-import java.nio.file.Path;
 import java.util.List;
 
-/// A swarm of three managers on separate machines, `one`, `two` and `three`, with a registry that has busybox.
+/// A swarm of three managers on separate machines, `one`, `two` and `three`, with a registry that has one image.
 final class ThreeManagers implements AutoCloseable {
     static final List<String> MACHINES = List.of("one", "two", "three");
     /// The service that tests create here.
     static final String SERVICE = "sleeps";
 
-    private static final int REGISTRY_PORT = 5000;
-    private static final Path CACHE = Path.of("/var/cache/panal/images");
-
     private final Place place;
-    private final RegistryServer registry;
+    private final String image;
+    private final ImageRegistry registry;
 
-    private ThreeManagers(Place place) throws Exception {
+    private ThreeManagers(Place place, String image) throws Exception {
+        this.image = image;
         this.place = place;
         place.create(MACHINES.toArray(String[]::new));
-        this.registry = RegistryServer.start(
-                new InetSocketAddress(place.host(), REGISTRY_PORT),
-                place.storage().resolve("registry"));
+        this.registry = ImageRegistry.in(place, image);
     }
 
-    /// @param cidr see [Place#in]
-    static ThreeManagers in(String cidr) throws Exception {
-        Place place = Place.in(cidr);
+    static ThreeManagers make(String image) throws Exception {
+        Place place = Place.make();
         AutoCloseable made = place;
         try {
-            ThreeManagers managers = new ThreeManagers(place);
+            ThreeManagers managers = new ThreeManagers(place, image);
             made = managers;
-            managers.fill();
             managers.join();
             return managers;
         } catch (Exception | AssertionError failed) {
             made.close();
             throw failed;
-        }
-    }
-
-    private void fill() throws Exception {
-        try (RegistryClient client = new RegistryClient("panal-it", List.of(), List.of(), Outside.direct())) {
-            DebianImages.push(
-                    DebianImages.busybox(CACHE, _ -> {}),
-                    Reference.parse(image()).taggedByDefault(),
-                    client);
         }
     }
 
@@ -68,7 +47,7 @@ final class ThreeManagers implements AutoCloseable {
     /// Waits until a manager is ready and reachable.
     void awaitWhole(String manager) {
         Eventually.asserted(() -> assertThat(
-                        place.docker("one", "node", "ls", "--format", "{{.Hostname}} {{.Status}} {{.ManagerStatus}}")
+                        place.panal("one", "node", "ls", "--format", "{{.Hostname}} {{.Status}} {{.ManagerStatus}}")
                                 .must()
                                 .lines()
                                 .map(String::strip))
@@ -80,7 +59,7 @@ final class ThreeManagers implements AutoCloseable {
     }
 
     String image() {
-        return "%s:%d/busybox".formatted(place.host(), REGISTRY_PORT);
+        return registry.image(image);
     }
 
     /// Joins a machine to the swarm of `one` as a manager.
@@ -114,15 +93,14 @@ final class ThreeManagers implements AutoCloseable {
         Eventually.is(
                 "the service",
                 wanted,
-                () -> place.docker(machine, "service", "ls", "--format", "{{.Replicas}}")
+                () -> place.panal(machine, "service", "ls", "--format", "{{.Replicas}}")
                         .out()
                         .strip());
     }
 
     /// A node's status and manager status as `asked` reports them, such as `ReadyLeader`.
     String status(String asked, String node) {
-        return place.docker(
-                        asked, "node", "ls", "--filter", "name=" + node, "--format", "{{.Status}}{{.ManagerStatus}}")
+        return place.panal(asked, "node", "ls", "--filter", "name=" + node, "--format", "{{.Status}}{{.ManagerStatus}}")
                 .out()
                 .strip();
     }

@@ -4,10 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
-import io.panal.images.client.RegistryClient;
-import io.panal.images.debian.DebianImages;
-import io.panal.images.outside.Outside;
-import io.panal.images.reference.Reference;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -56,16 +52,8 @@ class VolumeIT {
 
     @BeforeAll
     void deploy() throws Exception {
-        swarm = ThreeManagers.in("192.168.177.1/24");
+        swarm = ThreeManagers.make("postgres");
         place = swarm.place();
-        String image = swarm.image().replace("busybox", "postgres");
-        try (var registry = new RegistryClient("panal-it", List.of(), List.of(), Outside.direct())) {
-            DebianImages.push(
-                    DebianImages.find("library/postgres", "latest", Path.of("/var/cache/panal/images"), _ -> {})
-                            .orElseThrow(),
-                    Reference.parse(image).taggedByDefault(),
-                    registry);
-        }
         s3 = new ProcessBuilder(
                         "../setup/s3-server", place.storage().resolve("s3").toString(), place.host())
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
@@ -83,7 +71,7 @@ class VolumeIT {
                 volumes:
                   db:
                     labels: {io.panal.volume.move: drain, io.panal.backup.to: backups}
-                """.formatted(image));
+                """.formatted(swarm.image()));
         place.docker("one", "stack", "deploy", "--detach", "-c", file.toString(), "shop")
                 .must();
         query("create table if not exists orders (id bigint primary key, padding text default repeat('x', 1000))");
@@ -308,7 +296,7 @@ class VolumeIT {
 
         place.docker("one", "stack", "rm", "shop").must();
 
-        Eventually.is("the tasks", "", () -> place.docker(owner, "ps", "-aq").must());
+        Eventually.is("the tasks", "", () -> place.panal(owner, "ps", "-aq").must());
         assertThat(owner()).isEqualTo(owner);
         place.panal("one", "volume", "rm", "shop_db").must();
         assertThat(place.docker(owner, "volume", "inspect", "shop_db").err()).contains("no such volume");

@@ -191,7 +191,7 @@ class WorkloadIT {
     }
 
     private String replicas() {
-        return cluster.docker("service", "ls", "--filter", "name=" + name, "--format", "{{.Replicas}}")
+        return cluster.panal("service", "ls", "--filter", "name=" + name, "--format", "{{.Replicas}}")
                 .must();
     }
 
@@ -268,7 +268,7 @@ class WorkloadIT {
     }
 
     private List<String> containers(String machine, String service) {
-        return place.docker(machine, "ps", "-q", "--no-trunc", "--filter", "name=" + service + ".")
+        return place.panal(machine, "ps", "-q", "--no-trunc", "--filter", "name=" + service + ".")
                 .must()
                 .lines()
                 .toList();

@@ -5,8 +5,8 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /// Removes the empty parent control groups of a test's containers.
-final class ControlGroupsOfTest {
-    private ControlGroupsOfTest() {}
+final class EmptyControlGroups {
+    private EmptyControlGroups() {}
 
     static void remove(String group) throws IOException {
         var root = Path.of("/sys/fs/cgroup");
