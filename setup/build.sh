@@ -22,9 +22,10 @@ build() {
     # Another call may have built it in the meantime.
     take "$tree/program/target/panal"
     if [ "${1:-}" = always ] || ! is_current; then
-        : >"$tree/program/target/began"
+        checksum=$(program_sources)
         (cd "$tree" && JAVA_HOME=$java_home && export JAVA_HOME && panal_compile 9>&-) || exit 1
-        lay_out
+        # ./test must not replace the jars while they are copied.
+        { ! command -v flock >/dev/null 2>&1 || flock 8; lay_out 8>&-; } 8>"$tree/target/compile.lock"
     fi
     exec 9>&-
 }
@@ -42,9 +43,7 @@ lay_out() {
         panal_say "making the class caches, with which Panal starts quickly ..."
         make_caches
     fi
-    # Sources that changed while Maven was running are newer than this build.
-    touch -r "$target/began" "$dist/built" || fail "cannot write to $dist: is the disk full?"
-    rm -f "$target/began"
+    echo "$checksum" >"$dist/built" || fail "cannot write to $dist: is the disk full?"
     previous=$(readlink "$target/panal") || previous=panal-before
     # Older versions had a directory instead of a link here.
     [ -L "$target/panal" ] || [ ! -d "$target/panal" ] || mv "$target/panal" "$target/panal-before"
@@ -65,8 +64,12 @@ remove_unused() {
     done
 }
 
+program_sources() {
+    cd "$tree" && panal_sources panal setup/host.sh setup/caches.sh ./*/src/main
+}
+
 is_current() {
-    is_built && ! (cd "$tree" && panal_has_changed "$dist/built" panal setup/host.sh setup/caches.sh ./*/src/main)
+    is_built && [ "$(cat "$dist/built")" = "$(program_sources)" ]
 }
 
 # Builds the page of playground and dashboard if its sources changed.

@@ -1,12 +1,10 @@
 # Runs Maven for the launcher and for ./test, so that neither compiles what the other has compiled. Sourced after host.sh;
 # its functions run in the root of the source tree.
 
-# panal_has_changed FILE SOURCE...: whether FILE is missing, or older than one of the sources or of the build's settings.
-# Directories count too, because a removed file changes only its directory.
-panal_has_changed() {
-    made=$1
-    shift
-    [ ! -e "$made" ] || [ -n "$(find pom.xml .mvn ./*/pom.xml protocols/*/pom.xml protocols/*/src "$@" -newer "$made" -print -quit 2>/dev/null)" ]
+# panal_sources PATH...: a checksum of the names, sizes and times of these sources and of the build's settings. It includes
+# the tree's place, because a build contains absolute paths.
+panal_sources() {
+    { pwd -P; find pom.xml .mvn ./*/pom.xml protocols/*/pom.xml protocols/*/src "$@" -type f -printf '%p %s %T@\n' 2>/dev/null || :; } | sort | cksum
 }
 
 # Compiles all modules and their tests if a source has changed, and prints a line for each module.
@@ -15,15 +13,15 @@ panal_compile() (
         panal_fail "cannot write to $PWD/target: build as its owner or root, or in a copy of the source tree"
     exec 8>target/compile.lock
     ! command -v flock >/dev/null 2>&1 || flock -n 8 || { panal_say "waiting for another build in this tree ..."; flock 8; }
-    panal_has_changed target/compiled ./*/src || [ ! -e program/target/jars/panal-program.jar ] || [ ! -e tidy/target/class-path ] || exit 0
+    # Before Maven runs, so that the next call sees what changes meanwhile.
+    sources=$(panal_sources ./*/src)
+    [ "$sources" != "$(cat target/compiled 2>/dev/null)" ] || [ ! -s program/target/jars/panal-program.jar ] || [ ! -s tidy/target/class-path ] || exit 0
     panal_say "building; the first time takes a few minutes, and fetches libraries (log: target/build.log)"
     rm -rf target/compiled program/target/jars
-    # Sources that change while Maven runs are newer than this file.
-    : >target/compiling
     began=$(date +%s)
     {
         MAVEN_OPTS="-Xms512m -XX:+UseTransparentHugePages ${MAVEN_OPTS:-}" mvn -B -T 1C -DskipTests package 2>&1 8>&- </dev/null &&
-            mv target/compiling target/compiled
+            echo "$sources" >target/compiled
     } | tee target/build.log | sed -u -n -E 's,^\[INFO\] Building Panal ([a-z]+) .*\[([0-9]+)/([0-9]+)\]$,\2 \3 \1,p' |
         while read -r number count module; do
             printf 'panal: %4d s  module %2d of %d: %s\n' $(($(date +%s) - began)) $((number - 1)) $((count - 1)) "$module" >&2

@@ -93,9 +93,9 @@ panal_no_jdk() {
         echo "Paste these lines as root to get Eclipse Temurin 25 from its makers, then run this again:"
         ! command -v apt-get >/dev/null 2>&1 || echo "    apt-get update && apt-get install -y ca-certificates curl"
         cat <<LINES
-    mkdir -p /usr/lib/jvm/temurin-25
+    mkdir -p /usr/lib/jvm/.temurin
     curl -fL https://api.adoptium.net/v3/binary/latest/25/ga/linux/$(uname -m | sed s/x86_64/x64/)/jdk/hotspot/normal/eclipse |
-        tar -xz --strip-components=1 -C /usr/lib/jvm/temurin-25
+        tar -xz --strip-components=1 -C /usr/lib/jvm/.temurin && mv -T /usr/lib/jvm/.temurin /usr/lib/jvm/temurin-25
 LINES
     fi >&2
     exit 1

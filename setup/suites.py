@@ -5,7 +5,9 @@ With --plan it only checks the words, says what will run, and prints what that n
 docs/decisions/test-suites.md says why Maven does not run the tests.
 """
 import collections
+import ctypes
 import dataclasses
+import difflib
 import fnmatch
 import os
 import pathlib
@@ -24,9 +26,11 @@ PURE = ["core", "seeds"]
 # Several processes for each core, because tests wait for kernels and elections. One with machines counts twice.
 SLOTS = 3 * min(max(len(os.sched_getaffinity(0)), 2), 4)
 TIMEOUT_SECONDS = 30 * 60
+SET_PARENT_DEATH_SIGNAL = 1
 JAVA_OPTIONS = """
     -ea -Xmx768m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow
     -Djunit.jupiter.extensions.autodetection.enabled=true -Djunit.jupiter.testclass.order.default=org.junit.jupiter.api.ClassOrderer$ClassName
+    -Djunit.platform.discovery.issue.severity.critical=WARNING
     """.split()
 
 Suite = collections.namedtuple("Suite", "minutes subject")
@@ -58,6 +62,11 @@ def simple(name):
     return name.rpartition(".")[2]
 
 
+def fits(name, pattern):
+    """The pattern may leave out the first parts of the class's package."""
+    return fnmatch.fnmatchcase("." + name, "*." + pattern)
+
+
 def duration(seconds):
     return "%d:%02d" % divmod(round(seconds), 60)
 
@@ -73,10 +82,10 @@ def read_suites():
             seconds, module, *patterns = line.split()
             lines.append((Job(suite, int(seconds), module, []), patterns))
     sources = [path.relative_to(TREE).with_suffix("").parts for path in sorted(TREE.glob("*/src/test/java/**/*.java"))]
-    left = {".".join(parts[4:]): parts[0] for parts in sources if parts[-1].endswith(("Test", "Tests", "IT"))}
+    left = {".".join(parts[4:]): parts[0] for parts in sources if re.search(r"^Test|(Tests?|IT)$", parts[-1])}
     for job, patterns in sorted(lines, key=lambda line: line[1] == ["*"]):
         for pattern in patterns:
-            found = [name for name, module in left.items() if module == job.module and fnmatch.fnmatchcase(name, "*." + pattern)]
+            found = [name for name, module in left.items() if module == job.module and fits(name, pattern)]
             if not found and pattern != "*":
                 sys.exit(f"setup/suites.txt names {pattern}, but {job.module} has no such test, or an earlier line has it")
             job.classes += found
@@ -91,17 +100,25 @@ def choose(words, suites, jobs):
     """The names of the suites that run whole, and all jobs."""
     groups = {"all": list(suites), "rest": [name for name in suites if name not in USUAL], **{name: [name] for name in suites}}
     whole = [name for name in suites if any(name in groups.get(word, []) for word in words)]
-    tests = [word.partition("#") for word in dict.fromkeys(words) if word not in groups]
-    for name, _, _ in tests:
-        if not any(simple(each) == name for job in jobs for each in job.classes):
-            sys.exit(f"there is no suite or test class {name!r}. The suites: {', '.join(suites)}. See ./test --help")
+    tests = [word.removesuffix("()").partition("#")[::2] for word in words if word not in groups]
+    for pattern, method in tests:
+        sources = [TREE / job.module / "src/test/java" / (name.replace(".", "/") + ".java") for job in jobs for name in job.classes if fits(name, pattern)]
+        if not sources:
+            near = difflib.get_close_matches(pattern, [*groups, *(simple(name) for job in jobs for name in job.classes)], 1)
+            sys.exit(f"there is no suite or test class {pattern!r}. {''.join(f'Did you mean {name}? ' for name in near)}See ./test --help")
+        if method and not any(f" {method}(" in source.read_text() for source in sources):
+            sys.exit(f"{pattern} has no method {method}")
     chosen = [job for job in jobs if job.suite in whole]
     for job in jobs:
-        for method in sorted({method for _, _, method in tests}):
-            classes = [each for each in job.classes if (simple(each), method) in [test[::2] for test in tests]]
+        for method in sorted({method for _, method in tests}):
+            classes = [name for name in job.classes if any(fits(name, pattern) for pattern, named in tests if named == method)]
             if classes and job.suite not in whole:
                 chosen.append(dataclasses.replace(job, classes=classes, method=method))
     return whole, chosen
+
+
+def end_with_parent():
+    ctypes.CDLL(None).prctl(SET_PARENT_DEATH_SIGNAL, signal.SIGKILL, 0, 0, 0)
 
 
 class Process:
@@ -110,7 +127,8 @@ class Process:
     def __init__(self, job, logs, properties):
         self.job, self.log, self.reports, self.began = job, logs / f"{job.name}.log", logs / job.name, time.monotonic()
         with open(self.log, "w") as log:
-            self.child = subprocess.Popen(self.command(properties), cwd=TREE / job.module, stdin=subprocess.DEVNULL, stdout=log, stderr=log)
+            self.child = subprocess.Popen(self.command(properties), cwd=TREE / job.module, stdin=subprocess.DEVNULL, stdout=log, stderr=log,
+                                          preexec_fn=end_with_parent)
 
     def command(self, properties):
         job = self.job
@@ -212,13 +230,12 @@ def try_again(job, results, logs, properties):
     classes = sorted(failed) if failed <= set(job.classes) else job.classes
     print(f"CI tries {', '.join(map(simple, classes))} a second time:")
     [(_, second)] = run([dataclasses.replace(job, classes=classes, is_retry=True)], logs, properties)
-    outcomes = {result.name: result.outcome for result in second}
+    again = {result.name: result.outcome for outcome in ("passed", "skipped", "failed") for result in having(outcome, second)}
     # A failure of the set-up or of the process has no namesake among the second results.
     otherwise = "failed" if having("failed", second) else "passed"
-    first = {result.name: result._replace(outcome="flaky") if outcomes.get(result.name, otherwise) == "passed" else result
-             for result in having("failed", results)}
-    others = [result for result in results if result.type not in classes and result.outcome != "failed"]
-    return others + list(first.values()) + [result for result in second if result.name not in first]
+    first = [result._replace(outcome="flaky") if again.get(result.name, otherwise) == "passed" else result
+             for result in having("failed", results) if again.get(result.name) != "failed"]
+    return [result for result in results if result.type not in classes and result.outcome != "failed"] + first + second
 
 
 def summary(results, suites, whole):
@@ -241,7 +258,7 @@ def summary(results, suites, whole):
 
 def counts(results):
     found = collections.Counter(result.outcome for result in results)
-    return found["passed"] + found["flaky"], found["failed"], found["skipped"]
+    return found["passed"], found["failed"], found["skipped"]
 
 
 def new_logs():
@@ -257,14 +274,16 @@ def new_logs():
 def main(arguments):
     properties = [word for word in arguments if word.startswith("-D")]
     words = [word for word in arguments if word not in properties and word != "--plan"] or USUAL
+    if any(re.match(r"-D(test|it\.test|skip\w+|groups)(=|$)", word) for word in properties):
+        sys.exit("./test takes no options of Maven: name a suite or a class, as in ./test RoutingMeshTest")
     suites, jobs = read_suites()
     whole, jobs = choose(words, suites, jobs)
     if "--plan" in arguments:
         # Suites that run together fill each other's waits.
         minutes = [suites[name].minutes for name in whole]
-        took = f": about {round(0.4 * max(minutes) + 0.6 * sum(minutes))} minutes on 2 cores" if whole else ""
+        took = f": about {round(0.25 * max(minutes) + 0.75 * sum(minutes))} minutes on 2 cores" if whole else ""
         first = "" if (TREE / "target/compiled").exists() else ", and 5 minutes for the first build and its downloads"
-        print(f"Testing {', '.join(whole + [word for word in words if word[0].isupper()])}{took}{first}.", file=sys.stderr)
+        print(f"Testing {', '.join(whole + [word for word in words if word not in ('all', 'rest', *suites)])}{took}{first}.", file=sys.stderr)
         print("nothing" if all(job.suite in PURE for job in jobs) else "program" if any(job.module == "program" for job in jobs) else "root")
         return 0
     logs, by_suite = new_logs(), collections.defaultdict(list)

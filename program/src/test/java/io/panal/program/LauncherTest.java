@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -31,7 +32,7 @@ class LauncherTest {
             trap 'printf "\\033[0m"' EXIT
             echo '[INFO] Building Panal core 0.2.0       [2/22]'
             ! grep ERROR program/src/main/source || exit 1
-            mkdir -p program/target/jars tidy/target && touch tidy/target/class-path
+            mkdir -p program/target/jars tidy/target && echo >tidy/target/class-path
             cp program/src/main/source program/target/jars/panal-program.jar
             """;
 
@@ -102,6 +103,8 @@ class LauncherTest {
         assertThat(buildSays()).isEmpty();
         Files.delete(other);
         assertThat(buildSays()).contains("core");
+        Files.setLastModifiedTime(source(), FileTime.fromMillis(0));
+        assertThat(buildSays()).as("an older file has taken its place").contains("core");
     }
 
     @Test
@@ -202,7 +205,7 @@ class LauncherTest {
         String said = new String(build.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(build.waitFor()).as(said).isZero();
         try (Stream<Path> drafts = Files.list(target())) {
-            assertThat(drafts.map(path -> path.getFileName().toString())).doesNotContain("panal.new", "began");
+            assertThat(drafts.map(path -> path.getFileName().toString())).doesNotContain("panal.new");
         }
         return target().resolve("panal").toRealPath();
     }

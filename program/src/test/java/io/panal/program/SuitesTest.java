@@ -69,8 +69,10 @@ class SuitesTest {
             false | -Dsample=good   | 0 | Left out: .*slow.*Skipped: 1 in QuickTest, because this host lacks it
             false | all             | 0 | 2 passed, 0 failed, 2 skipped
             false | SlowTest#works  | 0 | 1 passed, 0 failed, 0 skipped
-            false | SlowTest#typo   | 1 | reported no test of SlowTest
-            false | slwo            | 1 | there is no suite or test class
+            false | SlowTest#typo   | 1 | SlowTest has no method typo
+            false | slwo            | 1 | no suite or test class .*Did you mean slow
+            false | -Dtest=SlowTest | 1 | takes no options of Maven
+            false | sample.Slow*    | 0 | 1 passed, 0 failed, 1 skipped
             false | -Dsample=exit   | 1 | status 0, and reported no test of QuickTest
             false | -Dsample=untidy | 1 | FAILED: QuickTest
             false | -Dsample=flaky  | 1 | FAILED: QuickTest#works

@@ -4,7 +4,7 @@
 /// The client is a gRPC client on one connection (`/grpc`) and a gRPC server on another (`/session`), which provides
 /// files, credentials, secrets and its ssh agent.
 ///
-/// **Invariant:** nothing is built here: only `containers/build` knows what a Dockerfile means.
+/// **Invariant:** nothing is built here: only `builder/dockerfile` knows what a Dockerfile means.
 @NullMarked
 package io.panal.builder.buildkit;
 
