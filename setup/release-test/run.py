@@ -1,5 +1,5 @@
 #!/usr/bin/env python3
-"""Tests what `./test` has no time for. The first part takes some minutes; the other two run at the same time, for an hour:
+"""Tests what `./test` has no time for. The first part takes about ten minutes; the other two run at the same time, for an hour:
 
   streams  sends every kind of stream over every route, with the program of this tree
   server   installs the package on three servers with Debian 13, two of them virtual machines, and checks them
