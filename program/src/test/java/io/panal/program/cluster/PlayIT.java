@@ -8,6 +8,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -19,6 +21,8 @@ import org.junit.jupiter.api.TestFactory;
 class PlayIT {
     /// The browser tests find the session by this name (`web/page/test/shared.mjs`).
     private static final String SHARED = "shared by the tests";
+
+    private static final String LESSONS = "lesson.test.mjs";
 
     private static Path directory;
     private static String number;
@@ -33,17 +37,25 @@ class PlayIT {
 
     @AfterAll
     static void clear() throws IOException {
-        play("rm", "--all").must();
-        assertThat(Commands.run("ip", "-o", "link").must()).doesNotContain(directory.toString());
-        try (Stream<Path> left = Files.walk(directory.resolve("sessions"))) {
+        clear(directory);
+    }
+
+    private static void clear(Path playground) throws IOException {
+        play(playground, "rm", "--all").must();
+        assertThat(Commands.run("ip", "-o", "link").must()).doesNotContain(playground.toString());
+        try (Stream<Path> left = Files.walk(playground.resolve("sessions"))) {
             assertThat(left.filter(Files::isRegularFile).map(Path::getFileName).map(Path::toString))
                     .containsOnly("lock");
         }
-        Commands.run("rm", "-r", directory.toString()).must();
+        Commands.run("rm", "-r", playground.toString()).must();
     }
 
     private static Ran play(String... words) {
-        List<String> line = new ArrayList<>(List.of(PageServer.LAUNCHER, "play", "--directory", directory.toString()));
+        return play(directory, words);
+    }
+
+    private static Ran play(Path playground, String... words) {
+        List<String> line = new ArrayList<>(List.of(PageServer.LAUNCHER, "play", "--directory", playground.toString()));
         line.addAll(List.of(words));
         return Commands.run(Map.of(), line);
     }
@@ -73,13 +85,16 @@ class PlayIT {
         String named = System.getProperty("panal.pages", "");
         Stream<String> files = named.isEmpty()
                 ? Stream.of(PageServer.PAGE.resolve("test").toFile().list())
-                        .filter(name -> name.endsWith(".test.mjs"))
+                        .filter(name -> name.endsWith(".test.mjs") && !name.equals(LESSONS))
                         .sorted()
                 : Stream.of(named.split(","));
         Files.deleteIfExists(PageServer.PAGE.resolve("../target/presses"));
-        try (PageServer server = serve()) {
+        try (PageServer server = serve(directory);
+                var scope = Executors.newVirtualThreadPerTaskExecutor()) {
+            Future<List<DynamicTest>> lessons = scope.submit(() -> named.isEmpty() ? lessons() : List.of());
             List<DynamicTest> tests =
                     new ArrayList<>(files.flatMap(server::tests).toList());
+            tests.addAll(lessons.get());
             if (named.isEmpty()) {
                 tests.add(DynamicTest.dynamicTest("every control is pressed", server.run("unpressed.mjs")::must));
             }
@@ -87,13 +102,23 @@ class PlayIT {
         }
     }
 
+    /// The lessons take a third of the time, so they run beside the other files. These count their server's sessions.
+    private static List<DynamicTest> lessons() throws Exception {
+        Path own = Scratch.directory("play-");
+        try (PageServer server = serve(own)) {
+            return server.tests(LESSONS).toList();
+        } finally {
+            clear(own);
+        }
+    }
+
     @Test
     void sessionsOutliveAKilledServer() throws Exception {
-        try (PageServer killed = serve()) {
+        try (PageServer killed = serve(directory)) {
             // The launcher's process becomes the server.
             killed.process().destroyForcibly();
         }
-        try (PageServer server = serve()) {
+        try (PageServer server = serve(directory)) {
             assertThat(directory.resolve("server.log")).content().contains("The playground is open: " + server.link());
             assertThat(Commands.run("curl", "-s", server.link().replaceFirst("[?].*", "api/sessions"))
                             .must())
@@ -105,7 +130,8 @@ class PlayIT {
         }
     }
 
-    private static PageServer serve() throws IOException {
-        return PageServer.start(directory.resolve("server.log"), Map.of(), "play", "--directory", directory.toString());
+    private static PageServer serve(Path playground) throws IOException {
+        return PageServer.start(
+                playground.resolve("server.log"), Map.of(), "play", "--directory", playground.toString());
     }
 }
