@@ -102,7 +102,7 @@ class PlayIT {
         }
     }
 
-    /// The lessons take a third of the time, so they run beside the other files. These count their server's sessions.
+    /// Runs the lessons on their own server, so that other tests do not see their session.
     private static List<DynamicTest> lessons() throws Exception {
         Path own = Scratch.directory("play-");
         try (PageServer server = serve(own)) {
