@@ -2,15 +2,17 @@
 """Runs clients against a Panal swarm of five machines while faults are applied at random, and checks what they saw.
 
     bench/chaos.py --seed 1 --count 60
+    bench/chaos.py --seed 1 --role-changes 200 --autolock
 
 Each round applies one or two faults, holds them, heals them and waits until the swarm is whole again: all nodes ready,
 every manager takes a write, replicas as wanted, no orphan container, no address twice, mesh and DNS answer on every node.
 If the faults disturbed neither the leader nor a majority of the managers, the term on every manager's disk must be the same as before.
+With --role-changes, each round instead sends one promotion or demotion, once, and kills the node's or the leader's daemon during it.
 At the end the clients' history is checked: no acknowledged write lost, no refused write applied, no stale read, no
 version or name used twice, the same state on all managers. The runs of a scheduled job are counted.
 
 Writes history.jsonl, summary.json and the daemons' logs to --out. Ends with 1 if a check fails. The seed fixes the
-sequence of faults, not their timing. Needs root, nsenter and nft; set MACHINE_STORAGE_PATH to keep the machines apart,
+sequence of faults, not their timing. Needs root, nsenter, nft, openssl and libfaketime; set MACHINE_STORAGE_PATH to keep the machines apart,
 and CHAOS_VERBOSE=1 to see what each wait is for.
 """
 import argparse
@@ -38,7 +40,10 @@ import time
 
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 PORT = 8076
-LOG = "/var/lib/panal/swarm/raft/log/*"
+SWARM = "/var/lib/panal/swarm"
+LOG = f"{SWARM}/raft/log/*"
+# These need all other nodes, so no second fault comes with them.
+ALONE = ("change-address", "clone", "demote-beside-full-disk", "expire", "force-new-cluster")
 OK, REFUSED, UNKNOWN = "ok", "refused", "unknown"
 FIRST_PROCESS, DAEMON, CONTAINERD = r"^/bin/sh /run/panal-init ", r"^\S*java .*io\.panal\.program\.Main daemon", r"^\S*containerd "
 BEGAN = time.monotonic()
@@ -76,7 +81,7 @@ def retry(action, limit=120):
                 raise
             if os.environ.get("CHAOS_VERBOSE"):
                 say(f"        {error}"[:300])
-            time.sleep(2)
+            time.sleep(0.5)
 
 
 # ---- Machines and their API
@@ -90,6 +95,7 @@ class Machine:
         self.address, self.port = settings["DOCKER_HOST"].removeprefix("tcp://").split(":")
         self.folder = keys = settings["DOCKER_CERT_PATH"]
         self.tls = ssl.create_default_context(cafile=f"{keys}/ca.pem")
+        self.tls.check_hostname = False  # its address may change
         self.tls.load_cert_chain(f"{keys}/cert.pem", f"{keys}/key.pem")
         with open(f"{keys}/bundle/config.json") as bundle:
             self.group = json.load(bundle)["linux"]["cgroupsPath"]
@@ -156,6 +162,21 @@ class Machine:
         first = self.processes(FIRST_PROCESS)
         return run("nsenter", "-t", str(first[0]), "-m", "-n", "-p", "sh", "-c", script, check=False) if first else ""
 
+    def daemon(self, *words):
+        """Stops or restarts the daemon; see setup/machine-daemon."""
+        with open(f"{ROOT}/setup/machine-daemon") as script:
+            self.shell(f"set -- {shlex.join(words)}\n{script.read()}")
+
+    def standing(self):
+        return self.must("GET", "/info")["Swarm"]
+
+    def await_error(self, words):
+        retry(lambda: expect(words in self.standing()["Error"], f"{self.name} does not say: {words}"))
+
+    def join(self, manager, role):
+        token = retry(lambda: manager.must("GET", "/swarm"))["JoinTokens"][role]
+        return self.call("POST", "/swarm/join", {"ListenAddr": "0.0.0.0:2377", "RemoteAddrs": [f"{manager.address}:2377"], "JoinToken": token}, 120)
+
     def term(self):
         """The Raft term on this machine's disk; 0 if it is off or no manager."""
         said = self.shell(f"sed -n s/^term=//p {LOG}/current/raft-meta")
@@ -179,7 +200,26 @@ class Machine:
 class Swarm:
     def __init__(self, options):
         self.options, self.names = options, [f"{options.prefix}-{number}" for number in range(1, 6)]
-        self.machines = []
+        self.machines, self.unlock_keys = [], []
+
+    def rotate_unlock_key(self):
+        def rotate(manager):
+            found = manager.must("GET", "/swarm")
+            found["Spec"]["EncryptionConfig"]["AutoLockManagers"] = True
+            manager.must("POST", f"/swarm/update?version={found['Version']['Index']}&rotateManagerUnlockKey=true", found["Spec"])
+        self.any_manager(rotate)
+        self.note_unlock_key()
+
+    def note_unlock_key(self):
+        self.unlock_keys.insert(0, self.any_manager(lambda manager: manager.must("GET", "/swarm/unlockkey"))["UnlockKey"])
+
+    def keep_unlocking(self, machine):
+        """Does what an operator does after each start. A manager that has missed a rotation needs an older key."""
+        while True:
+            time.sleep(0.5)
+            for key in list(filter(None, self.unlock_keys)):
+                if machine.call("POST", "/swarm/unlock", {"UnlockKey": key}, 30).status != 401:
+                    break
 
     def open(self):
         options = self.options
@@ -193,13 +233,15 @@ class Swarm:
         for machine in self.machines:
             standing = machine.must("GET", "/info")["Swarm"]
             machine.node, machine.is_manager = standing["NodeID"], standing["ControlAvailable"]
+            threading.Thread(target=self.keep_unlocking, args=[machine], daemon=True).start()
+        self.note_unlock_key()
+        if options.autolock:
+            self.rotate_unlock_key()
 
     def form(self, first):
-        first.must("POST", "/swarm/init", {"ListenAddr": "0.0.0.0:2377", "AdvertiseAddr": first.address}, 120)
-        tokens = first.must("GET", "/swarm")["JoinTokens"]
+        first.must("POST", "/swarm/init", {"ListenAddr": "0.0.0.0:2377"}, 120)
         for machine, role in zip(self.machines[1:], ["Manager", "Manager", "Worker", "Worker"]):
-            machine.call("POST", "/swarm/join", {"ListenAddr": "0.0.0.0:2377", "AdvertiseAddr": machine.address,
-                                                 "RemoteAddrs": [f"{first.address}:2377"], "JoinToken": tokens[role]}, 120)
+            machine.join(first, role)
             retry(lambda: machine.must("GET", "/nodes") if role == "Manager" else None)
         # Frequent snapshots, so that members that were away need them.
         retry(lambda: first.change("/swarm", lambda spec: spec["Raft"].update(SnapshotInterval=500, LogEntriesForSlowFollowers=50)))
@@ -374,7 +416,7 @@ class Nemesis:
     def deal(self, names):
         """One or two faults; each comes once before any comes again."""
         self.deck = self.deck or self.chance.sample(names, len(names))
-        count = self.chance.choice([1, 2])
+        count = 1 if set(self.deck[:2]) & set(ALONE) else self.chance.choice([1, 2])
         dealt, self.deck = self.deck[:count], self.deck[count:]
         return dealt
 
@@ -480,6 +522,88 @@ class Nemesis:
                 target.power("start")
             target.shell("rm -f /var/lib/panal/ballast.*")
 
+    def fault_demote_beside_full_disk(self, target):
+        full = target if target.is_manager else self.chance.choice(self.swarm.managers())
+        asked, demoted = [manager for manager in self.swarm.managers() if manager is not full]
+        with self.fault("full-disk", full):
+            full.await_error("is full")
+            node = retry(lambda: asked.must("GET", f"/nodes/{demoted.node}"))
+            reply = asked.call("POST", f"/nodes/{demoted.node}/update?version={node['Version']['Index']}", {**node["Spec"], "Role": "worker"})
+            expect("loss of quorum" in reply.body, f"the demotion was not refused: {reply}")
+            yield
+
+    def fault_rotate_unlock_key(self, target):
+        """Turns autolock on, for the rest of the run, and kills a daemon while the keys change."""
+        self.swarm.rotate_unlock_key()
+        time.sleep(self.chance.uniform(0, 5))
+        yield from self.fault_kill_daemon(target)
+
+    def fault_change_address(self, target):
+        gateway, prefix = self.swarm.options.cidr.split("/")
+
+        def move(address):
+            target.shell(f"ip -4 address flush dev eth0; ip address add {address}/{prefix} dev eth0; ip route add default via {gateway}")
+            target.address = address
+        own = target.address
+        move(own.rsplit(".", 1)[0] + ".200")
+        try:
+            retry(lambda: check_nodes(self.swarm))
+            yield
+        finally:
+            move(own)
+
+    def fault_wrong_clock(self, target):
+        target.daemon("start", "+100d")
+        try:
+            yield
+        finally:
+            target.daemon("start")
+
+    def fault_expire(self, _):
+        """All hosts start 100 days later, and then in the present again. Both times the workers need a token."""
+        def restart(words, *offset):
+            at_once(lambda machine: machine.daemon("start", *offset), self.swarm.machines)
+            for worker in self.others(*self.swarm.managers()):
+                worker.await_error(words)
+                reply = worker.join(self.swarm.managers()[0], "Worker")
+                expect(reply.outcome == OK and worker.standing()["NodeID"] == worker.node, f"{worker.name} is not back as itself: {reply}")
+        self.disturbed.update(self.swarm.machines)
+        restart("certificate expired", "+100d")
+        yield
+        restart("not valid before")
+
+    def fault_clone(self, target):
+        self.disturbed.discard(target)
+        options = self.swarm.options
+        name = f"{options.prefix}-clone"
+        run(options.panal, "machine", "create", "--cidr", options.cidr, name)
+        try:
+            clone = Machine(options.panal, name)
+            clone.daemon("stop")
+            run("cp", "-aT", *(f"/proc/{each.processes(FIRST_PROCESS)[0]}/root{SWARM}" for each in (target, clone)), check=False)
+            clone.daemon("start")
+            if retry(clone.standing)["LocalNodeState"] == "locked":
+                clone.must("POST", "/swarm/unlock", {"UnlockKey": self.swarm.unlock_keys[0]})
+            clone.await_error("seems to be a clone")
+            yield
+            expect(not clone.must("GET", "/containers/json?all=1"), "the clone has containers")
+        finally:
+            run(options.panal, "machine", "rm", "-f", "-y", name)
+
+    def fault_force_new_cluster(self, _):
+        """The leader goes on alone, because it has every acknowledged write. The others return and are promoted."""
+        self.disturbed.update(self.swarm.machines)
+        lost = [manager for manager in self.swarm.managers() if manager is not self.leader]
+        at_once(lambda manager: manager.daemon("stop"), lost)
+        expiry = self.chance.randrange(48, 480) * 3600 * 10 ** 9
+        self.leader.must("POST", "/swarm/init", {"ListenAddr": "0.0.0.0:2377", "ForceNewCluster": True, "Spec": {"CAConfig": {"NodeCertExpiry": expiry}}}, 120)
+        expect(self.leader.must("GET", "/swarm")["Spec"]["CAConfig"]["NodeCertExpiry"] == expiry, "the settings were dropped")
+        yield
+        for manager in lost:  # one by one: together they would be a second swarm for a moment
+            manager.daemon("start")
+            retry(lambda: expect((said := manager.standing())["LocalNodeState"] == "active" and not said["ControlAvailable"], f"{manager.name} still manages"))
+            self.set_node(manager, Role="manager")
+
     def set_node(self, machine, **fields):
         self.swarm.any_manager(lambda manager: manager.change(f"/nodes/{machine.node}", lambda spec: spec.update(fields)))
 
@@ -525,6 +649,19 @@ def check_nodes(swarm):
         expect(node["Status"]["State"] == "ready", f"{machine.name} is {node['Status']['State']}")
         standing = node.get("ManagerStatus", {}).get("Reachability")
         expect(standing == ("reachable" if machine.is_manager else None), f"{machine.name} as a manager is {standing}")
+        expect(node["Status"]["Addr"] == machine.address, f"{machine.name} is known at {node['Status']['Addr']}")
+        expect(node["Spec"]["Role"] == ("manager" if machine.is_manager else "worker"), f"{machine.name} should be a {node['Spec']['Role']}")
+
+
+def check_roles(swarm):
+    """Certificate, seat, the log's directory and the daemon have the role that check_nodes has seen in spec and members."""
+    for machine in swarm.machines:
+        found = machine.shell(f"cd {SWARM}; openssl x509 -noout -subject -in certificates/swarm-node.crt | grep -o 'swarm-[a-z]*'; "
+                              """grep -ac '"Manager":true' seat; ls -d raft""").split()
+        expect(found == (["swarm-manager", "1", "raft"] if machine.is_manager else ["swarm-worker", "0"]), f"{machine.name} has {found}")
+        said = machine.standing()
+        expect((said["LocalNodeState"], said["ControlAvailable"], said["Error"], said.get("WaitsFor")) == ("active", machine.is_manager, "", None),
+               f"{machine.name} says {said}")
 
 
 def check_tasks(swarm):
@@ -565,7 +702,7 @@ def check_machine(machine, tasks, web, names):
     expect(said.count(page) == len(names) + 1, f"{machine.name}: not all tasks answer on the overlay")
 
 
-def recover(swarm, limit, checks=(check_managers, check_nodes, check_tasks)):
+def recover(swarm, limit, checks=(check_managers, check_nodes, check_roles, check_tasks)):
     """Returns the seconds until each check passed, and the last complaint if one never did."""
     start, times = now(), {}
     for check in checks:
@@ -672,7 +809,7 @@ def play_round(swarm, clients, nemesis, options):
     chance, leader = nemesis.chance, swarm.leader()
     names = nemesis.deal(options.faults)
     # Faults that need a leader begin first and end last.
-    names.sort(key=lambda name: name not in ("drain", "swap-roles"))
+    names.sort(key=lambda name: name not in ("drain", "swap-roles", "rotate-unlock-key"))
     followers = [manager for manager in swarm.managers() if manager is not leader]
     roles = {"leader": [leader], "follower": followers, "worker": nemesis.others(*swarm.managers())}
     aims = chance.choices(list(roles), [2, 2, 1], k=len(names))
@@ -708,6 +845,31 @@ def play_round(swarm, clients, nemesis, options):
     return result
 
 
+def change_role(swarm, clients, nemesis, options):
+    """One command, never repeated. The kill comes at any moment from its commit on."""
+    chance, leader, managers = nemesis.chance, swarm.leader(), swarm.managers()
+    subject = chance.choice(swarm.machines if len(managers) > 1 else nemesis.others(leader))
+    role, victim, delay = "worker" if subject.is_manager else "manager", chance.choice([subject, subject, leader]), chance.uniform(0, 1.3) ** 2
+    asked = chance.choice([manager for manager in managers if manager is not subject])
+    title = f"{subject.name} becomes a {role} (of {len(managers)} managers, {leader.name} leads); {victim.name} killed after {delay:.2f} s"
+    start, term, path = now(), leader.term(), f"/nodes/{subject.node}"
+    node = asked.must("GET", path)
+    with concurrent.futures.ThreadPoolExecutor(1) as pool:
+        command = pool.submit(asked.call, "POST", f"{path}/update?version={node['Version']['Index']}", {**node["Spec"], "Role": role})
+        while not command.done() and not ((seen := asked.call("GET", path)).outcome == OK and seen.body["Spec"]["Role"] == role):
+            time.sleep(0.01)
+        time.sleep(delay)
+        victim.daemon("start")
+        subject.is_manager = role == "manager"
+        times, complaint = recover(swarm, options.timeout, [check_roles, check_nodes, check_managers])
+    complaint = complaint and f"{complaint}; the command got {command.result()}"
+    say(f"{title}: {'NOT WHOLE: ' + complaint if complaint else 'whole'} {times}")
+    result = {"faults": ["role-change"], "title": title, "start": start, "end": now(), "recovery": times, "complaint": complaint,
+              "minority": False, "terms": [term, term]}
+    clients.record(kind="round", outcome=OK, **result)
+    return result
+
+
 def summarise(swarm, clients, rounds):
     history, copies = clients.history, []
     for manager in swarm.managers():
@@ -739,6 +901,8 @@ def parse():
     parser.add_argument("--cidr", default="192.168.76.1/24", help="the host's address in the machines' network, such as 192.168.76.1/24")
     parser.add_argument("--seed", type=int, default=1)
     parser.add_argument("--count", type=int, default=60, help="ends after so many faults")
+    parser.add_argument("--role-changes", type=int, help="so many promotions and demotions with kills, instead of the faults")
+    parser.add_argument("--autolock", action="store_true", help="lock the managers from the start, and unlock each after its starts")
     parser.add_argument("--minutes", type=float, default=60, help="ends after so many minutes at the latest")
     parser.add_argument("--faults", type=lambda text: text.split(","), default=Nemesis.names(), help="some of " + ",".join(Nemesis.names()))
     parser.add_argument("--pace", type=float, default=0.5, help="a client's mean pause, in seconds")
@@ -772,8 +936,8 @@ def main():
         say("the swarm is whole; the clients start")
         clients.start()
         nemesis, end = Nemesis(swarm, random.Random(options.seed)), now() + 60 * options.minutes
-        while now() < end and sum(len(each["faults"]) for each in rounds) < options.count and not interrupted.is_set():
-            rounds.append(play_round(swarm, clients, nemesis, options))
+        while now() < end and sum(len(each["faults"]) for each in rounds) < (options.role_changes or options.count) and not interrupted.is_set():
+            rounds.append((change_role if options.role_changes else play_round)(swarm, clients, nemesis, options))
             if rounds[-1]["complaint"] and recover(swarm, options.timeout)[1]:
                 say("the swarm stays broken; no more faults")
                 break

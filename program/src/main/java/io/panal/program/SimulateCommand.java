@@ -11,6 +11,7 @@ import java.util.regex.Pattern;
 /// `panal simulate`: simulates whole swarms with faults in one process.
 final class SimulateCommand implements Subcommand.Action {
     private static final String OPTIONS = """
+            --roles   Promote and demote nodes under faults, instead of changing services
             --seed int   Simulate only this seed and print everything that happens
             --seeds string   Number of swarms to simulate, or a range of seeds: 500, 1001-2000 (default "100")
             --steps int   Number of events in each swarm before the faults end (default 25)
@@ -35,7 +36,8 @@ final class SimulateCommand implements Subcommand.Action {
     public int run(Arguments arguments, Session session) throws CommandFailure {
         int steps = (int) number(arguments, "steps", "25", MOST_STEPS);
         if (arguments.has("seed")) {
-            return new Simulation(session, steps).tell(number(arguments, "seed", "", Long.MAX_VALUE));
+            return new Simulation(session, steps, arguments.isOn("roles"))
+                    .tell(number(arguments, "seed", "", Long.MAX_VALUE));
         }
         String seeds = arguments.text("seeds", "100");
         Matcher range = SEEDS.matcher(seeds);
@@ -47,7 +49,7 @@ final class SimulateCommand implements Subcommand.Action {
         if (first > last) {
             throw arguments.invalid("seeds", seeds, "the range is empty");
         }
-        return new Simulation(session, steps).run(first, last);
+        return new Simulation(session, steps, arguments.isOn("roles")).run(first, last);
     }
 
     private static long number(Arguments arguments, String flag, String otherwise, long most) throws CommandFailure {

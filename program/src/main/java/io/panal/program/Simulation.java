@@ -3,7 +3,9 @@ package io.panal.program;
 import io.panal.cli.command.Session;
 import io.panal.simulator.Chaos;
 import io.panal.simulator.InvariantViolation;
+import io.panal.simulator.RoleChaos;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.LongStream;
 
@@ -13,10 +15,12 @@ final class Simulation {
 
     private final Session session;
     private final int steps;
+    private final boolean isOfRoles;
     private final LongAdder done = new LongAdder();
     private final LongAdder broken = new LongAdder();
 
-    Simulation(Session session, int steps) {
+    Simulation(Session session, int steps, boolean isOfRoles) {
+        this.isOfRoles = isOfRoles;
         this.session = session;
         this.steps = steps;
     }
@@ -50,7 +54,7 @@ final class Simulation {
     /// @return the exit code: 1 if a rule was broken
     int tell(long seed) {
         try {
-            Chaos.runVoting(seed, steps).forEach(session.out()::println);
+            story(seed).forEach(session.out()::println);
             return 0;
         } catch (InvariantViolation violation) {
             session.out().println(violation.getMessage());
@@ -60,20 +64,21 @@ final class Simulation {
 
     private void check(long seed) {
         try {
-            Chaos.runVoting(seed, steps);
+            story(seed);
         } catch (InvariantViolation violation) {
             broken.increment();
             clearLine();
             session.out()
                     .printf(
-                            "seed %d: %s%n  to print its history: panal simulate --seed %d --steps %d%n",
+                            "seed %d: %s%n  to print its history: panal simulate --seed %d --steps %d%s%n",
                             seed,
                             String.valueOf(violation.getMessage())
                                     .lines()
                                     .findFirst()
                                     .orElse(""),
                             seed,
-                            steps);
+                            steps,
+                            isOfRoles ? " --roles" : "");
         }
         done.increment();
     }
@@ -89,5 +94,9 @@ final class Simulation {
         if (session.isTerminal()) {
             session.out().print("\r\033[K");
         }
+    }
+
+    private List<String> story(long seed) {
+        return isOfRoles ? RoleChaos.run(seed, steps) : Chaos.runVoting(seed, steps);
     }
 }

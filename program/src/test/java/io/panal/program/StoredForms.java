@@ -33,6 +33,7 @@ final class StoredForms {
             schedule core.model.ServiceExtensions$Schedule
             wishes core.model.HostWishes
             membership node.swarm.MembershipFile$Details
+            intent node.swarm.SwarmFiles$StoredIntent
             container containers.lifecycle.ContainerRecords$Kept
             life containers.lifecycle.LifeRecord
             health containers.plan.Health

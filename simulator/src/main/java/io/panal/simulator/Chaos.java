@@ -69,7 +69,7 @@ public final class Chaos {
     }
 
     /// The same with a separate log for each manager and real elections. Daemons are killed too, messages arrive
-    /// twice, managers are removed and added again, and reads must return everything that was acknowledged.
+    /// twice, logs are damaged and replaced, and reads must return everything that was acknowledged.
     public static List<String> runVoting(long seed, int steps) {
         return run(new Chaos(seed, true), steps);
     }
@@ -396,8 +396,8 @@ public final class Chaos {
                         Duration.ofMillis(chance.nextLong(500, 2_000)), () -> swarm.restart(manager.machine())));
             }
             case 2 -> {
-                tell("take out and in " + one.machine());
-                swarm.joinAnew(one);
+                tell("damage the log of " + one.machine());
+                swarm.damageLog(one.machine());
             }
             case 3 -> {
                 Optional<String> key = chance.nextInt(4) > 0 ? Optional.of(world.freshName()) : Optional.empty();

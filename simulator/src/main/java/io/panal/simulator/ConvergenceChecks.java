@@ -52,6 +52,7 @@ final class ConvergenceChecks {
                                 manager.machine(), manager.index(), swarm.log().length()));
             }
         }
+        open.addAll(swarm.disagreements());
         open.addAll(EndpointInvariants.outliving(swarm, view));
         return open;
     }

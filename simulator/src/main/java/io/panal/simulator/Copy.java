@@ -2,6 +2,7 @@ package io.panal.simulator;
 
 import io.panal.core.member.MemberId;
 import io.panal.core.store.Batch;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -74,11 +75,6 @@ final class Copy {
         return place >= 0 && place < committed && members().former().isEmpty();
     }
 
-    /// Whether the state says that this node is a member or just leaving.
-    boolean appliedHolds(MemberId member) {
-        return Entry.members(entries.subList(0, applied)).all().contains(member);
-    }
-
     void add(Entry entry) {
         entries.add(entry);
     }
@@ -148,6 +144,7 @@ final class Copy {
                     replica.manager().applyTo(batches);
                 }
                 case Entry.Content.Members named -> {
+                    all.committed(applied, named);
                     tell(named);
                     replica.leaderState().named(named);
                 }
@@ -161,7 +158,7 @@ final class Copy {
 
     private void tell(Entry.Content.Members named) {
         if (named.former().isEmpty()) {
-            all.tellMembers(replica.manager(), named.members());
+            replica.later(Duration.ZERO, replica.manager()::observe);
         }
     }
 }

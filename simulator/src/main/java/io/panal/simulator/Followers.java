@@ -2,6 +2,7 @@ package io.panal.simulator;
 
 import io.panal.core.member.Candidacy.Role;
 import io.panal.core.member.MemberId;
+import io.panal.core.model.Voters;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -22,6 +23,7 @@ final class Followers {
         private int matched;
         private Instant answered;
         private boolean isAsked;
+        private boolean hasAnswered;
 
         Follower(int next, Instant now) {
             this.next = next;
@@ -45,6 +47,14 @@ final class Followers {
     boolean isAnswering(MemberId member) {
         Follower other = known.get(member);
         return other != null && other.answered.plus(Replica.LONGEST_SILENCE).isAfter(replica.now());
+    }
+
+    /// Unlike [#isAnswering], false until its first answer.
+    boolean isReachable(MemberId member) {
+        Follower other = known.get(member);
+        return other != null
+                && other.hasAnswered
+                && other.answered.plus(Voters.SILENCE).isAfter(replica.now());
     }
 
     /// The number of entries that a member certainly has.
@@ -111,6 +121,7 @@ final class Followers {
         Follower other = of(by);
         other.isAsked = false;
         other.answered = replica.now();
+        other.hasAnswered = true;
         replica.sealing().committed(by, answer.committed());
         if (answer.term() > replica.term()) {
             replica.follow(answer.term(), Optional.empty());

@@ -1,19 +1,29 @@
 package io.panal.simulator;
 
+import io.panal.core.manager.ManagerEffect;
 import io.panal.core.manager.ManagerEvent;
 import io.panal.core.member.Candidacy.Role;
 import io.panal.core.member.MemberId;
+import io.panal.core.member.MembershipChange;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import io.panal.core.model.Voters;
 import io.panal.core.store.Batch;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /// A manager's work as leader of the log: it writes entries, and commits those that a majority has.
 final class LeaderState {
     private static final Duration HEARTBEAT = Duration.ofMillis(2_500);
+    private static final Duration ROLL_CALL = Duration.ofSeconds(4);
 
     private final Replicas all;
     private final Replica replica;
@@ -164,9 +174,9 @@ final class LeaderState {
     }
 
     /// Transfers the leadership to the member with the most entries.
-    void handOver() {
+    void handOver(Predicate<Id<Node>> isWanted) {
         replica.members().stream()
-                .filter(member -> !member.equals(replica.id()))
+                .filter(member -> !member.equals(replica.id()) && isWanted.test(member.node()))
                 .max((one, other) -> Integer.compare(followers.matched(one), followers.matched(other)))
                 .map(MemberId::node)
                 .flatMap(all::of)
@@ -174,5 +184,56 @@ final class LeaderState {
                         .reaches(replica.manager().machine(), next.manager().machine()))
                 .ifPresent(next -> all.world()
                         .after(all.network().delay(), () -> next.standing().stand(true)));
+    }
+
+    Voters voters() {
+        if (replica.role() != Role.LEADER) {
+            return Voters.UNKNOWN;
+        }
+        Map<Id<Node>, String> members = new TreeMap<>();
+        replica.copy().members().members().forEach(member -> members.put(member.node(), member.toString()));
+        return new Voters(
+                1,
+                members,
+                nodes(member -> member.equals(replica.id()) || followers.isReachable(member)),
+                replica.copy().isSettled() && replacement.staged().isEmpty());
+    }
+
+    private Set<Id<Node>> nodes(Predicate<MemberId> counts) {
+        return replica.members().stream().filter(counts).map(MemberId::node).collect(Collectors.toSet());
+    }
+
+    void change(ManagerEffect.OfMembers order) {
+        Consumer<MembershipChange.Event> ended =
+                outcome -> answer(new ManagerEvent.ChangeEnded(outcome instanceof MembershipChange.Done));
+        switch (order) {
+            case ManagerEffect.CallRoll(List<Id<Node>> members) -> {
+                confirm(_ -> {});
+                callRoll(members, replica.copy().length(), replica.now().plus(ROLL_CALL));
+            }
+            case ManagerEffect.AddMember add ->
+                replacement.make(MembershipChange.adding(MemberId.parse(add.member())), ended);
+            case ManagerEffect.RemoveMember(Id<Node> node) -> replacement.make(MembershipChange.removing(node), ended);
+            case ManagerEffect.HandOver(Id<Node> to) -> {
+                handOver(to::equals);
+                answer(new ManagerEvent.ChangeEnded(false));
+            }
+        }
+    }
+
+    private void callRoll(List<Id<Node>> members, int length, Instant end) {
+        Set<Id<Node>> present = nodes(member -> followers.matched(member) >= length);
+        if (Voters.isMajority(present, members) || !isReady || end.isBefore(replica.now())) {
+            answer(new ManagerEvent.RollCalled(present));
+        } else {
+            replica.later(Replica.TICK, () -> callRoll(members, length, end));
+        }
+    }
+
+    private void answer(ManagerEvent event) {
+        replica.later(Duration.ZERO, () -> {
+            replica.manager().observe();
+            replica.manager().hear(event);
+        });
     }
 }

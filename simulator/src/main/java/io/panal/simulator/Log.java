@@ -1,9 +1,11 @@
 package io.panal.simulator;
 
 import io.panal.core.codec.Codec;
+import io.panal.core.manager.ManagerEffect;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Stored;
+import io.panal.core.model.Voters;
 import io.panal.core.store.Batch;
 import io.panal.core.store.Change;
 import io.panal.core.store.Kind;
@@ -39,29 +41,17 @@ abstract class Log {
 
     abstract NavigableSet<Id<Node>> members();
 
-    abstract void join(SimulatedManagerRole manager);
+    /// The members as a manager's engine has them.
+    abstract Voters voters(SimulatedManagerRole leader);
 
-    abstract void remove(Id<Node> node);
-
-    /// Removes a manager and adds it again with an empty log.
-    void joinAnew(SimulatedManagerRole manager) {
-        remove(manager.machine().id());
-        join(manager);
-    }
-
-    /// Starts a new swarm with one member and that member's entries.
-    abstract void beginAnew(SimulatedManagerRole survivor);
+    /// Carries out an order of the leader, and answers it later.
+    abstract void change(SimulatedManagerRole leader, ManagerEffect.OfMembers order);
 
     abstract void propose(SimulatedManagerRole by, long inTerm, long number, Batch changes);
 
     /// Whether the manager is the leader at this moment, and its state contains everything that was acknowledged
     /// before.
     abstract void confirm(SimulatedManagerRole leader, Consumer<Boolean> answered);
-
-    /// A daemon has started, or has ended while its host keeps running.
-    void daemonBegan(SimulatedManagerRole manager) {}
-
-    void daemonEnded(SimulatedManagerRole manager) {}
 
     /// Differences between the members and the state's managers.
     List<String> open() {

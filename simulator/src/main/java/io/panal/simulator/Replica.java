@@ -36,6 +36,11 @@ final class Replica {
     private Role role = Role.FOLLOWER;
     private Optional<Id<Node>> leader = Optional.empty();
     private Instant heard = World.BEGINNING;
+    private boolean isOpen;
+
+    /// Counts how often it was closed.
+    private int epoch;
+
     private boolean wasMember;
     private Instant missingSince = Instant.MAX;
 
@@ -126,6 +131,9 @@ final class Replica {
 
     /// The daemon starts with what is on its disk.
     void rise() {
+        isOpen = true;
+        wasMember = false;
+        missingSince = Instant.MAX;
         role = Role.FOLLOWER;
         leader = Optional.empty();
         heard = world.now();
@@ -134,19 +142,29 @@ final class Replica {
         later(TICK, this::tick);
     }
 
+    boolean isOpen() {
+        return isOpen;
+    }
+
+    /// Whether its log has not listed it for a while.
+    boolean isRemoved() {
+        return missingSince.isBefore(world.now().minus(REMOVED_AFTER));
+    }
+
     void die() {
+        isOpen = false;
+        epoch++;
         role = Role.FOLLOWER;
         leader = Optional.empty();
         leaderState.forget();
         entrance.forget();
     }
 
-    /// Runs only until the daemon's next restart.
+    /// Runs only until this member is closed.
     void later(Duration delay, Runnable deed) {
-        int life = manager.machine().life();
+        int began = epoch;
         world.after(delay, () -> {
-            if (manager.machine().isInLife(life)
-                    && all.of(id.node()).filter(this::equals).isPresent()) {
+            if (isOpen && epoch == began) {
                 deed.run();
             }
         });
@@ -166,13 +184,10 @@ final class Replica {
         if (!sealing.keys().equals(ManagerKeys.NONE)) {
             sealing.look(copy.applied(), copy.batches());
         }
-        boolean isMember = copy.appliedHolds(id);
+        boolean isMember = copy.members().members().contains(id);
         wasMember |= isMember;
         boolean isMissing = wasMember && !isMember;
         missingSince = isMissing ? (missingSince.equals(Instant.MAX) ? world.now() : missingSince) : Instant.MAX;
-        if (isMissing && !missingSince.plus(REMOVED_AFTER).isAfter(world.now())) {
-            all.forget(this);
-        }
     }
 
     /// A new term, or a new leader in this term.
@@ -255,18 +270,12 @@ final class Replica {
         return new Sent.Answer(term, true, taken.getAsInt(), copy.committed());
     }
 
-    void beginAnew() {
-        follow(term + 1, Optional.empty());
-        copy.add(new Entry(term, new Entry.Content.Members(List.of(id), List.of()), Optional.empty()));
-        copy.commit(copy.length());
-    }
-
     @Override
     public String toString() {
         return "%s %s term=%d leader=%s members=%s entries=%d committed=%d %s"
                 .formatted(
                         manager.machine(),
-                        manager.machine().isUp() ? role : "DOWN",
+                        isOpen ? role : "DOWN",
                         term,
                         leader.flatMap(all::of)
                                 .map(other -> other.manager.machine().name())

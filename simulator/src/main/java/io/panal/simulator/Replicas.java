@@ -1,10 +1,10 @@
 package io.panal.simulator;
 
-import io.panal.core.manager.ManagerEvent;
+import io.panal.core.manager.ManagerEffect;
 import io.panal.core.member.MemberId;
-import io.panal.core.member.MembershipChange;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import io.panal.core.model.Voters;
 import io.panal.core.store.Batch;
 import java.time.Duration;
 import java.util.List;
@@ -13,21 +13,19 @@ import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /// A log of which each manager has its own copy. Leaders are elected by votes, and the classes around the real log
 /// run here too.
 final class Replicas extends Log {
     private static final Duration SOON = Duration.ofMillis(1);
-    private static final Duration CHANGE_AGAIN = Duration.ofSeconds(2);
-    private static final Duration NO_ANSWER = Duration.ofSeconds(70);
 
     private final World world;
     private final SimulatedNetwork network;
     private final Map<Id<Node>, Replica> replicas = new TreeMap<>();
     private int lives;
+    private int namedAt;
+    private List<MemberId> committedMembers = List.of();
 
     Replicas(World world, SimulatedNetwork network) {
         this.world = world;
@@ -82,7 +80,7 @@ final class Replicas extends Log {
 
     @Override
     void transfer() {
-        leader().ifPresent(manager -> of(manager).leaderState().handOver());
+        leader().ifPresent(manager -> of(manager).leaderState().handOver(_ -> true));
     }
 
     @Override
@@ -96,104 +94,55 @@ final class Replicas extends Log {
         return members;
     }
 
-    /// The first manager begins alone; a leader adds the others.
-    @Override
-    void join(SimulatedManagerRole manager) {
+    /// Creates a closed copy under a new name. The first one begins alone; a leader adds the others.
+    Replica create(SimulatedManagerRole manager) {
         lives++;
         MemberId id = new MemberId(manager.machine().id(), Integer.toString(lives));
-        Replica joining = new Replica(this, manager, id, replicas.isEmpty() ? List.of(id) : List.of());
-        replicas.put(id.node(), joining);
-        joining.rise();
-        if (joining.members().isEmpty()) {
-            Request request = () -> {
-                leader().ifPresent(leading -> introduce(joining, of(leading)));
-                return MembershipChange.adding(id);
-            };
-            change(request, () -> replicas.get(id.node()) == joining, () -> {});
+        Replica created = new Replica(this, manager, id, lives == 1 ? List.of(id) : List.of());
+        replicas.put(id.node(), created);
+        return created;
+    }
+
+    /// A member has applied an entry that names the members.
+    void committed(int length, Entry.Content.Members named) {
+        if (length > namedAt) {
+            namedAt = length;
+            committedMembers = named.all();
         }
     }
 
-    /// If a node is asked again, it may still know only what it learned at first.
-    private void introduce(Replica joining, Replica leading) {
-        joining.entrance().introduced(leading.members());
-        if (joining.sealing().keys().equals(ManagerKeys.NONE) || world.happens(500)) {
-            joining.sealing().learn(leading.sealing().keys());
+    List<MemberId> committedMembers() {
+        return committedMembers;
+    }
+
+    /// @throws InvariantViolation if the others still need this copy
+    void erase(Replica replica) {
+        if (committedMembers.contains(replica.id())) {
+            throw new InvariantViolation("no log with a vote is erased: %s; the log is %s".formatted(replica, this));
         }
+        drop(replica);
     }
 
-    @Override
-    void remove(Id<Node> node) {
-        change(() -> MembershipChange.removing(node), () -> replicas.containsKey(node), () -> {});
-    }
-
-    /// Until the node joins again, its former copy continues with a certificate that is still valid. A joining
-    /// daemon deletes its log only when it is a member.
-    @Override
-    void joinAnew(SimulatedManagerRole manager) {
-        Id<Node> node = manager.machine().id();
-        Optional<Replica> former = of(node);
-        if (former.filter(copy -> !copy.members().contains(copy.id())).isPresent()) {
-            return;
-        }
-        if (leader().map(this::of)
-                .filter(leading -> leading.members().size() > 2)
-                .isPresent()) {
-            // With duplicate requests, it may have joined again in the meantime.
-            BooleanSupplier isOut = () -> of(node).isEmpty() || of(node).equals(former);
-            change(() -> MembershipChange.removing(node), isOut, () -> {
-                Duration aWhile = world.between(100, 5_000);
-                world.after(aWhile, () -> {
-                    if (isOut.getAsBoolean()) {
-                        manager.beginAnew();
-                        join(manager);
-                    }
-                });
-            });
-        }
-    }
-
-    /// A change of the members.
-    private interface Request {
-        MembershipChange begun();
-    }
-
-    /// Asks the current leader repeatedly, as a joining node and the leader's core do.
-    private void change(Request request, BooleanSupplier isWanted, Runnable done) {
-        AtomicBoolean isAnswered = new AtomicBoolean();
-        Consumer<MembershipChange.Event> heard = outcome -> {
-            if (!isAnswered.compareAndSet(false, true)) {
-                return;
-            }
-            if (outcome instanceof MembershipChange.Done) {
-                done.run();
-            } else {
-                world.after(CHANGE_AGAIN, () -> {
-                    if (isWanted.getAsBoolean()) {
-                        change(request, isWanted, done);
-                    }
-                });
-            }
-        };
-        // A leader that dies does not answer.
-        world.after(NO_ANSWER, () -> heard.accept(new MembershipChange.Failed("no answer")));
-        leader().map(this::of)
-                .ifPresentOrElse(
-                        replica -> replica.leaderState().replacement().make(request.begun(), heard),
-                        () -> heard.accept(new MembershipChange.NotLeader(Optional.empty())));
-    }
-
-    /// The node is no longer a manager, and its copy of the log is deleted.
-    void forget(Replica replica) {
+    /// Takes a copy out of use, also a damaged one that still has a vote.
+    void drop(Replica replica) {
         replicas.values().remove(replica);
-        replica.manager().deposed();
+        int length = replica.copy().committed();
+        if (replicas.values().stream()
+                .map(Replica::copy)
+                .noneMatch(other -> other.length() >= length
+                        && other.termOf(length) == replica.copy().termOf(length))) {
+            throw new InvariantViolation("no acknowledged entry loses its last copy: " + replica);
+        }
     }
 
     @Override
-    void beginAnew(SimulatedManagerRole survivor) {
-        Replica alone = of(survivor);
-        replicas.values().removeIf(replica -> replica != alone);
-        forgetAfter(survivor.index(), survivor.view());
-        alone.beginAnew();
+    Voters voters(SimulatedManagerRole leader) {
+        return of(leader).leaderState().voters();
+    }
+
+    @Override
+    void change(SimulatedManagerRole leader, ManagerEffect.OfMembers order) {
+        of(leader).later(SOON, () -> of(leader).leaderState().change(order));
     }
 
     @Override
@@ -207,14 +156,8 @@ final class Replicas extends Log {
                 .ifPresentOrElse(replica -> replica.leaderState().confirm(answered), () -> answered.accept(false));
     }
 
-    @Override
-    void daemonBegan(SimulatedManagerRole manager) {
-        of(manager.machine().id()).ifPresent(Replica::rise);
-    }
-
-    /// When a process ends, its kernel closes its connections.
-    @Override
-    void daemonEnded(SimulatedManagerRole manager) {
+    /// The others notice that its connections end.
+    void close(SimulatedManagerRole manager) {
         of(manager.machine().id()).ifPresent(Replica::die);
         for (Replica other : replicas.values()) {
             if (network.carries(manager.machine(), other.manager().machine())) {
@@ -232,16 +175,6 @@ final class Replicas extends Log {
                         && !replica.sealing().isSettled())
                 .map("old data keys can still open something: %s"::formatted)
                 .toList();
-    }
-
-    void tellMembers(SimulatedManagerRole manager, List<MemberId> members) {
-        NavigableSet<Id<Node>> nodes = new TreeSet<>();
-        members.forEach(member -> nodes.add(member.node()));
-        world.after(SOON, () -> {
-            if (manager.machine().isUp()) {
-                manager.hear(new ManagerEvent.MembersChanged(nodes));
-            }
-        });
     }
 
     @Override

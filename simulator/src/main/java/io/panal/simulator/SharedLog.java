@@ -1,8 +1,10 @@
 package io.panal.simulator;
 
+import io.panal.core.manager.ManagerEffect;
 import io.panal.core.manager.ManagerEvent;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import io.panal.core.model.Voters;
 import io.panal.core.store.Batch;
 import java.time.Duration;
 import java.time.Instant;
@@ -10,8 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /// The replicated log from its users' point of view: one leader for each term, entries committed by a majority, and
 /// applied by all in order.
@@ -19,6 +24,7 @@ import java.util.function.Consumer;
 /// If a leader loses its leadership, the next one may or may not commit its last proposal, before anything else.
 final class SharedLog extends Log {
     private static final Duration PULSE = Duration.ofMillis(100);
+    private static final int PULSES_PER_LOOK = 10;
 
     private final World world;
     private final SimulatedNetwork network;
@@ -27,6 +33,7 @@ final class SharedLog extends Log {
     private Optional<SimulatedManagerRole> leader = Optional.empty();
     private Optional<Instant> vacantFrom = Optional.empty();
     private long term;
+    private long pulses;
     private boolean isCalm = true;
 
     private record Proposal(SimulatedManagerRole by, int life, long term, long number, Batch changes) {}
@@ -51,19 +58,41 @@ final class SharedLog extends Log {
         return leader;
     }
 
-    @Override
     void join(SimulatedManagerRole manager) {
         voters.add(manager);
         tellMembers();
     }
 
     @Override
-    void remove(Id<Node> node) {
-        voters.removeIf(manager -> manager.machine().id().equals(node));
-        tellMembers();
+    Voters voters(SimulatedManagerRole asking) {
+        Set<Id<Node>> answering = voters.stream()
+                .map(SimulatedManagerRole::machine)
+                .filter(other -> network.reaches(asking.machine(), other))
+                .map(SimulatedMachine::id)
+                .collect(Collectors.toSet());
+        return new Voters(1, Voters.of(members()).members(), answering, true);
     }
 
     @Override
+    void change(SimulatedManagerRole by, ManagerEffect.OfMembers order) {
+        world.afterWork(network.delay(), () -> {
+            switch (order) {
+                case ManagerEffect.CallRoll _ -> {}
+                case ManagerEffect.AddMember _ ->
+                    throw new IllegalStateException("only nodes with their own logs ask for a vote");
+                case ManagerEffect.RemoveMember(Id<Node> node) ->
+                    voters.removeIf(manager -> manager.machine().id().equals(node));
+                case ManagerEffect.HandOver(Id<Node> to) -> elect(to::equals);
+            }
+            by.observe();
+            by.hear(
+                    order instanceof ManagerEffect.CallRoll
+                            ? new ManagerEvent.RollCalled(voters(by).answering())
+                            : new ManagerEvent.ChangeEnded(true));
+        });
+    }
+
+    /// Starts a new swarm with one member and that member's entries.
     void beginAnew(SimulatedManagerRole survivor) {
         leader.ifPresent(SimulatedManagerRole::deposed);
         leader = Optional.empty();
@@ -75,11 +104,7 @@ final class SharedLog extends Log {
     }
 
     private void tellMembers() {
-        NavigableSet<Id<Node>> members = new TreeSet<>();
-        voters.forEach(manager -> members.add(manager.machine().id()));
-        voters.stream()
-                .filter(manager -> manager.machine().isUp())
-                .forEach(manager -> manager.hear(new ManagerEvent.MembersChanged(members)));
+        leader.filter(SimulatedManagerRole::isLeading).ifPresent(SimulatedManagerRole::observe);
     }
 
     @Override
@@ -168,11 +193,14 @@ final class SharedLog extends Log {
                 .isEmpty();
         if (!isVacant) {
             vacantFrom = Optional.empty();
+            if (++pulses % PULSES_PER_LOOK == 0) {
+                tellMembers();
+            }
             spread();
         } else if (vacantFrom.isEmpty()) {
             vacantFrom = Optional.of(world.now().plus(world.between(300, 1_500)));
         } else if (!vacantFrom.get().isAfter(world.now())) {
-            elect();
+            elect(_ -> true);
         }
     }
 
@@ -205,13 +233,15 @@ final class SharedLog extends Log {
     void transfer() {
         leader.ifPresent(manager -> {
             manager.deposed();
-            elect();
+            elect(_ -> true);
         });
     }
 
-    private void elect() {
+    private void elect(Predicate<Id<Node>> isWanted) {
         List<SimulatedManagerRole> candidates = voters.stream()
-                .filter(manager -> manager.machine().isUp() && hasMajority(manager))
+                .filter(manager -> manager.machine().isUp()
+                        && hasMajority(manager)
+                        && isWanted.test(manager.machine().id()))
                 .sorted((one, other) ->
                         one.machine().name().compareTo(other.machine().name()))
                 .toList();

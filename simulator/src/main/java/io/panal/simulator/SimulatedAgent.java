@@ -6,11 +6,13 @@ import io.panal.core.agent.AgentEvent;
 import io.panal.core.agent.Assignments;
 import io.panal.core.agent.Downward;
 import io.panal.core.agent.Upward;
+import io.panal.core.model.Membership;
 import io.panal.core.model.Node;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /// A machine's part that runs tasks: its agent, its containers, and its connection to the leader.
@@ -29,6 +31,8 @@ final class SimulatedAgent {
     private Duration period = FIRST_BEAT;
     private boolean isLooking;
     private Node.TlsInfo tls = new Node.TlsInfo("", "", "");
+    private Membership.Report report = new Membership.Report("", Optional.empty(), Optional.empty(), "", "");
+    private Consumer<Membership.Orders> member = _ -> {};
     private long wakings;
     private Duration skew = Duration.ZERO;
 
@@ -63,6 +67,19 @@ final class SimulatedAgent {
 
     Optional<Link> link() {
         return link;
+    }
+
+    void passOrdersTo(Consumer<Membership.Orders> receiver) {
+        member = receiver;
+    }
+
+    /// Tells the leader if the report is new.
+    void report(Optional<Membership.LogId> log, String managerAddress) {
+        var next = new Membership.Report(machine.name(), Optional.empty(), log, managerAddress, "");
+        if (!next.equals(report)) {
+            report = next;
+            link.ifPresent(open -> open.up(new Upward.OfMembership(next)));
+        }
     }
 
     /// Compares the state with the host's containers, then looks for a manager.
@@ -106,13 +123,7 @@ final class SimulatedAgent {
         }
         Link opened = new Link(world, network, this, manager);
         link = Optional.of(opened);
-        Optional<SimulatedManagerRole> own = managers.get().stream()
-                .filter(each -> each.machine().equals(machine))
-                .findFirst();
-        opened.up(new Upward.Hello(
-                description(),
-                machine.address(),
-                own.map(SimulatedManagerRole::managerAddress).orElse("")));
+        opened.up(new Upward.Hello(description(), machine.address(), report));
         beat(opened);
     }
 
@@ -145,7 +156,7 @@ final class SimulatedAgent {
             }
             case Downward.Orders whole -> ordered(whole.session(), by.heard().heard(whole));
             case Downward.Changes news -> ordered(news.session(), by.heard().heard(news));
-            case Downward.Released _, Downward.Hosted _, Downward.OfImages _ -> {}
+            case Downward.Released _, Downward.Hosted _, Downward.OfImages _, Downward.Taken _ -> {}
         }
     }
 
@@ -153,6 +164,7 @@ final class SimulatedAgent {
         period = assignments.heartbeat();
         volumes.ordered(assignments.volumes());
         hear(new AgentEvent.Ordered(session, assignments));
+        member.accept(assignments.memberOrders());
         follow(assignments.trust());
     }
 

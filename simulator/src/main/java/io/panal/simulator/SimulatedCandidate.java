@@ -74,6 +74,7 @@ final class SimulatedCandidate {
             stand(false);
         } else if (!looked.plus(LOOK).isAfter(world.now())) {
             looked = world.now();
+            replica.manager().observe();
             hear(seen());
         }
     }
@@ -110,7 +111,7 @@ final class SimulatedCandidate {
     }
 
     private void hear(Candidacy.Event event) {
-        if (!replica.manager().machine().isUp()) {
+        if (!replica.isOpen()) {
             return;
         }
         candidacy.on(event, world.now()).forEach(this::perform);
@@ -153,14 +154,16 @@ final class SimulatedCandidate {
                 .isPresent();
         Candidacy.Answer answer = !isCarried
                 ? Candidacy.Answer.SILENT
-                : host.get().isUp() ? Candidacy.Answer.LISTENS : Candidacy.Answer.REFUSES;
+                : all.of(node).orElseThrow().isOpen() ? Candidacy.Answer.LISTENS : Candidacy.Answer.REFUSES;
         replica.later(
                 isCarried ? all.network().delay() : NO_ANSWER, () -> hear(new Candidacy.LeaderProbed(node, answer)));
     }
 
     /// @param certain whether to request votes at once
     void stand(boolean certain) {
-        if (replica.role() != Role.FOLLOWER || !replica.members().contains(replica.id())) {
+        if (!replica.isOpen()
+                || replica.role() != Role.FOLLOWER
+                || !replica.members().contains(replica.id())) {
             return;
         }
         timeout = world.between(Replica.SHORTEST_SILENCE.toMillis(), Replica.LONGEST_SILENCE.toMillis());
@@ -184,7 +187,11 @@ final class SimulatedCandidate {
             counted(round, ballot, given, answered);
         }
         for (MemberId member : members) {
-            Optional<Replica> other = all.of(member.node()).filter(_ -> !member.equals(replica.id()));
+            Optional<Replica> other =
+                    all.of(member.node()).filter(found -> found.id().equals(member) && !found.equals(replica));
+            if (other.isEmpty()) {
+                answered.add(member);
+            }
             other.ifPresent(asked -> all.network()
                     .<Vote>call(
                             replica.manager().machine(),

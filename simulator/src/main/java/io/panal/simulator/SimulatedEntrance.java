@@ -22,7 +22,7 @@ final class SimulatedEntrance {
 
     /// Learns the members from a leader.
     void introduced(List<MemberId> members) {
-        admission = new LogAdmission(nodes(members));
+        admission.introduce(nodes(members));
     }
 
     void forget() {
@@ -36,6 +36,9 @@ final class SimulatedEntrance {
     }
 
     void called(Id<Node> by, Runnable answer) {
+        if (!replica.isOpen()) {
+            return;
+        }
         Set<Id<Node>> nodes = nodes(replica.members());
         boolean isIn = replica.members().contains(replica.id());
         var known =
@@ -62,7 +65,7 @@ final class SimulatedEntrance {
     }
 
     private Optional<LogAdmission.Said> said() {
-        return replica.copy().isSettled()
+        return replica.isOpen() && replica.copy().isSettled()
                 ? Optional.of(new LogAdmission.Said(replica.copy().placeOfMembers(), nodes(replica.members())))
                 : Optional.empty();
     }

@@ -2,6 +2,7 @@ package io.panal.simulator;
 
 import io.panal.core.codec.Release;
 import io.panal.core.manager.turn.Names;
+import io.panal.core.member.NodeFacts;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.TaskSpec;
@@ -24,6 +25,7 @@ public final class SimulatedMachine {
     private boolean isUp = true;
     private boolean hasPower = true;
     private int slowness = 1;
+    private NodeFacts.Validity certificate = new NodeFacts.Validity(Instant.MIN, Instant.MAX, Instant.MAX);
 
     SimulatedMachine(World world, String name, String address) {
         this.world = world;
@@ -51,6 +53,19 @@ public final class SimulatedMachine {
     /// The time on its clock.
     Instant clock() {
         return world.now().plus(skew);
+    }
+
+    NodeFacts.Validity certificate() {
+        return certificate;
+    }
+
+    void certify(NodeFacts.Validity next) {
+        certificate = next;
+    }
+
+    /// Whether each of the two finds the other's certificate valid.
+    boolean trusts(SimulatedMachine other) {
+        return certificate.includes(other.clock()) && other.certificate.includes(clock());
     }
 
     Duration skew() {

@@ -10,6 +10,7 @@ import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import io.panal.core.model.Voters;
 import io.panal.core.store.Batch;
 import io.panal.core.store.Snapshot;
 import io.panal.core.store.View;
@@ -33,6 +34,7 @@ final class SimulatedManagerRole {
     private final TreeMap<String, Link> sessions = new TreeMap<>();
     private Manager manager = new Manager();
     private View view = View.EMPTY;
+    private Voters told = Voters.UNKNOWN;
     private int index;
     private long digest;
     private long copies;
@@ -99,7 +101,7 @@ final class SimulatedManagerRole {
 
     void led(long term) {
         leadingTerm = term;
-        hear(new ManagerEvent.MembersChanged(log.members()));
+        observe();
         long seed = world.chance().nextLong();
         ManagerEvent.Chance chance = new ManagerEvent.Chance(seed, "simulated " + seed);
         hear(new ManagerEvent.Led(term, view, machine.id(), chance));
@@ -116,6 +118,7 @@ final class SimulatedManagerRole {
     /// The daemon has ended. Everything in memory is lost, and waiting requests get no answer.
     void die() {
         manager = new Manager();
+        told = Voters.UNKNOWN;
         leadingTerm = 0;
         wakings++;
         waiting.clear();
@@ -134,7 +137,15 @@ final class SimulatedManagerRole {
 
     void rise() {
         view = Snapshot.read(Snapshot.write(view));
-        hear(new ManagerEvent.MembersChanged(log.members()));
+    }
+
+    /// Tells the actor if the members or their answers have changed.
+    void observe() {
+        Voters seen = log.voters(this);
+        if (!seen.equals(told)) {
+            told = seen;
+            hear(new ManagerEvent.MembersSeen(seen));
+        }
     }
 
     void ask(Command command, Consumer<Answer> answered) {
@@ -174,7 +185,7 @@ final class SimulatedManagerRole {
                 Optional.ofNullable(sessions.get(session)).ifPresent(link -> link.order(assignments));
             case ManagerEffect.EndSession(Id<Node> _, String session, String _) ->
                 Optional.ofNullable(sessions.get(session)).ifPresent(Link::close);
-            case ManagerEffect.RemoveMember(Id<Node> node) -> world.after(SOON, () -> log.remove(node));
+            case ManagerEffect.OfMembers order -> log.change(this, order);
         }
     }
 
@@ -184,6 +195,7 @@ final class SimulatedManagerRole {
         String session = link.session();
         switch (message) {
             case Upward.Hello hello -> greet(link, hello);
+            case Upward.OfMembership(var report) -> hear(new ManagerEvent.MembershipReported(node, session, report));
             case Upward.Heartbeat _ -> hear(new ManagerEvent.HeartbeatReceived(node, session));
             case Upward.Reports(var reports) -> hear(new ManagerEvent.Reported(node, session, reports));
             case Upward.OfVolumes(var reports) -> hear(new ManagerEvent.VolumesReported(node, session, reports));
@@ -219,15 +231,7 @@ final class SimulatedManagerRole {
         link.named(session);
         sessions.put(session, link);
         link.down(new Downward.Welcome(session));
-        hear(new ManagerEvent.SessionOpened(node, session, hello.description(), hello.address()));
-        boolean isEnlisted = view.nodes()
-                .find(node)
-                .flatMap(Node::managerAddress)
-                .filter(hello.managerAddress()::equals)
-                .isPresent();
-        if (!hello.managerAddress().isEmpty() && !isEnlisted) {
-            ask(new Command.EnlistMember(node, hello.managerAddress()), _ -> {});
-        }
+        hear(new ManagerEvent.SessionOpened(node, session, hello.description(), hello.address(), hello.report()));
     }
 
     void ended(Link link) {

@@ -73,7 +73,7 @@ final class SimulatedNetwork {
             }
         };
         world.after(CALL_LIMIT, () -> once.accept(() -> failed.accept(false)));
-        if (!delivers(from, to)) {
+        if (!delivers(from, to) || !from.trusts(to)) {
             return;
         }
         int times = world.happens(doublePerMille) ? 2 : 1;
@@ -104,7 +104,7 @@ final class SimulatedNetwork {
     }
 
     boolean reaches(SimulatedMachine one, SimulatedMachine other) {
-        return one.isUp() && other.isUp() && (one.equals(other) || isConnected(one, other));
+        return one.isUp() && other.isUp() && one.trusts(other) && (one.equals(other) || isConnected(one, other));
     }
 
     /// Whether the other host's kernel can be reached in both directions, whatever runs there.

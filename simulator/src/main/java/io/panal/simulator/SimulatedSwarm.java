@@ -7,6 +7,7 @@ import io.panal.core.manager.control.Command;
 import io.panal.core.member.LeaderRequest;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Id;
+import io.panal.core.model.Membership;
 import io.panal.core.model.Meta;
 import io.panal.core.model.Node;
 import io.panal.core.model.Task;
@@ -32,6 +33,10 @@ public final class SimulatedSwarm {
     private final List<SimulatedMachine> machines = new ArrayList<>();
     private final List<SimulatedManagerRole> managers = new ArrayList<>();
     private final List<SimulatedAgent> agents = new ArrayList<>();
+
+    /// One for each machine if managers have their own logs, else none.
+    private final List<SimulatedMember> members = new ArrayList<>();
+
     private final Acknowledged acknowledged = new Acknowledged();
     private final VolumeInvariants volumeInvariants = new VolumeInvariants();
 
@@ -79,25 +84,70 @@ public final class SimulatedSwarm {
                             isManager ? Node.Role.MANAGER : Node.Role.WORKER,
                             machine.address(),
                             Optional.empty());
+            agents.add(new SimulatedAgent(world, network, machine, images, volumeInvariants, this::managers));
             if (i == 0) {
-                manager(machine);
+                enter(agents.getLast(), true);
                 log.start();
             }
             askFirst(admission);
-            if (isManager && i > 0) {
-                manager(machine);
+            if (i > 0) {
+                enter(agents.getLast(), isManager);
             }
-            agents.add(new SimulatedAgent(world, network, machine, images, volumeInvariants, () -> managers));
             agents.getLast().rise();
         }
         managers.forEach(manager -> new Kernels(this, manager).ask());
+        if (!agreesWithin(TIMEOUT)) {
+            throw new IllegalStateException("the swarm cannot be formed: " + disagreements());
+        }
         settle();
     }
 
-    private void manager(SimulatedMachine machine) {
-        SimulatedManagerRole manager = new SimulatedManagerRole(world, log, machine);
-        managers.add(manager);
-        log.join(manager);
+    private void enter(SimulatedAgent agent, boolean isManager) {
+        SimulatedManagerRole manager = new SimulatedManagerRole(world, log, agent.machine());
+        if (log instanceof Replicas replicas) {
+            if (managers.isEmpty()) {
+                Replica _ = replicas.create(manager);
+            }
+            managers.add(manager);
+            members.add(
+                    new SimulatedMember(replicas, agent, manager, isManager ? Node.Role.MANAGER : Node.Role.WORKER));
+            members.getLast().rise();
+        } else if (isManager && log instanceof SharedLog shared) {
+            managers.add(manager);
+            shared.join(manager);
+            agent.report(Optional.empty(), manager.managerAddress());
+        }
+    }
+
+    List<SimulatedMember> members() {
+        return List.copyOf(members);
+    }
+
+    Optional<SimulatedMember> memberOn(SimulatedMachine machine) {
+        return members.stream()
+                .filter(member -> member.machine().equals(machine))
+                .findFirst();
+    }
+
+    /// The nodes whose role differs between any two places.
+    List<String> disagreements() {
+        return members.stream()
+                .flatMap(member -> member.disagreement(view()).stream())
+                .toList();
+    }
+
+    boolean agreesWithin(Duration limit) {
+        for (long second = 0; second < limit.toSeconds() && !disagreements().isEmpty(); second++) {
+            world.advance(Duration.ofSeconds(1));
+        }
+        return disagreements().isEmpty();
+    }
+
+    /// The command of `node promote` or `node demote`.
+    Command roleChange(SimulatedMachine machine, Node.Role role) {
+        Node node = view().nodes().require(machine.id());
+        return new Command.UpdateNode(
+                node.id(), node.meta().version().index(), node.inRole(role).spec());
     }
 
     private static Node firstManager(SimulatedMachine machine) {
@@ -149,13 +199,19 @@ public final class SimulatedSwarm {
                         .findFirst();
     }
 
+    /// Those with a log.
     List<SimulatedManagerRole> managers() {
-        return List.copyOf(managers);
+        return managers.stream().filter(this::hasLog).toList();
+    }
+
+    private boolean hasLog(SimulatedManagerRole manager) {
+        return !(log instanceof Replicas replicas)
+                || replicas.of(manager.machine().id()).isPresent();
     }
 
     Optional<SimulatedManagerRole> managerOn(SimulatedMachine machine) {
         return managers.stream()
-                .filter(manager -> manager.machine().equals(machine))
+                .filter(manager -> manager.machine().equals(machine) && hasLog(manager))
                 .findFirst();
     }
 
@@ -185,7 +241,7 @@ public final class SimulatedSwarm {
             machine.die();
             agentOn(machine).die();
             managerOn(machine).ifPresent(SimulatedManagerRole::die);
-            managerOn(machine).ifPresent(log::daemonEnded);
+            memberOn(machine).ifPresent(SimulatedMember::die);
             world.stir();
         }
     }
@@ -195,7 +251,7 @@ public final class SimulatedSwarm {
         stopDaemon(machine);
         machine.rise();
         managerOn(machine).ifPresent(SimulatedManagerRole::rise);
-        managerOn(machine).ifPresent(log::daemonBegan);
+        memberOn(machine).ifPresent(SimulatedMember::rise);
         agentOn(machine).rise();
         world.stir();
     }
@@ -235,10 +291,27 @@ public final class SimulatedSwarm {
         return network;
     }
 
-    /// Removes a manager from the log and adds it again, as a demotion and a promotion do; in the state its node
-    /// stays a manager.
-    void joinAnew(SimulatedManagerRole manager) {
-        log.joinAnew(manager);
+    /// Damages a manager's log and restarts its daemon, if the others have a majority without that log.
+    void damageLog(SimulatedMachine machine) {
+        if (log instanceof Replicas replicas
+                && replicas.committedMembers().size() > 2
+                // As in Ratis, a member that has missed an addition gives the newcomer no vote: it still counts as
+                // failed.
+                && replicas.committedMembers().stream()
+                        .allMatch(member -> replicas.of(member.node())
+                                .filter(own -> own.members().equals(replicas.committedMembers()))
+                                .isPresent())
+                && members.stream().filter(SimulatedMember::hasVote).count()
+                        == replicas.committedMembers().size()
+                && replicas.committedMembers().stream()
+                        .map(member -> view().nodes()
+                                .require(member.node())
+                                .membership()
+                                .phase())
+                        .allMatch(Membership.Phase.VOTER::equals)) {
+            memberOn(machine).ifPresent(SimulatedMember::damageLog);
+            restart(machine);
+        }
     }
 
     /// Makes a manager the swarm's only one, as `init --force-new-cluster` does.
@@ -247,7 +320,7 @@ public final class SimulatedSwarm {
                 managers.stream().filter(manager -> !manager.equals(survivor)).toList();
         managers.removeAll(others);
         others.forEach(SimulatedManagerRole::die);
-        log.beginAnew(survivor);
+        ((SharedLog) log).beginAnew(survivor);
         boolean _ = world.until(survivor::isLeading, TIMEOUT);
         return await(survivor, new Command.ForceNewCluster(survivor.machine().id(), survivor.managerAddress()));
     }
@@ -264,16 +337,9 @@ public final class SimulatedSwarm {
     }
 
     Standing.Manager standing(SimulatedManagerRole manager) {
-        List<Id<Node>> reachable = manager.view().nodes().all().stream()
-                .filter(Node::isManager)
-                .filter(node -> node.id().equals(manager.machine().id())
-                        || node.status().state() != Node.State.DOWN)
-                .map(Node::id)
-                .toList();
         return new Standing.Manager(
                 manager.machine().id(),
-                manager.leaderSeen().map(leader -> leader.machine().id()),
-                reachable);
+                manager.leaderSeen().map(leader -> leader.machine().id()));
     }
 
     /// Runs until a manager's state contains everything that was acknowledged before.

@@ -30,6 +30,12 @@ class ChaosTest {
         assertThat(failures(Chaos::runVoting)).isEmpty();
     }
 
+    @Test
+    @Timeout(3600)
+    void afterAnyChangesOfRolesAllPlacesAgree() {
+        assertThat(failures(RoleChaos::run)).isEmpty();
+    }
+
     private static List<String> failures(BiFunction<Long, Integer, List<String>> run) {
         return seeds().parallel()
                 .mapToObj(seed -> failure(run, seed))

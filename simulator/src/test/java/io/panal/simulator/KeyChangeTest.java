@@ -52,9 +52,13 @@ class KeyChangeTest {
     @Test
     void aManagerThatWasIntroducedBeforeTheKeyWasMadeHoldsItUpAndReadsTheLog() {
         SimulatedManagerRole joining = swarm.managers().getLast();
-        long copies = joining.copies();
-        swarm.joinAnew(joining);
-        assertThat(world.until(() -> joining.copies() > copies, SOON)).isTrue();
+        Replica leader = ((Replicas) swarm.log())
+                .of(swarm.machine("leader").orElseThrow().id())
+                .orElseThrow();
+        swarm.damageLog(joining.machine());
+        assertThat(world.until(
+                        () -> !leader.leaderState().replacement().staged().isEmpty(), Duration.ofMinutes(1)))
+                .isTrue();
         swarm.partition(List.of(List.of(joining.machine())));
         lock("one");
         assertThat(isSettledSoon()).isFalse();

@@ -2,85 +2,133 @@ package io.panal.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.panal.core.manager.control.Command;
-import io.panal.core.member.MembershipChange;
-import io.panal.core.model.Id;
+import io.panal.core.manager.control.Answer;
+import io.panal.core.manager.control.Answers;
+import io.panal.core.member.Next;
+import io.panal.core.model.Membership;
 import io.panal.core.model.Node;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /// Members join and leave, each with its own copy of the log, and the swarm keeps a leader.
 class MembersTest {
-    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final Duration LIMIT = Duration.ofSeconds(30);
 
     private final World world = new World(3);
     private final SimulatedSwarm swarm = SimulatedSwarm.voting(world, 3, 1);
 
+    private SimulatedManagerRole leader() {
+        return swarm.log().leader().orElseThrow();
+    }
+
+    private Answer make(SimulatedMachine machine, Node.Role role) {
+        return swarm.await(leader(), swarm.roleChange(machine, role));
+    }
+
+    private Membership membership(SimulatedMachine machine) {
+        return swarm.view().nodes().require(machine.id()).membership();
+    }
+
+    private void assertAgreement() {
+        boolean _ = swarm.agreesWithin(LIMIT);
+        assertThat(swarm.disagreements()).isEmpty();
+    }
+
     @Test
     void aLogKeepsItsLastMemberThoughAllAreToGoAtOnce() {
-        swarm.managers().forEach(manager -> swarm.log().remove(manager.machine().id()));
+        swarm.managers()
+                .forEach(manager ->
+                        swarm.submit(leader(), swarm.roleChange(manager.machine(), Node.Role.WORKER), _ -> {}));
         world.advance(LIMIT);
 
-        assertThat(swarm.log().members()).hasSize(1);
-        assertThat(swarm.log().leader()).isPresent();
+        assertThat(swarm.log().members()).containsExactly(leader().machine().id());
+        assertAgreement();
     }
 
     /// A change has two entries. If the leader dies, others may have only the first.
-    @ParameterizedTest(name = "that dies {0} ms after it was to take itself out")
-    @ValueSource(longs = {2, 4, 6, 8, 10, 12, 14, 16, 18, 20})
+    @ParameterizedTest(name = "that dies {0} ms after the first entry")
+    @ValueSource(longs = {0, 2, 4, 6, 8, 10, 12, 14, 16, 18})
     void aChangeOfMembersIsEndedByTheNextLeader(long millis) {
-        SimulatedManagerRole leader = swarm.log().leader().orElseThrow();
-        Id<Node> leaving = leader.machine().id();
-        // Entries written at the same time are between these two.
-        swarm.log().confirm(leader, _ -> {});
-        for (Node node : List.copyOf(swarm.view().nodes().all())) {
-            long version = node.meta().version().index();
-            swarm.submit(leader, new Command.UpdateNode(node.id(), version, labelled(node)), _ -> {});
-        }
-        swarm.log().remove(leaving);
-        world.advance(Duration.ofMillis(millis));
-        swarm.stopDaemon(leader.machine());
-
-        assertThat(world.until(() -> swarm.log().leader().isPresent(), LIMIT)).isTrue();
-        assertThat(world.until(() -> !swarm.log().members().contains(leaving), LIMIT))
-                .as("%s is out of %s", leader.machine(), swarm.log())
+        make(swarm.machines().get(2), Node.Role.WORKER);
+        assertThat(world.until(() -> !swarm.log().voters(leader()).isSettled(), LIMIT))
                 .isTrue();
+        world.advance(Duration.ofMillis(millis));
+        swarm.restart(leader().machine());
+
+        assertAgreement();
     }
 
-    /// It then deletes its log. With two members, the other one could do nothing without it until the change is
-    /// committed.
+    /// With two members, the other one could do nothing without it until the change is committed.
     @Test
-    void whoHearsThatItIsTakenOutIsNotNeededAnyMore() {
-        swarm.log().remove(swarm.managers().getLast().machine().id());
-        assertThat(world.until(() -> swarm.log().members().size() == 2, LIMIT)).isTrue();
-        SimulatedMachine leaving = swarm.log().leader().orElseThrow().machine();
-        List<MembershipChange.Event> heard = new ArrayList<>();
-        Replica copy = ((Replicas) swarm.log()).of(leaving.id()).orElseThrow();
-        copy.leaderState().replacement().make(MembershipChange.removing(leaving.id()), outcome -> {
-            heard.add(outcome);
-            swarm.crash(leaving);
+    void whoHasBecomeAWorkerIsNotNeededAnyMore() {
+        make(swarm.machines().get(2), Node.Role.WORKER);
+        assertAgreement();
+        SimulatedMachine leaving = leader().machine();
+
+        make(leaving, Node.Role.WORKER);
+        assertThat(world.until(() -> membership(leaving).phase() == Membership.Phase.WORKER, LIMIT))
+                .isTrue();
+        swarm.crash(leaving);
+
+        assertThat(swarm.catchUp(leader())).isTrue();
+    }
+
+    @Test
+    void aManagerWithAFullDiskIsReadyButUnreachableAndNoOtherMayGo() {
+        SimulatedMember full = swarm.members().get(1);
+        full.fillDisk(true);
+        world.advance(Duration.ofSeconds(7));
+
+        assertThat(swarm.view().nodes().require(full.machine().id()).status().state())
+                .isEqualTo(Node.State.READY);
+        assertThat(membership(full.machine()).reachable()).isFalse();
+        assertThat(make(swarm.machines().get(2), Node.Role.WORKER)).isEqualTo(Answers.LOSS_OF_QUORUM);
+        assertThat(make(full.machine(), Node.Role.WORKER)).isInstanceOf(Answer.Done.class);
+    }
+
+    @Test
+    void aRemovalWaitsForTheMajorityAndGoesOnWithoutAnotherCommand() {
+        SimulatedMachine demoted = swarm.machines().get(2);
+        swarm.members().get(1).fillDisk(true);
+        assertThat(make(demoted, Node.Role.WORKER)).isInstanceOf(Answer.Done.class);
+        world.advance(LIMIT);
+        assertThat(swarm.view().nodes().require(demoted.id()).waitsFor()).startsWith("the demotion waits");
+        assertThat(swarm.catchUp(leader())).isTrue();
+
+        swarm.members().get(1).fillDisk(false);
+
+        assertAgreement();
+    }
+
+    @ParameterizedTest
+    @EnumSource(
+            names = {
+                "GET_MANAGER_CERTIFICATE",
+                "CREATE_LOG",
+                "STORE_SEAT",
+                "ASK_FOR_VOTE",
+                "CLOSE_LOG",
+                "ERASE_LOG",
+                "GET_WORKER_CERTIFICATE"
+            })
+    void aNodeGoesOnAfterACrash(Next.Step after) {
+        SimulatedMember member = swarm.members().getLast();
+        var crashes = new AtomicInteger();
+        member.afterEachStep(step -> {
+            if (step == after && crashes.getAndIncrement() < 2) {
+                swarm.restart(member.machine());
+            }
         });
 
-        assertThat(world.until(() -> !heard.isEmpty(), LIMIT)).isTrue();
-        assertThat(heard).containsExactly(new MembershipChange.Done());
-        assertThat(world.until(() -> swarm.log().leader().isPresent(), LIMIT))
-                .as("a leader of %s", swarm.log())
-                .isTrue();
-    }
-
-    /// In this seed, a leader learned too early that it had been removed.
-    @Test
-    void afterMembersHaveGoneAndComeSomebodyLeads() {
-        assertThat(Chaos.runVoting(13_854, 25)).isNotEmpty();
-    }
-
-    private static Node.NodeSpec labelled(Node node) {
-        return new Node.NodeSpec(
-                "", Map.of("disk", "ssd"), node.spec().role(), node.spec().availability());
+        for (Node.Role role : List.of(Node.Role.MANAGER, Node.Role.WORKER)) {
+            assertThat(make(member.machine(), role)).isInstanceOf(Answer.Done.class);
+            assertAgreement();
+        }
+        assertThat(crashes).hasPositiveValue();
     }
 }

@@ -47,7 +47,6 @@ class StrangersFilesTest {
                         "HostFeatures",
                         "ControlGroups",
                         "SecurityPlan", // the host's /dev and /sys
-                        "MemberFiles", // the log
                         "PackageStep", // a copy of the JDK
                         "RegistryStorage", // names that the registry has checked
                         "RootDirectory", // Debian's signed packages

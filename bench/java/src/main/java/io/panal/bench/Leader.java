@@ -1,30 +1,30 @@
 package io.panal.bench;
 
-import io.panal.core.model.Task;
-import io.panal.core.model.ServiceSpec;
-import io.panal.core.model.Service;
+import io.panal.core.agent.Assignment;
+import io.panal.core.agent.Downward;
+import io.panal.core.agent.LastOrders;
+import io.panal.core.agent.Report;
 import io.panal.core.manager.Manager;
 import io.panal.core.manager.ManagerEffect;
 import io.panal.core.manager.ManagerEvent;
 import io.panal.core.manager.control.Command;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskState;
+import io.panal.core.model.TaskStatus;
+import io.panal.core.model.Voters;
 import io.panal.core.store.View;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
-import java.util.TreeSet;
-import io.panal.core.agent.Assignment;
-import io.panal.core.agent.Downward;
-import io.panal.core.agent.LastOrders;
-import io.panal.core.agent.Report;
-import io.panal.core.model.Id;
-import io.panal.core.model.Node;
-import io.panal.core.model.TaskState;
-import io.panal.core.model.TaskStatus;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.LinkedHashMap;
 
 /// A leader alone with its state: every batch is committed at once, and time is given.
 final class Leader {
@@ -42,7 +42,7 @@ final class Leader {
 
     Leader(View view) {
         this.view = view;
-        events.add(new ManagerEvent.MembersChanged(new TreeSet<>(List.of(Fleet.MANAGER))));
+        events.add(new ManagerEvent.MembersSeen(Voters.of(List.of(Fleet.MANAGER))));
         events.add(new ManagerEvent.Led(1, view, Fleet.MANAGER, new ManagerEvent.Chance(42, "a seed of the bench")));
         settle();
         forget();

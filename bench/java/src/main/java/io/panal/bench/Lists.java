@@ -50,7 +50,7 @@ final class Lists {
         ApiResult result = api.handle(
                 ApiRequest.get(path, query),
                 view,
-                new Standing.Manager(Fleet.MANAGER, Optional.of(Fleet.MANAGER), List.of(Fleet.MANAGER)));
+                new Standing.Manager(Fleet.MANAGER, Optional.of(Fleet.MANAGER)));
         if (result instanceof ApiResult.Listed(var elements)) {
             int bytes = elements.mapToInt(each -> Codec.JSON.write(each).length + 1).sum();
             return "%.0f ms, %,d bytes".formatted((threads.getCurrentThreadCpuTime() - begin) / 1e6, bytes);

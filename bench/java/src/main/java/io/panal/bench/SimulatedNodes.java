@@ -1,40 +1,39 @@
 package io.panal.bench;
 
-import io.panal.kernel.time.Deadline;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.Executors;
-
-import java.util.Map;
-import java.util.List;
-import java.util.HexFormat;
-import java.util.HashMap;
-import java.util.ArrayList;
-import java.time.Instant;
-import java.time.Duration;
-import java.nio.charset.StandardCharsets;
-import io.panal.core.model.TaskStatus;
-import io.panal.core.model.TaskState;
-import io.panal.core.model.Task;
-import io.panal.core.model.Node;
-import io.panal.core.model.Id;
-import io.panal.core.codec.Codec;
-import io.panal.core.agent.Upward;
-import io.panal.core.agent.Report;
-import io.panal.core.agent.NetworkOrders;
-import io.panal.core.agent.Downward;
-import io.panal.core.agent.Assignments;
-import io.panal.core.agent.Assignment;
-import io.panal.consensus.link.NodeServices;
-import io.panal.consensus.link.NodeLink;
-import io.panal.consensus.link.CertificateRequests;
-import io.panal.consensus.link.ByteStream;
-import io.panal.consensus.identity.SigningRequest;
-import io.panal.consensus.identity.JoinToken;
 import io.panal.consensus.identity.Identity;
+import io.panal.consensus.identity.JoinToken;
+import io.panal.consensus.identity.SigningRequest;
+import io.panal.consensus.link.ByteStream;
+import io.panal.consensus.link.CertificateRequests;
+import io.panal.consensus.link.NodeLink;
+import io.panal.consensus.link.NodeServices;
+import io.panal.core.agent.Assignment;
+import io.panal.core.agent.Assignments;
+import io.panal.core.agent.Downward;
+import io.panal.core.agent.NetworkOrders;
+import io.panal.core.agent.Report;
+import io.panal.core.agent.Upward;
+import io.panal.core.codec.Codec;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskState;
+import io.panal.core.model.TaskStatus;
+import io.panal.kernel.time.Deadline;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.Executors;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 /// Workers that run no containers. Each joins with the token, has its own certificate and TLS connection, sends
 /// heartbeats, and reports a task as running as soon as it is ordered. The tasks of a service called
@@ -156,7 +155,7 @@ public final class SimulatedNodes {
                     changes.tasks().gone().forEach(reported::remove);
                     obey(changes.tasks().put());
                 }
-                case Downward.Hosted _, Downward.OfImages _, Downward.Released _ -> {}
+                case Downward.Hosted _, Downward.OfImages _, Downward.Released _, Downward.Taken _ -> {}
             }
         }
 

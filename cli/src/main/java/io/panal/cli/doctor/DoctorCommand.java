@@ -12,6 +12,7 @@ import io.panal.client.json.JsonObject;
 import io.panal.client.route.SwarmRoutes;
 import io.panal.client.session.CommandFailure;
 import io.panal.core.host.FirewallPermission;
+import io.panal.core.manager.control.Answers;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -19,6 +20,7 @@ import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -154,13 +156,23 @@ public final class DoctorCommand implements Subcommand.Action {
         if (info.text("Swarm.LocalNodeState").equals("active")) {
             checks.put("ports", PortChecks.reported(info));
         }
+        if (info.has("Swarm.WaitsFor")) {
+            checks.put(
+                    "membership",
+                    List.of(new Finding(
+                            info.text("Swarm.WaitsFor"),
+                            "the node keeps trying; docs/operations.md has more under \"Membership\"")));
+        }
         String error = info.text("Swarm.Error");
         if (!error.isEmpty()) {
             String cure = switch (info.text("Swarm.LocalNodeState")) {
                 case "locked" -> "docker swarm unlock";
-                case "error" -> "do as described above; docs/operations.md has each step under \"Damaged files\"";
+                case "error" ->
+                    "do as described above; docs/operations.md has each step under \"Membership\" and \"Damaged files\"";
                 default ->
-                    "start the other managers; if most of them are lost for good: docker swarm init --force-new-cluster";
+                    error.equals(Answers.NO_LEADER.why())
+                            ? "start the other managers; if most of them are lost for good: docker swarm init --force-new-cluster"
+                            : "remove that cause; this manager has no vote until then";
             };
             checks.put("swarm", List.of(new Finding(error, cure)));
             return;
@@ -171,7 +183,13 @@ public final class DoctorCommand implements Subcommand.Action {
         EngineClient engine = session.engine();
         List<JsonObject> nodes = engine.list("/nodes");
         checks.put("quorum", SwarmChecks.quorum(nodes));
-        checks.put("nodes", SwarmChecks.nodes(nodes));
+        checks.put(
+                "nodes",
+                SwarmChecks.nodes(
+                        nodes,
+                        info.has("SystemTime")
+                                ? OffsetDateTime.parse(info.text("SystemTime")).toInstant()
+                                : session.now()));
         checks.put("volumes", VolumeChecks.of(engine.list("/panal/volumes"), nodes, session.now()));
         checks.put(
                 "certificates",

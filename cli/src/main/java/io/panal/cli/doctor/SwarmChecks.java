@@ -8,8 +8,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// Checks a swarm, with information from one of its managers.
 final class SwarmChecks {
@@ -33,11 +35,17 @@ final class SwarmChecks {
                     "with two managers, the swarm cannot be changed if one of them is down",
                     "add a third one: docker node promote NODE; or remove one: docker node demote NODE"));
         }
-        return managers.size() > 2 && reachable == needed
-                ? List.of(new Finding(
-                        "only %d of %d managers answer: if one more fails, the swarm cannot be changed"
-                                .formatted(reachable, managers.size()),
-                        "start the others, or replace them: docker node demote NODE and docker node promote OTHER"))
+        return reachable < managers.size()
+                ? List.of(
+                        new Finding(
+                                "only %d of %d managers answer%s"
+                                        .formatted(
+                                                reachable,
+                                                managers.size(),
+                                                reachable > needed
+                                                        ? ""
+                                                        : ": if one more fails, the swarm cannot be changed"),
+                                "start or repair the others, or replace them: docker node demote NODE and docker node promote OTHER"))
                 : List.of();
     }
 
@@ -51,24 +59,44 @@ final class SwarmChecks {
                         "remove the cause, then run: panal swarm backup"));
     }
 
-    static List<Finding> nodes(List<JsonObject> nodes) {
+    /// @param now the manager's time
+    static List<Finding> nodes(List<JsonObject> nodes, Instant now) {
         return nodes.stream()
-                .filter(node -> !node.text("Status.State").equals("ready"))
-                .map(node -> new Finding(
-                        "node %s is %s%s"
-                                .formatted(
-                                        name(node),
-                                        node.text("Status.State"),
-                                        node.text("Status.Message").isEmpty()
-                                                ? ""
-                                                : ": " + node.text("Status.Message")),
-                        "start it; if it is lost for good: %sdocker node rm --force %s"
-                                .formatted(
-                                        node.has("ManagerStatus")
-                                                ? "docker node demote %s && ".formatted(node.text("ID"))
-                                                : "",
-                                        node.text("ID"))))
+                .flatMap(node -> node.text("Status.State").equals("ready")
+                        ? ofReady(node).stream()
+                        : Stream.of(ofAbsent(node, now)))
                 .toList();
+    }
+
+    private static Optional<Finding> ofReady(JsonObject node) {
+        String waitsFor = node.text("Membership.WaitsFor");
+        String cure = "run panal doctor on " + name(node);
+        if (node.text("ManagerStatus.Reachability").equals("unreachable")) {
+            String why = waitsFor.isEmpty()
+                    ? "it does not answer the leader at " + node.text("ManagerStatus.Addr")
+                    : waitsFor;
+            return Optional.of(new Finding("manager %s runs, but does not vote: %s".formatted(name(node), why), cure));
+        }
+        return Optional.of(new Finding("node %s: %s".formatted(name(node), waitsFor), cure))
+                .filter(_ -> !waitsFor.isEmpty());
+    }
+
+    /// A manager signs itself a new certificate.
+    private static Finding ofAbsent(JsonObject node, Instant now) {
+        String end = node.text("Membership.CertificateEnd");
+        String state = "node %s is %s".formatted(name(node), node.text("Status.State"));
+        if (!end.isEmpty() && Instant.parse(end).isBefore(now) && !node.has("ManagerStatus")) {
+            return new Finding(
+                    "%s: its certificate expired at %s".formatted(state, end),
+                    "on that node, run the docker swarm join that `docker swarm join-token %s` prints; it keeps its id, labels and volumes"
+                            .formatted(node.text("Spec.Role")));
+        }
+        String demotion = node.has("ManagerStatus") || node.text("Spec.Role").equals("manager")
+                ? "docker node demote %s && ".formatted(node.text("ID"))
+                : "";
+        return new Finding(
+                node.text("Status.Message").isEmpty() ? state : state + ": " + node.text("Status.Message"),
+                "start it; if it is lost for good: %sdocker node rm --force %s".formatted(demotion, node.text("ID")));
     }
 
     private static String name(JsonObject node) {

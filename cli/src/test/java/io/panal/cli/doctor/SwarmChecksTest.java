@@ -44,7 +44,7 @@ class SwarmChecksTest {
             2 | 2 | with two managers, the swarm cannot be changed
             3 | 3 |
             3 | 2 | only 2 of 3 managers answer
-            5 | 4 |
+            5 | 4 | only 4 of 5 managers answer
             5 | 3 | only 3 of 5 managers answer
             """)
     void aQuorumThatStandsNoFurtherLossIsFound(int managers, int reachable, String told) throws IOException {
@@ -66,10 +66,10 @@ class SwarmChecksTest {
 
     @Test
     void aNodeThatIsDownIsFound() throws IOException {
-        assertThat(SwarmChecks.nodes(List.of(node(1, "ready", "reachable"), node(2, "down", ""))))
+        assertThat(SwarmChecks.nodes(List.of(node(1, "ready", "reachable"), node(2, "down", "")), Instant.EPOCH))
                 .containsExactly(new Finding(
                         "node host-2 is down", "start it; if it is lost for good: docker node rm --force n2"));
-        assertThat(SwarmChecks.nodes(List.of(node(1, "down", "unreachable"))))
+        assertThat(SwarmChecks.nodes(List.of(node(1, "down", "unreachable")), Instant.EPOCH))
                 .extracting(Finding::cure)
                 .containsExactly(
                         "start it; if it is lost for good: docker node demote n1 && docker node rm --force n1");

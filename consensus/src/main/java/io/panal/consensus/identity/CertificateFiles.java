@@ -75,7 +75,7 @@ public final class CertificateFiles {
                                 root -> claimsRoot.test(root) || chain.stream().anyMatch(own -> isSigned(own, root)));
     }
 
-    private static boolean isSigned(X509Certificate certificate, X509Certificate by) {
+    static boolean isSigned(X509Certificate certificate, X509Certificate by) {
         try {
             certificate.verify(by.getPublicKey());
             return certificate.getIssuerX500Principal().equals(by.getSubjectX500Principal());
@@ -93,8 +93,7 @@ public final class CertificateFiles {
     /// Writes all three files, encrypted with this unlock key, or in plain text if there is none.
     public synchronized void lockWith(Optional<EncryptionKey> key, Credentials credentials) throws IOException {
         if (!unlockKey.equals(key)) {
-            unlockKey = key;
-            save(credentials);
+            lockWith(key, diskKey(), credentials);
         }
     }
 

@@ -47,6 +47,17 @@ public record Credentials(PrivateKey key, List<X509Certificate> chain, List<X509
         return credentials;
     }
 
+    /// Whether each certificate is signed by the next, which is an authority, and one by a root. Ignores dates.
+    public static boolean isIssued(List<X509Certificate> chain, List<X509Certificate> roots) {
+        for (int i = 1; i < chain.size(); i++) {
+            if (chain.get(i).getBasicConstraints() < 0 || !CertificateFiles.isSigned(chain.get(i - 1), chain.get(i))) {
+                return false;
+            }
+        }
+        // After a rotation, the chain may end with the former root's signature of the present one.
+        return chain.stream().anyMatch(own -> roots.stream().anyMatch(root -> CertificateFiles.isSigned(own, root)));
+    }
+
     public X509Certificate certificate() {
         return chain.getFirst();
     }

@@ -55,10 +55,24 @@ public final class CertificateRequests {
     /// @param arrival this node's description; core defines its format
     public static Joined join(String manager, KeyPair key, JoinToken token, String arrival, Duration limit)
             throws InterruptedException {
+        return enroll(manager, key, token, List.of(arrival), limit);
+    }
+
+    /// Like [#join], for a node that proves with its key and its certificate, which may have expired, who it was.
+    public static Joined rejoin(String manager, Credentials former, JoinToken token, Duration limit)
+            throws InterruptedException {
+        var key = new KeyPair(former.certificate().getPublicKey(), former.key());
+        return enroll(manager, key, token, List.of("", former.chainText()), limit);
+    }
+
+    private static Joined enroll(String manager, KeyPair key, JoinToken token, List<String> fields, Duration limit)
+            throws InterruptedException {
         byte[] request = LinkProtocol.bytes(out -> {
             LinkProtocol.writeText(out, token.toString());
             LinkProtocol.writeText(out, SigningRequest.text(key));
-            LinkProtocol.writeText(out, arrival);
+            for (String field : fields) {
+                LinkProtocol.writeText(out, field);
+            }
         });
         return ask(manager, limit, key, address -> {
             Optional<X509Certificate> root = pinnedRoot(address, token);

@@ -1,6 +1,7 @@
 package io.panal.consensus.link;
 
 import io.panal.consensus.identity.Authority;
+import io.panal.consensus.identity.Credentials;
 import io.panal.consensus.identity.NodeName;
 import java.security.PublicKey;
 import java.security.cert.X509Certificate;
@@ -33,7 +34,20 @@ public interface Enrollment {
     /// @param token as it was sent
     /// @param arrival the node's description; core defines its format
     /// @param remoteAddress the peer's IP address as this manager sees it
-    record Applicant(PublicKey key, String token, String arrival, String remoteAddress) {}
+    /// @param former the unchecked certificates of a node that wants to return as itself; else empty
+    record Applicant(PublicKey key, String token, String arrival, String remoteAddress, List<X509Certificate> former) {
+        public Applicant(PublicKey key, String token, String arrival, String remoteAddress) {
+            this(key, token, arrival, remoteAddress, List.of());
+        }
+
+        /// The name that a root has once certified for this key, whatever the dates. The request proves the key.
+        public Optional<NodeName> formerName(List<X509Certificate> roots) {
+            return former.stream()
+                    .findFirst()
+                    .filter(own -> own.getPublicKey().equals(key) && Credentials.isIssued(former, roots))
+                    .flatMap(NodeName::of);
+        }
+    }
 
     /// The decision.
     sealed interface Verdict {

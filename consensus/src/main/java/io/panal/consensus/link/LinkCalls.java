@@ -99,9 +99,10 @@ final class LinkCalls {
         String token = LinkProtocol.readText(in);
         String text = LinkProtocol.readText(in);
         String arrival = LinkProtocol.readText(in);
+        List<X509Certificate> former = in.available() > 0 ? Pem.certificates(LinkProtocol.readText(in)) : List.of();
         return read(text)
                 .map(key -> issue(
-                        enrollment.enroll(new Enrollment.Applicant(key.publicKey(), token, arrival, address)),
+                        enrollment.enroll(new Enrollment.Applicant(key.publicKey(), token, arrival, address, former)),
                         key,
                         text))
                 .orElseGet(() -> new IssuedCertificate.Refused("the certificate request cannot be read"));
@@ -202,7 +203,7 @@ final class LinkCalls {
             throw new IOException("a node can only join as itself");
         }
         Consensus member = member();
-        return added(member, member.addMember(joiner, in.readInt())).encoded();
+        return added(member, services.voteRequested(joiner, in.readInt())).encoded();
     }
 
     private static IssuedCertificate added(Consensus member, ChangeResult outcome) {

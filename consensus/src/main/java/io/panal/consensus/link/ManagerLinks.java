@@ -10,7 +10,6 @@ import io.panal.consensus.log.JoiningInformation;
 import io.panal.consensus.log.Member;
 import io.panal.consensus.log.MemberSet;
 import io.panal.kernel.time.Deadline;
-import io.panal.kernel.time.StallDeadline;
 import java.io.DataInputStream;
 import java.io.IOException;
 import java.time.Duration;
@@ -22,7 +21,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 
 /// A manager's calls to other managers. Keeps one channel for each address, and opens new ones when this node's
 /// certificate changes.
@@ -32,7 +30,6 @@ public final class ManagerLinks implements AutoCloseable {
     /// Less than the joining node waits, so that it still learns who leads.
     private static final Duration RELAY_LIMIT = Duration.ofSeconds(7);
 
-    private static final Duration JOIN_CALL_LIMIT = Duration.ofSeconds(70);
     private static final Duration CONNECT_LOOK = Duration.ofMillis(300);
     private static final Duration UNREACHED = Duration.ofMillis(50);
     private static final Duration RETRY = Duration.ofMillis(500);
@@ -114,45 +111,40 @@ public final class ManagerLinks implements AutoCloseable {
     ///
     /// @throws IOException if the manager refuses or cannot be reached in time, with a message for the user
     public JoiningInformation introduce(String manager, Duration limit) throws IOException, InterruptedException {
-        String granted = ask(manager, LinkProtocol.INTRODUCE, _ -> new byte[0], Deadline.after(limit)::isOver)
+        String granted = ask(manager, LinkProtocol.INTRODUCE, () -> new byte[0], Deadline.after(limit))
                 .chain();
         return JoiningInformation.decode(Base64.getDecoder().decode(granted));
     }
 
-    /// Asks the leader to add this node to the log's members; finds the leader through the given manager. If
-    /// the data keys have changed since this node was introduced, requests them again.
+    /// Asks the leader for a vote until it has given one; finds the leader through the given manager.
     ///
-    /// @param limit how long to wait while nothing arrives; receiving a large state may take much longer
-    /// @throws IOException if the leader refuses or does not add the node in time, with a message for the user
+    /// @param limit zero asks once
+    /// @throws IOException if the leader refuses or has not added the node yet, with a message for the user
     public void join(String manager, Consensus joiner, Duration limit) throws IOException, InterruptedException {
         Member self = joiner.self();
-        Request request = isAgain -> {
-            if (isAgain) {
-                joiner.learnKeys(introduce(manager, CALL_LIMIT));
-            }
+        Request request = () -> {
+            joiner.introduceAgain(introduce(manager, limit));
             return LinkProtocol.bytes(out -> {
                 LinkProtocol.writeText(out, self.id());
                 LinkProtocol.writeText(out, self.address());
                 out.writeInt(joiner.newestKey());
             });
         };
-        ask(manager, LinkProtocol.JOIN, request, new StallDeadline(limit, joiner::receivedBytes)::isOver);
+        ask(manager, LinkProtocol.JOIN, request, Deadline.after(limit));
     }
 
     /// Creates the request for each attempt.
     private interface Request {
-        /// @param isAgain whether a manager has postponed the request before
-        byte[] made(boolean isAgain) throws IOException, InterruptedException;
+        byte[] made() throws IOException, InterruptedException;
     }
 
-    private IssuedCertificate.Granted ask(String manager, String name, Request request, BooleanSupplier isTooLate)
+    private IssuedCertificate.Granted ask(String manager, String name, Request request, Deadline end)
             throws IOException, InterruptedException {
         String address = manager;
         String why;
-        boolean isPutOff = false;
         do {
             try {
-                switch (IssuedCertificate.decode(call(address, name, request.made(isPutOff), JOIN_CALL_LIMIT))) {
+                switch (IssuedCertificate.decode(call(address, name, request.made(), CALL_LIMIT))) {
                     case IssuedCertificate.Granted granted -> {
                         return granted;
                     }
@@ -162,7 +154,6 @@ public final class ManagerLinks implements AutoCloseable {
                         address = leader;
                     }
                     case IssuedCertificate.Later(String reason) -> {
-                        isPutOff = true;
                         why = reason;
                         address = manager;
                     }
@@ -177,7 +168,7 @@ public final class ManagerLinks implements AutoCloseable {
                 address = manager;
             }
             Thread.sleep(RETRY);
-        } while (!isTooLate.getAsBoolean());
+        } while (!end.isOver());
         throw new IOException(why);
     }
 
@@ -230,19 +221,6 @@ public final class ManagerLinks implements AutoCloseable {
                 }
             }
         });
-    }
-
-    /// Compares this manager's generation with that of another, and waits for the answer.
-    ///
-    /// @param generations has learned of a newer generation when this returns
-    /// @return whether the other manager has answered
-    public boolean compare(Consensus consensus, String address, Generations generations) {
-        try {
-            boolean _ = announced(consensus, "", address, generations);
-            return true;
-        } catch (IOException _) {
-            return false;
-        }
     }
 
     private boolean announced(Consensus consensus, Set<String> told, Generations generations) {
@@ -301,11 +279,7 @@ public final class ManagerLinks implements AutoCloseable {
         boolean isMember =
                 answer.by().map(NodeName::nodeId).filter(nodeId::equals).isPresent() && consensus.holds(nodeId);
         if (said == own && isMember) {
-            addresses.forEach((node, known) -> {
-                if (!node.equals(self.nodeId())) {
-                    consensus.learnAddress(node, known);
-                }
-            });
+            addresses.forEach(consensus::hearAddress);
             membership.ifPresent(heard -> consensus.hear(nodeId, heard));
         }
         return false;
@@ -351,7 +325,8 @@ public final class ManagerLinks implements AutoCloseable {
         return channels.computeIfAbsent(address, where -> LinkClient.channel(where, identity));
     }
 
-    private void drop() {
+    /// Makes the next calls open new connections.
+    public void drop() {
         for (String address : List.copyOf(channels.keySet())) {
             ManagedChannel channel = channels.remove(address);
             if (channel != null) {

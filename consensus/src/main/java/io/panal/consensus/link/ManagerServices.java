@@ -2,6 +2,8 @@ package io.panal.consensus.link;
 
 import io.panal.consensus.identity.NodeName;
 import io.panal.consensus.identity.NodeRole;
+import io.panal.consensus.log.ChangeResult;
+import io.panal.consensus.log.Member;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -21,6 +23,11 @@ public interface ManagerServices {
     /// @param left how long the caller still waits
     /// @return empty if this member does not lead: it has not processed the request
     Optional<byte[]> forwarded(NodeName peer, byte[] request, Duration left);
+
+    /// Handles a manager's request for a vote. After [ChangeResult.Failed] it asks again.
+    ///
+    /// @param newestKey the number of the newest data key that it has
+    ChangeResult voteRequested(Member joiner, int newestKey) throws InterruptedException;
 
     /// Returns a node's role in this manager's copy of the state; empty if the state does not contain the node. Must
     /// not block.

@@ -50,7 +50,7 @@ public final class NodeLink implements AutoCloseable {
     /// The open streams by their numbers.
     private final Map<String, ClientStream> streams = new ConcurrentHashMap<>();
     /// Why the last attempt failed; logged once, not at every attempt.
-    private String refused = "";
+    private volatile String refused = "";
     private volatile boolean closed;
     private volatile @Nullable ClientStream session;
 
@@ -88,6 +88,11 @@ public final class NodeLink implements AutoCloseable {
         } catch (IOException _) {
             return false;
         }
+    }
+
+    /// Why the last attempt that failed has failed; empty if none has.
+    public String lastFailure() {
+        return refused;
     }
 
     /// Ends the present delay, because another manager may be available now.

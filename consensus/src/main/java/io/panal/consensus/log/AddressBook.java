@@ -7,9 +7,11 @@ import java.io.StringWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 
@@ -17,6 +19,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
 final class AddressBook {
     private final DurableFile file;
     private final ConcurrentSkipListMap<String, String> addresses = new ConcurrentSkipListMap<>();
+
+    /// The nodes that have told their addresses themselves since this book was opened.
+    private final Set<String> firsthand = new HashSet<>();
 
     AddressBook(Path path) throws IOException {
         file = new DurableFile(path);
@@ -43,6 +48,17 @@ final class AddressBook {
         }
         save();
         return true;
+    }
+
+    /// Stores what a node says about itself; returns true if it is new.
+    synchronized boolean putFirsthand(String nodeId, String address) {
+        firsthand.add(nodeId);
+        return put(nodeId, address);
+    }
+
+    /// Stores what a third node says, which may not have heard of a move; returns true if it is new.
+    synchronized boolean putHearsay(String nodeId, String address) {
+        return !firsthand.contains(nodeId) && put(nodeId, address);
     }
 
     private void save() {

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
@@ -31,6 +32,11 @@ final class CommitNotes {
     /// Creates the leader's sender of entries for one follower.
     LogAppender sender(RaftServer.Division leader, LeaderState state, FollowerInfo follower) {
         return new Sender(leader, state, follower);
+    }
+
+    /// Those that run, also for nodes that are being added.
+    Stream<LogAppender> senders() {
+        return senders.stream();
     }
 
     /// Ends the wait for notes of commits up to this index.

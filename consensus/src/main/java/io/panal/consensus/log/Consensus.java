@@ -3,8 +3,12 @@ package io.panal.consensus.log;
 import io.panal.consensus.identity.EncryptionKey;
 import io.panal.core.member.LogAdmission;
 import io.panal.core.model.Id;
+import io.panal.core.model.Membership;
 import io.panal.core.model.Node;
+import io.panal.core.model.Voters;
+import io.panal.kernel.disk.DurableFile;
 import io.panal.kernel.system.FileTrees;
+import io.panal.kernel.time.Deadline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,6 +20,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.GroupManagementRequest;
 import org.apache.ratis.protocol.RaftClientReply;
@@ -26,6 +31,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.CallId;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.util.ExitUtils;
 
@@ -102,17 +108,28 @@ public final class Consensus implements AutoCloseable {
             throws IOException {
         new DiskRoom(settings.directory()).refuseShortage();
         FileTrees.delete(settings.directory());
-        KeyRing keys = KeyRing.begin(settings, introduction.keys());
-        new Generation(introduction.generation()).save(settings);
-        var consensus = new Consensus(settings, keys, hosted, port, new Entry(false, introduction.members()));
-        introduction.addresses().forEach(consensus::learnAddress);
-        consensus.start();
-        return consensus;
+        try {
+            KeyRing keys = KeyRing.begin(settings, introduction.keys());
+            new Generation(introduction.generation()).save(settings);
+            var consensus = new Consensus(settings, keys, hosted, port, new Entry(false, introduction.members()));
+            introduction.addresses().forEach(consensus::hearAddress);
+            consensus.start();
+            return consensus;
+        } catch (IOException failed) {
+            // Half a log would count as a damaged one.
+            FileTrees.delete(settings.directory());
+            throw failed;
+        }
     }
 
     /// Whether the directory contains a log for [#restart].
     public static boolean exists(Path directory) {
         return MemberFiles.exist(directory);
+    }
+
+    /// The name of the log in a directory; empty if there is none, or if it cannot be read.
+    public static Optional<Membership.LogId> nameOf(Path directory) {
+        return MemberFiles.nameOf(directory);
     }
 
     /// Closes this member and removes all others from its files. [#restart] then opens a new generation of the log
@@ -167,8 +184,10 @@ public final class Consensus implements AutoCloseable {
         return addressBook.all();
     }
 
-    /// Deletes the log; this member must be closed.
+    /// Deletes the log; this member must be closed. Its name goes last, so that the order still fits after a crash.
     public static void erase(Path directory) throws IOException {
+        new DurableFile(directory.resolve("data-keys")).remove();
+        FileTrees.delete(directory.resolve("log"));
         FileTrees.delete(directory);
     }
 
@@ -276,11 +295,6 @@ public final class Consensus implements AutoCloseable {
         return new Member(self.toString(), settings.advertised());
     }
 
-    /// How much of the swarm's state this member has stored. It grows while a new member catches up.
-    public long receivedBytes() {
-        return MemberFiles.bytes(settings.log().toFile());
-    }
-
     /// Appends an entry to the log in the term in which this member leads.
     ///
     /// @param term the term from [ConsensusListener#leadershipGained]; an entry that reaches the log in a later
@@ -334,11 +348,6 @@ public final class Consensus implements AutoCloseable {
         return changes.add(joiner, newestKey);
     }
 
-    /// Whether [#addMember] is at work on a node, which may thus become a member at any moment.
-    public boolean isAdding(String nodeId) {
-        return changes.isAdding(nodeId);
-    }
-
     /// Removes a node, which may be this one. Blocks for up to a minute; may be repeated.
     public ChangeResult removeMember(String nodeId) throws InterruptedException {
         return changes.remove(nodeId);
@@ -360,6 +369,32 @@ public final class Consensus implements AutoCloseable {
                 .map(member -> new Member(
                         member.id(), addressBook.address(member.nodeId()).orElse(member.address())))
                 .toList();
+    }
+
+    /// The members, and which of them answer; unknown unless this member leads.
+    public Voters voters() {
+        return division().map(own -> MemberList.voters(own, generation())).orElse(Voters.UNKNOWN);
+    }
+
+    /// Writes empty entries until a majority of these members has committed one, or the time is over.
+    ///
+    /// @return the members that have
+    public Set<Id<Node>> callRoll(List<Id<Node>> members, Duration limit) throws InterruptedException {
+        Optional<RaftServer.Division> own = division();
+        Set<Id<Node>> present = Set.of();
+        if (own.isEmpty() || !isLeader()) {
+            return present;
+        }
+        long index = own.get().getRaftLog().getNextIndex();
+        Deadline end = Deadline.after(limit);
+        for (long millis = 20;
+                !Voters.isMajority(present, members) && !end.isOver() && readBarrier(end.left());
+                millis = Math.min(2 * millis, 300)) {
+            announceCommits();
+            Thread.sleep(millis);
+            present = MemberList.committing(own.get(), index);
+        }
+        return present;
     }
 
     /// The leader's node as far as this member knows.
@@ -384,12 +419,31 @@ public final class Consensus implements AutoCloseable {
         }
     }
 
+    /// Stores an address from another manager's book, unless the node itself has named one.
+    public void hearAddress(String nodeId, String address) {
+        if (!nodeId.equals(settings.nodeId()) && addressBook.putHearsay(nodeId, address)) {
+            MemberNames.refreshAll();
+        }
+    }
+
+    /// Follows a member, or a node that is being added, to the address that it has named itself. May block.
+    ///
+    /// @return whether the address is new
+    public boolean follow(String nodeId, String address) {
+        boolean hasMoved = addressBook.putFirsthand(nodeId, address);
+        if (hasMoved) {
+            MemberNames.refreshAll();
+            dial(nodeId, true);
+        }
+        return hasMoved;
+    }
+
     /// Handles a member that reports its address after a restart: reconnects at once instead of waiting for gRPC's
     /// next attempt.
     public void greet(String nodeId, String address) {
-        learnAddress(nodeId, address);
-        boolean isLed = leader().isPresent();
-        members().stream().filter(member -> member.nodeId().equals(nodeId)).forEach(member -> dial(member, isLed));
+        if (!follow(nodeId, address)) {
+            dial(nodeId, leader().isPresent());
+        }
         elections.greeted(nodeId);
     }
 
@@ -415,6 +469,11 @@ public final class Consensus implements AutoCloseable {
         }
     }
 
+    /// Whether [ConsensusListener#removed] was called.
+    public boolean isRemoved() {
+        return watch.isRemoved();
+    }
+
     /// Whether [#close] has begun.
     public boolean isClosed() {
         return closed;
@@ -436,11 +495,29 @@ public final class Consensus implements AutoCloseable {
     ///
     /// @param anew whether to replace connections that seem to work
     void dial(boolean anew) {
-        members().forEach(member -> dial(member, anew));
+        members().forEach(member -> dial(RaftPeerId.valueOf(member.id()), anew));
     }
 
-    private void dial(Member member, boolean anew) {
-        RaftPeerId peer = RaftPeerId.valueOf(member.id());
+    private void dial(String nodeId, boolean anew) {
+        Stream.concat(
+                        members().stream().map(member -> RaftPeerId.valueOf(member.id())),
+                        notes.senders().map(LogAppender::getFollowerId))
+                .filter(peer -> Member.nodeOf(peer.toString()).equals(nodeId))
+                .distinct()
+                .forEach(peer -> dial(peer, anew));
+    }
+
+    /// Has Ratis 3.3.0 examine a silent node that it is adding. By itself it may never apply its time limit, and
+    /// refuses all other changes of members meanwhile.
+    void checkJoiners() {
+        notes.senders()
+                .filter(sender -> sender.getLeaderState().isFollowerBootstrapping(sender.getFollower()))
+                .filter(sender -> sender.getFollower().getLastRpcResponseTime().elapsedTimeMs()
+                        > RatisSettings.STAGING_SECONDS * 1000L)
+                .forEach(sender -> sender.getLeaderState().onFollowerSuccessAppendEntries(sender.getFollower()));
+    }
+
+    private void dial(RaftPeerId peer, boolean anew) {
         if (peer.equals(self)) {
             return;
         }
@@ -481,9 +558,15 @@ public final class Consensus implements AutoCloseable {
         return keys.keys().newest();
     }
 
-    /// Stores data keys that were created since this node requested them, before it becomes a member.
-    public void learnKeys(JoiningInformation again) throws IOException {
+    /// Learns the data keys and members that are new since this log was created, before it has a vote.
+    public void introduceAgain(JoiningInformation again) throws IOException {
         keys.change(known -> known.and(again.keys()));
+        access.introduce(again.members());
+    }
+
+    /// Whether its own log lists this member.
+    public boolean isListed() {
+        return known().isIn();
     }
 
     /// Replaces the data key by one for this purpose, and deletes everything that was encrypted with the former
@@ -527,7 +610,7 @@ public final class Consensus implements AutoCloseable {
         LogAdmission.Known known = known();
         if (known.nodes().contains(new Id<Node>(nodeId))) {
             access.hear(said);
-            if (said.index() > known.index() && !said.members().contains(self.toString())) {
+            if (known.isIn() && said.index() > known.index() && !said.members().contains(self.toString())) {
                 watch.leftOut();
             }
         }

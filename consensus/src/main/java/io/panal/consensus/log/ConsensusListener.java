@@ -17,7 +17,10 @@ public interface ConsensusListener {
     /// A change of the members is in force.
     void membersChanged(List<Member> members);
 
-    /// This member was removed: close it and delete its directory.
+    /// Called once a second while this member leads, because nothing reports that a follower has fallen silent.
+    default void stillLeading() {}
+
+    /// This member seems to have been removed. Its directory stays until the leader dismisses it.
     void removed();
 
     /// A manager that is not a member, as far as this one knows, has called the log: ask the known members for their

@@ -41,6 +41,10 @@ final class LogAccess {
         return verdict.isAdmitted();
     }
 
+    synchronized void introduce(Set<String> members) {
+        admission.introduce(ids(members));
+    }
+
     /// Handles a known member's list of members.
     synchronized void hear(MemberSet said) {
         Set<Id<Node>> nodes = new TreeSet<>();

@@ -13,7 +13,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -41,10 +40,6 @@ final class MemberChanges {
     private final RaftGroupId group;
     private final ClientId client;
     private final KeyProposals rotation;
-
-    /// Nodes whose addition is under way, once for each request. Ratis lists none of them until it has the
-    /// whole log.
-    private final List<String> adding = new CopyOnWriteArrayList<>();
 
     MemberChanges(RaftServer server, RaftPeerId self, RaftGroupId group, ClientId client, KeyProposals rotation) {
         this.server = server;
@@ -76,18 +71,8 @@ final class MemberChanges {
     // Adds the node as a voter, not first as a listener: in Ratis 3.3.0, a promoted listener has no vote until the
     // leader changes. A new voter counts only once it has received the log.
     ChangeResult add(Member joiner, int newestKey) throws InterruptedException {
-        adding.add(joiner.nodeId());
-        try {
-            return made(
-                    MembershipChange.adding(MemberId.parse(joiner.id())),
-                    Optional.of(new Joiner(peer(joiner), newestKey)));
-        } finally {
-            adding.remove(joiner.nodeId());
-        }
-    }
-
-    boolean isAdding(String nodeId) {
-        return adding.contains(nodeId);
+        return made(
+                MembershipChange.adding(MemberId.parse(joiner.id())), Optional.of(new Joiner(peer(joiner), newestKey)));
     }
 
     ChangeResult remove(String nodeId) throws InterruptedException {

@@ -1,16 +1,15 @@
 package io.panal.consensus.log;
 
+import io.panal.core.model.Membership;
 import io.panal.kernel.disk.DurableFile;
-import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.Optional;
-import java.util.stream.Stream;
 
-/// A member's files as a whole: whether they exist, their size, and the member's name.
+/// A member's files as a whole: whether they exist, and the member's name.
 final class MemberFiles {
     private static final SecureRandom RANDOM = new SecureRandom();
 
@@ -18,14 +17,6 @@ final class MemberFiles {
 
     static boolean exist(Path directory) {
         return Files.exists(directory.resolve("data-keys")) && Files.isDirectory(directory.resolve("log"));
-    }
-
-    /// The size of all files below a directory. Files that Ratis moves or deletes meanwhile count as empty.
-    static long bytes(File place) {
-        File[] inside = place.listFiles();
-        return inside == null
-                ? place.length()
-                : Stream.of(inside).mapToLong(MemberFiles::bytes).sum();
     }
 
     /// Returns the member's name; creates it on the first call. An emptied log never returns under its former name.
@@ -38,5 +29,19 @@ final class MemberFiles {
         String id = settings.nodeId() + "." + Integer.toString(RANDOM.nextInt(1 << 30), 36);
         file.save(id.getBytes(StandardCharsets.UTF_8));
         return id;
+    }
+
+    static Optional<Membership.LogId> nameOf(Path directory) {
+        try {
+            long generation =
+                    text(directory.resolve("generation")).map(Long::parseLong).orElse(1L);
+            return text(directory.resolve("member")).map(member -> new Membership.LogId(member, generation));
+        } catch (IOException reportedWhenOpened) {
+            return Optional.empty();
+        }
+    }
+
+    private static Optional<String> text(Path file) throws IOException {
+        return new DurableFile(file).load().map(bytes -> new String(bytes, StandardCharsets.UTF_8));
     }
 }

@@ -3,10 +3,15 @@ package io.panal.consensus.log;
 import io.panal.core.member.LogAdmission;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import io.panal.core.model.Voters;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.apache.ratis.proto.RaftProtos;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.server.RaftConfiguration;
 import org.apache.ratis.server.RaftServer;
@@ -41,5 +46,42 @@ final class MemberList {
         boolean isIn = now.getPeer(division.getId()) != null;
         return new LogAdmission.Known(
                 now.getLogEntryIndex(), nodes, isIn, now.getCurrentPeers().size(), leader.map(Id::new));
+    }
+
+    /// Ratis 3.3.0 lists a member that it is adding only among those to which the leader sends.
+    static Voters voters(RaftServer.Division division, long generation) {
+        RaftProtos.RoleInfoProto role = division.getInfo().getRoleInfoProto();
+        if (!role.hasLeaderInfo()) {
+            return Voters.UNKNOWN;
+        }
+        Optional<MemberSet> settled = membership(division);
+        List<String> names = settled.map(MemberSet::members)
+                .orElseGet(() -> MemberChanges.members(division.getRaftConf()).stream()
+                        .map(Member::id)
+                        .toList());
+        boolean isSettled = settled.isPresent();
+        Set<Id<Node>> answering = new TreeSet<>(Set.of(node(division.getId().toString())));
+        for (RaftProtos.ServerRpcProto follower : role.getLeaderInfo().getFollowerInfoList()) {
+            String name = follower.getId().getId().toStringUtf8();
+            isSettled &= names.contains(name);
+            if (follower.getLastRpcElapsedTimeMs() < Voters.SILENCE.toMillis()) {
+                answering.add(node(name));
+            }
+        }
+        Map<Id<Node>, String> members = new TreeMap<>();
+        names.forEach(name -> members.put(node(name), name));
+        return new Voters(generation, members, answering, isSettled);
+    }
+
+    /// The members that have told the leader that they have committed an entry.
+    static Set<Id<Node>> committing(RaftServer.Division division, long index) {
+        return division.getCommitInfos().stream()
+                .filter(info -> info.getCommitIndex() >= index)
+                .map(info -> node(info.getServer().getId().toStringUtf8()))
+                .collect(Collectors.toSet());
+    }
+
+    private static Id<Node> node(String member) {
+        return new Id<>(Member.nodeOf(member));
     }
 }

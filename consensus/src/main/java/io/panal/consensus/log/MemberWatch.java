@@ -111,6 +111,7 @@ final class MemberWatch implements MemberEvents {
     private synchronized void checkLeader() {
         if (consensus.isLeader()) {
             leads();
+            listener.stillLeading();
         } else if (consensus
                 .info()
                 .filter(info -> info.isLeader() && info.getCurrentTerm() == leadingTerm)
@@ -159,6 +160,10 @@ final class MemberWatch implements MemberEvents {
     @Override
     public void keysSettled() {
         consensus.snapshots().takeOnly();
+    }
+
+    boolean isRemoved() {
+        return gone;
     }
 
     /// Handles the other members' report that this one was removed.
@@ -220,6 +225,7 @@ final class MemberWatch implements MemberEvents {
                 checkLeader();
                 consensus.elections().look();
                 checkConnections();
+                consensus.checkJoiners();
                 consensus.lookAtKeys();
                 // Before that, there is no applied index.
                 if (state == LifeCycle.State.RUNNING) {

@@ -74,7 +74,7 @@ record SegmentFile(Path path, long first, Optional<Long> last) {
         }
     }
 
-    /// Checks each entry, and cuts off an interrupted write.
+    /// Checks each entry, and cuts off an interrupted write and the unused end.
     ///
     /// @return the last entry; empty if there is none
     Optional<TermIndex> verify() throws IOException {
@@ -89,13 +89,13 @@ record SegmentFile(Path path, long first, Optional<Long> last) {
         }
         Optional<TermIndex> newest = Optional.empty();
         long next = first;
-        for (int at = HEADER.length; at < used && next <= last.orElse(Long.MAX_VALUE); next++) {
+        int at = HEADER.length;
+        for (; at < used && next <= last.orElse(Long.MAX_VALUE); next++) {
             Optional<Frame> frame = Frame.at(bytes, at).filter(found -> found.isIntact(bytes));
             if (frame.isEmpty()) {
                 if (last.isPresent() || !isInterruptedWrite(bytes, at, used)) {
                     throw new DamagedLogException(path, "entry %d has a wrong checksum".formatted(next));
                 }
-                truncate(at);
                 break;
             }
             newest = Optional.of(entry(bytes, frame.get(), next));
@@ -103,6 +103,10 @@ record SegmentFile(Path path, long first, Optional<Long> last) {
         }
         if (next <= last.orElse(-1L)) {
             throw new DamagedLogException(path, "it ends before entry " + next);
+        }
+        // Ratis 3.3.0 cannot read zeros that fill a buffer as large as the largest entry.
+        if (at < bytes.length && (last.isEmpty() || at >= used)) {
+            truncate(at);
         }
         return newest;
     }

@@ -9,7 +9,6 @@ import io.grpc.ManagedChannel;
 import io.grpc.MethodDescriptor;
 import io.grpc.stub.ClientCalls;
 import io.panal.consensus.identity.Authority;
-import io.panal.consensus.identity.CertificateFiles;
 import io.panal.consensus.identity.Credentials;
 import io.panal.consensus.identity.EncryptionKey;
 import io.panal.consensus.identity.Identity;
@@ -18,6 +17,7 @@ import io.panal.consensus.identity.NodeName;
 import io.panal.consensus.identity.NodeRole;
 import io.panal.consensus.identity.PinnedTrust;
 import io.panal.consensus.identity.SigningRequest;
+import io.panal.consensus.log.ChangeResult;
 import io.panal.consensus.log.Consensus;
 import io.panal.consensus.log.ConsensusListener;
 import io.panal.consensus.log.ConsensusSettings;
@@ -229,6 +229,11 @@ class LinkTest {
         @Override
         public Optional<NodeRole> roleOf(String nodeId) {
             return Optional.ofNullable(nodes.get(nodeId));
+        }
+
+        @Override
+        public ChangeResult voteRequested(Member joiner, int newestKey) throws InterruptedException {
+            return consensus.addMember(joiner, newestKey);
         }
 
         @Override
@@ -470,46 +475,6 @@ class LinkTest {
                         CertificateRequests.Joined.Admitted.class,
                         admission -> assertThat(admission.credentials().name())
                                 .isEqualTo(new NodeName("worker1", NodeRole.MANAGER, CLUSTER)));
-    }
-
-    @Test
-    void aNodeWithANewRoleRequestsItsCertificateAndSavesIt() throws Exception {
-        Identity worker = worker();
-        var files = new CertificateFiles(directory.resolve("certificates"));
-        List<NodeRole> roles = new CopyOnWriteArrayList<>();
-        var renewals =
-                new CertificateRenewal(worker, files, () -> List.of(first.address()), Optional::empty, roles::add);
-        open.add(renewals);
-        renewals.start().atOnce();
-        await("the role", () -> roles.equals(List.of(NodeRole.MANAGER)));
-        assertThat(worker.name().role()).isEqualTo(NodeRole.MANAGER);
-        assertThat(files.load()).contains(worker.credentials());
-    }
-
-    @Test
-    void aCertificateIsRenewedLongBeforeItExpires() throws Exception {
-        nodes.put("worker1", NodeRole.WORKER);
-        KeyPair key = SigningRequest.newKey();
-        X509Certificate brief = authority.issue(
-                new SigningRequest(key.getPublic()),
-                new NodeName("worker1", NodeRole.WORKER, CLUSTER),
-                Instant.now(),
-                Duration.ofSeconds(8));
-        var worker =
-                new Identity(Credentials.of(key.getPrivate(), Pem.text(List.of(brief)), authority.certificateText()));
-        var renewals = new CertificateRenewal(
-                worker,
-                new CertificateFiles(directory.resolve("brief")),
-                () -> List.of(first.address()),
-                Optional::empty,
-                _ -> {});
-        open.add(renewals);
-
-        renewals.start();
-
-        await("the next certificate", () -> !worker.credentials().certificate().equals(brief));
-        assertThat(Instant.now()).isBefore(brief.getNotAfter().toInstant());
-        assertThat(worker.credentials().certificate().getNotAfter()).isAfter(brief.getNotAfter());
     }
 
     /// Like a manager's own node when others reach it at an address that is not on its host.

@@ -370,4 +370,25 @@ class ConsensusTest {
             }
         }
     }
+
+    @Test
+    void aJoinerWhosePortIsInUseLeavesNoHalfLog() throws Exception {
+        MemberUnderTest a = cluster.bootstrap("a");
+        MemberUnderTest b = cluster.node("b", NodeRole.MANAGER);
+        b.port = a.port;
+
+        assertThatThrownBy(() -> Consensus.join(b.settings(), a.consensus.introduction(), b.hosted(), b.securePort()))
+                .hasMessageContaining("cannot be opened");
+        assertThat(b.directory).doesNotExist();
+    }
+
+    @Test
+    void aNodesOwnWordAboutItsAddressOutweighsHearsay() throws Exception {
+        Consensus a = cluster.bootstrap("a").consensus;
+
+        a.greet("b", "127.0.0.2:2377");
+        a.hearAddress("b", "127.0.0.1:2377");
+
+        assertThat(a.addresses()).containsEntry("b", "127.0.0.2:2377");
+    }
 }

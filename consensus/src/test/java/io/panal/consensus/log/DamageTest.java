@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Stream;
@@ -99,6 +100,20 @@ class DamageTest {
         Cluster.await("the lead", first.consensus::isLeader);
         takeSnapshot();
         Cluster.await("the purge", () -> files(first, "log_0-\\d+").isEmpty());
+    }
+
+    /// A change of keys writes entries of 1.25 MiB, and Ratis reserves as much ahead of them. It cuts the rest off
+    /// only when it closes the file.
+    @Test
+    void aMemberStartsAfterACrashWithMuchUnusedSpaceBehindLargeEntries() throws Exception {
+        write(2, 5 << 18);
+        first.consensus.close();
+        Files.write(file(OPEN_SEGMENT), new byte[9 << 18], StandardOpenOption.APPEND);
+
+        first.restartAfterClose();
+
+        Cluster.await("the lead", first.consensus::isLeader);
+        write(1, 100);
     }
 
     @Test

@@ -179,7 +179,7 @@ class KeyRotationTest {
 
         assertThat(a.consensus.addMember(late.consensus.self(), late.consensus.newestKey()))
                 .isInstanceOf(ChangeResult.Failed.class);
-        late.consensus.learnKeys(a.consensus.introduction());
+        late.consensus.introduceAgain(a.consensus.introduction());
         assertThat(a.consensus.addMember(late.consensus.self(), late.consensus.newestKey()))
                 .isEqualTo(new ChangeResult.Done());
 

@@ -1,8 +1,10 @@
 package io.panal.core.agent;
 
+import io.panal.core.model.Membership;
 import io.panal.core.model.Node;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /// All orders for a node. The leader always computes the complete set, but sends only the changes: [LastOrders].
@@ -14,8 +16,9 @@ import java.util.function.UnaryOperator;
 /// @param network the wanted configuration of the node's kernel
 /// @param managers the managers' addresses, host:port
 /// @param heartbeat how often the node must send a heartbeat
-/// @param role the node's role from now on
+/// @param role the node's role from now on, for release 0.1.0
 /// @param trust the root certificates that the node should trust, and the issuer of its own certificate
+/// @param membership empty from release 0.1.0; read [#memberOrders]
 public record Assignments(
         long generation,
         List<Assignment> tasks,
@@ -24,11 +27,17 @@ public record Assignments(
         List<String> managers,
         Duration heartbeat,
         Node.Role role,
-        Trust trust) {
+        Trust trust,
+        Optional<Membership.Orders> membership) {
     public Assignments {
         tasks = List.copyOf(tasks);
         volumes = List.copyOf(volumes);
         managers = List.copyOf(managers);
+    }
+
+    public Membership.Orders memberOrders() {
+        Membership.Phase phase = role == Node.Role.MANAGER ? Membership.Phase.VOTER : Membership.Phase.WORKER;
+        return membership.orElseGet(() -> new Membership.Orders(phase, 0, Optional.empty()));
     }
 
     Assignments withFiles(UnaryOperator<String> change) {
@@ -40,7 +49,8 @@ public record Assignments(
                 managers,
                 heartbeat,
                 role,
-                trust);
+                trust,
+                membership);
     }
 
     /// @param roots PEM; empty for no change

@@ -177,6 +177,7 @@ public record OrderChanges(
                 orders.managers(),
                 orders.heartbeat(),
                 orders.role(),
-                orders.trust());
+                orders.trust(),
+                orders.membership());
     }
 }

@@ -3,10 +3,12 @@ package io.panal.core.agent;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
+import io.panal.core.model.Membership;
 import io.panal.core.model.Node;
 import io.panal.core.sharing.NodeWord;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 
 /// A message from a node to the leader.
 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
@@ -16,10 +18,20 @@ public sealed interface Upward {
     /// @param address at which other nodes reach this one; if empty, the leader uses the connection's address
     /// @param managerAddress its address for consensus, host:port; empty on a worker
     /// @param keepsOverlays whether it understands [OrderChanges#settings]; false for 0.1.0
-    record Hello(Node.Description description, String address, String managerAddress, boolean keepsOverlays)
+    /// @param report empty from 0.1.0
+    record Hello(
+            Node.Description description,
+            String address,
+            String managerAddress,
+            boolean keepsOverlays,
+            Optional<Membership.Report> report)
             implements Upward {
         public Hello(Node.Description description, String address, String managerAddress) {
-            this(description, address, managerAddress, true);
+            this(description, address, managerAddress, true, Optional.empty());
+        }
+
+        public Hello(Node.Description description, String address, Membership.Report report) {
+            this(description, address, report.managerAddress(), true, Optional.of(report));
         }
 
         public Hello {
@@ -27,6 +39,13 @@ public sealed interface Upward {
             Objects.requireNonNull(description.resources(), "a greeting needs the node's resources");
             Objects.requireNonNull(description.engine(), "a greeting needs the node's engine");
             Objects.requireNonNull(description.tlsInfo(), "a greeting needs the node's trusted roots");
+        }
+    }
+
+    /// Replaces the report of the greeting. Only for a leader whose orders have a membership.
+    record OfMembership(Membership.Report report) implements Upward {
+        public OfMembership {
+            Objects.requireNonNull(report, "a message about the membership needs a report");
         }
     }
 

@@ -4,6 +4,7 @@ import io.panal.core.codec.Codec;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Config;
 import io.panal.core.model.Id;
+import io.panal.core.model.Membership;
 import io.panal.core.model.Meta;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
@@ -17,9 +18,12 @@ import io.panal.core.model.TaskState;
 import io.panal.core.model.VolumeUse;
 import io.panal.core.store.Slots;
 import io.panal.core.store.View;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
@@ -252,15 +256,35 @@ public final class ApiJson {
             said.remove(List.of("HostSubnets", "HostAddresses"));
         }
         node.set("Status", Codec.JSON.tree(own.status()));
-        own.managerAddress().ifPresent(address -> {
+        addMembership(node, own);
+        own.managerAddress().filter(_ -> own.membership().hasVote()).ifPresent(address -> {
             ObjectNode manager = node.putObject("ManagerStatus");
             if (standing.leader().filter(own.id()::equals).isPresent()) {
                 manager.put("Leader", true);
             }
-            manager.put("Reachability", standing.reachable().contains(own.id()) ? "reachable" : "unreachable");
+            manager.put(
+                    "Reachability",
+                    manager.has("Leader") || own.membership().reachable() ? "reachable" : "unreachable");
             manager.put("Addr", address);
         });
         return node;
+    }
+
+    /// Docker has no `Membership`, so it appears only on a node that needs attention. `node inspect --pretty`
+    /// prints the status's message.
+    private static void addMembership(ObjectNode node, Node own) {
+        String waitsFor = own.waitsFor();
+        Optional<Instant> end = own.membership().report().flatMap(Membership.Report::certificateEnd);
+        if (waitsFor.isEmpty() && !(own.isDown() && end.isPresent())) {
+            return;
+        }
+        ObjectNode membership = node.putObject("Membership")
+                .put("Phase", own.membership().phase().name().toLowerCase(Locale.ROOT))
+                .put("WaitsFor", waitsFor);
+        end.ifPresent(at -> membership.put("CertificateEnd", Codec.text(at)));
+        if (own.status().message().isEmpty()) {
+            node.withObjectProperty("Status").put("Message", waitsFor);
+        }
     }
 
     /// A network of the swarm for `GET /networks`. The host adds the containers that are attached on it.

@@ -2,7 +2,6 @@ package io.panal.core.api;
 
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
-import java.util.List;
 import java.util.Optional;
 
 /// The role of the answering node in the swarm.
@@ -24,13 +23,7 @@ public sealed interface Standing {
     /// A manager.
     ///
     /// @param leader empty if this node knows of none
-    /// @param reachable the managers that this node can reach, including itself
-    record Manager(Id<Node> self, Optional<Id<Node>> leader, List<Id<Node>> reachable) implements Standing {
-        /// Copies the list.
-        public Manager {
-            reachable = List.copyOf(reachable);
-        }
-    }
+    record Manager(Id<Node> self, Optional<Id<Node>> leader) implements Standing {}
 
     /// Why this node cannot answer requests about the cluster, in Docker's words; empty on a manager.
     default Optional<String> refusal() {

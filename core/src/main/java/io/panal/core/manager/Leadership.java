@@ -29,7 +29,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Optional;
 
 /// One term as leader: the latest state, the waiting requests, and the proposed batch.
@@ -55,7 +54,8 @@ final class Leadership {
     private final SteadyTime time;
     private final Dispatcher dispatcher;
     private final Deque<Asked> requests = new ArrayDeque<>();
-    private final Membership membership = new Membership();
+    private final Id<Node> self;
+    private final MemberReconciler members;
     private View view;
     private Optional<Underway> underway = Optional.empty();
     private Optional<Instant> doubtful = Optional.empty();
@@ -66,8 +66,12 @@ final class Leadership {
     private int batchChanges;
     private long batches;
 
+    /// What lasts from term to term.
+    ///
     /// @param batches how many batches this node has proposed so far, so that no number is used twice
-    Leadership(Led led, Limits limits, Instant now, long batches) {
+    record Inherited(long batches, MemberReconciler members) {}
+
+    Leadership(Led led, Limits limits, Instant now, Inherited inherited) {
         this.term = led.term();
         this.limits = limits;
         this.sweep = new Sweep(limits);
@@ -75,7 +79,10 @@ final class Leadership {
         this.names = new Names(led.chance().names());
         this.secrets = new Secrets(led.chance().secrets());
         this.view = led.view();
-        this.batches = batches;
+        this.self = led.self();
+        this.batches = inherited.batches();
+        this.members = inherited.members();
+        members.beginAnew();
         this.time = onwards(led.view(), now);
         this.dispatcher = new Dispatcher(limits, time(now));
     }
@@ -110,6 +117,7 @@ final class Leadership {
 
     /// Examines everything again, because what earlier turns have seen may not hold.
     private void beginAnew() {
+        members.beginAnew();
         sweep.beginAnew();
         volumes.beginAnew();
         rollouts.forget();
@@ -224,9 +232,10 @@ final class Leadership {
 
     /// Runs a turn if there is something to do and no batch is waiting for its commit. Then sends the nodes their
     /// orders.
-    void advance(NavigableSet<Id<Node>> members, Instant clock, List<ManagerEffect> effects) {
+    void advance(Instant clock, List<ManagerEffect> effects) {
         Instant now = time(clock);
         dispatcher.watch(view, now);
+        members.next(view, underway.isEmpty() && doubtful.isEmpty(), self, now).ifPresent(effects::add);
         if (underway.isEmpty() && doubtful.isPresent()) {
             if (!doubtful.get().isAfter(now)) {
                 propose(new Batch(now, List.of()), List.of(), effects);
@@ -237,29 +246,29 @@ final class Leadership {
             if (!requests.isEmpty()
                     || !dispatcher.isIdle()
                     || !agenda.isIdle()
+                    || members.hasNews()
                     || postponed
                     || !overdue.isAfter(now)
                     || !volumes.wakeAt().isAfter(now)) {
-                turn(members, now, effects);
+                turn(now, effects);
             }
         }
-        effects.addAll(membership.check(view, members));
         effects.addAll(dispatcher.orders(view, now));
     }
 
-    private void turn(NavigableSet<Id<Node>> members, Instant now, List<ManagerEffect> effects) {
+    private void turn(Instant now, List<ManagerEffect> effects) {
         Turn turn = new Turn(view, new Moment(now, time.jumps(), time.ahead()), names, limits.batching(batchChanges));
         List<Waiting> answers = new ArrayList<>();
         while (!requests.isEmpty() && !turn.isFull()) {
             Asked asked = requests.remove();
-            Answer answer = Control.apply(asked.command(), turn, members);
+            Answer answer = Control.apply(asked.command(), turn, members.voters());
             if (answer instanceof Answer.Done) {
                 answers.add(new Waiting(asked, answer));
             } else {
                 effects.add(new ManagerEffect.Reply(asked.request(), answer));
             }
         }
-        overdue = TurnSteps.run(turn, new TurnSteps.Memory(agenda, rollouts, dispatcher, volumes), secrets);
+        overdue = TurnSteps.run(turn, new TurnSteps.Memory(agenda, rollouts, dispatcher, volumes, members), secrets);
         postponed = turn.isPostponed();
         if (turn.draft().isEmpty()) {
             reply(answers, effects);
@@ -277,6 +286,7 @@ final class Leadership {
     Optional<Instant> wakeAt() {
         List<Instant> times = new ArrayList<>();
         dispatcher.ordersAt().ifPresent(times::add);
+        members.wakeAt().ifPresent(times::add);
         if (underway.isEmpty() && doubtful.isPresent()) {
             times.add(doubtful.get());
         } else if (underway.isEmpty()) {

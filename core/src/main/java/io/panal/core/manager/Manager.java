@@ -10,7 +10,6 @@ import io.panal.core.manager.ManagerEvent.Deposed;
 import io.panal.core.manager.ManagerEvent.HeartbeatReceived;
 import io.panal.core.manager.ManagerEvent.KernelsAnswered;
 import io.panal.core.manager.ManagerEvent.Led;
-import io.panal.core.manager.ManagerEvent.MembersChanged;
 import io.panal.core.manager.ManagerEvent.Paused;
 import io.panal.core.manager.ManagerEvent.Reported;
 import io.panal.core.manager.ManagerEvent.SessionClosed;
@@ -27,9 +26,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.TreeSet;
 
 /// The cluster's manager: receives requests and messages from nodes, and makes decisions in turns while it leads.
 ///
@@ -37,7 +34,7 @@ import java.util.TreeSet;
 public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
     private final Limits limits;
     private Optional<Leadership> leadership = Optional.empty();
-    private NavigableSet<Id<Node>> members = new TreeSet<>();
+    private final MemberReconciler members = new MemberReconciler();
     private long batches;
 
     public Manager() {
@@ -54,13 +51,16 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
         switch (event) {
             case Led led -> {
                 stepDown(Answers.NO_LEADER, effects);
-                leadership = Optional.of(new Leadership(led, limits, now, batches));
+                leadership = Optional.of(new Leadership(led, limits, now, new Leadership.Inherited(batches, members)));
             }
             case Deposed _ -> stepDown(Answers.NO_LEADER, effects);
             case Abandoned(long batch, String _) ->
                 leadership.ifPresent(own -> own.abandoned(batch, Answers.NO_LEADER, now, effects));
             case TooLarge(long batch) -> leadership.ifPresent(own -> own.tooLarge(batch, now, effects));
-            case MembersChanged changed -> members = new TreeSet<>(changed.members());
+            case ManagerEvent.OfMembers news ->
+                members.hear(news, leadership.map(own -> own.time(now)).orElse(now));
+            case ManagerEvent.MembershipReported reported ->
+                leadership.ifPresent(own -> own.dispatcher().reported(reported));
             case Asked asked -> ask(asked, effects);
             case Committed committed -> leadership.ifPresent(own -> own.committed(committed, effects));
             case SessionOpened opened ->
@@ -79,7 +79,7 @@ public final class Manager implements Actor<ManagerEvent, ManagerEffect> {
             case ClockJumped(Duration by) -> leadership.ifPresent(own -> own.clockJumped(by));
             case Woken _ -> {}
         }
-        leadership.ifPresent(own -> own.advance(members, now, effects));
+        leadership.ifPresent(own -> own.advance(now, effects));
         return effects;
     }
 

@@ -5,6 +5,7 @@ import io.panal.core.manager.control.Answer;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.store.Batch;
+import java.util.List;
 
 /// Work that a manager asks its node to do.
 public sealed interface ManagerEffect {
@@ -20,6 +21,17 @@ public sealed interface ManagerEffect {
     /// End the session of a node that is unknown, removed or silent.
     record EndSession(Id<Node> node, String session, String why) implements ManagerEffect {}
 
-    /// Remove a node from consensus because it is no longer a manager.
-    record RemoveMember(Id<Node> node) implements ManagerEffect {}
+    /// Work on the log's members, one at a time. A `MembersSeen` and then a `ChangeEnded` answer each change.
+    sealed interface OfMembers extends ManagerEffect {}
+
+    /// Write an empty entry, and wait a few seconds until a majority of these has it. Answered by `RollCalled`.
+    record CallRoll(List<Id<Node>> members) implements OfMembers {}
+
+    /// @param address host:port
+    record AddMember(String member, String address, int newestKey) implements OfMembers {}
+
+    record RemoveMember(Id<Node> node) implements OfMembers {}
+
+    /// Make another member the leader.
+    record HandOver(Id<Node> to) implements OfMembers {}
 }

@@ -4,12 +4,15 @@ import io.panal.core.agent.Report;
 import io.panal.core.agent.VolumeReports;
 import io.panal.core.manager.control.Command;
 import io.panal.core.model.Id;
+import io.panal.core.model.Membership;
 import io.panal.core.model.Node;
+import io.panal.core.model.Voters;
 import io.panal.core.store.View;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -41,8 +44,19 @@ public sealed interface ManagerEvent {
     record TooLarge(long batch) implements ManagerEvent {}
 
     /// A node's agent has connected. This ends the node's earlier session.
-    record SessionOpened(Id<Node> node, String session, Node.Description description, String address)
-            implements ManagerEvent {}
+    record SessionOpened(
+            Id<Node> node,
+            String session,
+            Node.Description description,
+            String address,
+            Optional<Membership.Report> report)
+            implements ManagerEvent {
+        public SessionOpened(Id<Node> node, String session, Node.Description description, String address) {
+            this(node, session, description, address, Optional.empty());
+        }
+    }
+
+    record MembershipReported(Id<Node> node, String session, Membership.Report report) implements ManagerEvent {}
 
     record HeartbeatReceived(Id<Node> node, String session) implements ManagerEvent {}
 
@@ -73,8 +87,20 @@ public sealed interface ManagerEvent {
         }
     }
 
-    /// The members of consensus have changed.
-    record MembersChanged(Set<Id<Node>> members) implements ManagerEvent {}
+    /// News about the log's members.
+    sealed interface OfMembers extends ManagerEvent {}
+
+    /// Comes before [Led], and after each change while this node leads.
+    record MembersSeen(Voters voters) implements OfMembers {}
+
+    /// A node runs a log, and asks for a vote.
+    ///
+    /// @param newestKey the number of the newest data key that it has
+    record MemberOffered(Id<Node> node, String member, int newestKey) implements OfMembers {}
+
+    record RollCalled(Set<Id<Node>> answered) implements OfMembers {}
+
+    record ChangeEnded(boolean isDone) implements OfMembers {}
 
     /// Somebody set the host's clock.
     ///

@@ -42,7 +42,8 @@ final class TurnSteps {
     private TurnSteps() {}
 
     /// What a leader keeps from one turn to the next.
-    record Memory(Agenda agenda, Rollouts rollouts, Dispatcher dispatcher, VolumeSteps volumes) {}
+    record Memory(
+            Agenda agenda, Rollouts rollouts, Dispatcher dispatcher, VolumeSteps volumes, MemberReconciler members) {}
 
     /// @return see [Dispatcher#overdueAt]
     static Instant run(Turn turn, Memory memory, Secrets secrets) {
@@ -50,6 +51,7 @@ final class TurnSteps {
         Dispatcher dispatcher = memory.dispatcher();
         VolumeSteps volumes = memory.volumes();
         dispatcher.reconcile(turn);
+        memory.members().record(turn);
         ClusterControl.endRotation(turn);
         volumes.reconcile(turn, dispatcher.unclaimed());
         turn.draft().changes().forEach(change -> wake(change, turn.draft().base(), turn.view(), agenda));

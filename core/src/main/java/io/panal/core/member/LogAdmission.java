@@ -68,6 +68,14 @@ public final class LogAdmission {
         this.introduced = new TreeSet<>(introduced);
     }
 
+    /// Learns the present members from the leader. A joining member may have restarted with an old list in its
+    /// log, or others may have joined before it.
+    public void introduce(Set<Id<Node>> members) {
+        introduced.clear();
+        introduced.addAll(members);
+        hasJoined = false;
+    }
+
     /// @param wasMember whether the caller was ever a member, as far as this one knows
     public Verdict called(Id<Node> node, Known known, boolean wasMember, Instant now) {
         hasJoined |= known.isIn();

@@ -16,7 +16,9 @@ import java.util.stream.Stream;
 /// A request can fail because another change is in progress, or because a new member has not received the whole
 /// log yet. Each effect is answered by one event.
 public final class MembershipChange implements Actor<MembershipChange.Event, MembershipChange.Effect> {
-    private static final Duration LIMIT = Duration.ofSeconds(60);
+    /// Short, because other changes wait meanwhile, and the leader tries again.
+    private static final Duration LIMIT = Duration.ofSeconds(5);
+
     private static final Duration PAUSE = Duration.ofMillis(200);
 
     private final Optional<MemberId> joiner;
@@ -89,7 +91,8 @@ public final class MembershipChange implements Actor<MembershipChange.Event, Mem
         return List.of(
                 switch (event) {
                     case Seen(List<MemberId> members) -> next(members);
-                    case Done _, Paused _ ->
+                    case Done _ -> new Look();
+                    case Paused _ ->
                         now.isBefore(deadline) ? new Look() : new End(new Failed("the change took too long"));
                     case NotLeader _, KeyMissing _ -> new End(event);
                     case Failed _ -> now.isBefore(deadline) ? new Pause(PAUSE) : new End(event);

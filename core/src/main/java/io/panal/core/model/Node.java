@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 /// @param status whether the node is reachable; only the dispatcher changes it
 /// @param managerAddress its address for consensus, host:port; empty on a worker
 /// @param attachments its own addresses in overlay networks, chosen by the allocator
+/// @param observed empty until a leader after 0.1.0 has written it; read [#membership]
 @JsonInclude(Include.NON_EMPTY)
 public record Node(
         Id<Node> id,
@@ -27,7 +28,8 @@ public record Node(
         Optional<Description> description,
         Status status,
         Optional<String> managerAddress,
-        List<Task.Attachment> attachments)
+        List<Task.Attachment> attachments,
+        Optional<Membership> observed)
         implements Stored<Node> {
     /// The default port for images and volumes. Docker's documentation asks for it to be open between nodes.
     public static final int TRANSFER_PORT = 7946;
@@ -54,7 +56,8 @@ public record Node(
                 Optional.empty(),
                 new Status(State.UNKNOWN, "", address),
                 Optional.empty(),
-                List.of());
+                List.of(),
+                Optional.empty());
     }
 
     /// Adds what the node reported when it joined.
@@ -62,11 +65,12 @@ public record Node(
         NodeSpec wanted = new NodeSpec(spec.name(), spec.labels(), spec.role(), arrival.availability());
         String addr = arrival.address().isEmpty() ? status.addr() : arrival.address();
         Status known = new Status(status.state(), status.message(), addr);
-        return new Node(id, meta, wanted, Optional.of(arrival.description()), known, managerAddress, attachments);
+        return new Node(
+                id, meta, wanted, Optional.of(arrival.description()), known, managerAddress, attachments, observed);
     }
 
     public Node respecified(NodeSpec next) {
-        return new Node(id, meta, next, description, status, managerAddress, attachments);
+        return new Node(id, meta, next, description, status, managerAddress, attachments, observed);
     }
 
     public Node inRole(Role role) {
@@ -75,29 +79,97 @@ public record Node(
 
     public Node registered(Description said, String address) {
         return new Node(
-                id, meta, spec, Optional.of(said), new Status(State.READY, "", address), managerAddress, attachments);
+                id,
+                meta,
+                spec,
+                Optional.of(said),
+                new Status(State.READY, "", address),
+                managerAddress,
+                attachments,
+                observed);
     }
 
     public Node heard(State state, String message) {
         return new Node(
-                id, meta, spec, description, new Status(state, message, status.addr()), managerAddress, attachments);
+                id,
+                meta,
+                spec,
+                description,
+                new Status(state, message, status.addr()),
+                managerAddress,
+                attachments,
+                observed);
     }
 
     public Node managingAt(String address) {
-        return new Node(id, meta, spec, description, status, Optional.of(address), attachments);
+        return new Node(id, meta, spec, description, status, Optional.of(address), attachments, observed);
     }
 
     public Node managingNoMore() {
-        return new Node(id, meta, spec, description, status, Optional.empty(), attachments);
+        return new Node(id, meta, spec, description, status, Optional.empty(), attachments, observed);
+    }
+
+    public Membership membership() {
+        return observed.orElseGet(() -> {
+            boolean votes = managerAddress.isPresent();
+            Membership.Phase other = isManager() ? Membership.Phase.JOINING : Membership.Phase.WORKER;
+            return new Membership(
+                    votes ? Membership.Phase.VOTER : other,
+                    Optional.empty(),
+                    votes && !isDown(),
+                    Optional.empty(),
+                    Optional.empty());
+        });
+    }
+
+    /// A node that has become a worker loses its manager's address.
+    public Node observedAs(Membership next) {
+        Optional<String> address = managerAddress.filter(_ -> next.phase() != Membership.Phase.WORKER);
+        return new Node(id, meta, spec, description, status, address, attachments, Optional.of(next));
+    }
+
+    /// Stores what the node says about itself, and follows a manager to its new address.
+    public Node reported(Optional<Membership.Report> report) {
+        Node told = report.equals(membership().report())
+                ? this
+                : observedAs(membership().withReport(report));
+        return report.map(Membership.Report::managerAddress)
+                .filter(address -> !address.isEmpty() && actsAsManager())
+                .map(told::managingAt)
+                .orElse(told);
+    }
+
+    /// Whether it may have a manager's certificate and call other managers: from its promotion until it has left.
+    public boolean actsAsManager() {
+        return isManager() || membership().phase() != Membership.Phase.WORKER;
+    }
+
+    /// What keeps the node from the role in its spec, for a user; empty if nothing does.
+    public String waitsFor() {
+        Optional<Membership.Report> report = membership().report().filter(_ -> status.state() == State.READY);
+        String problem = report.map(Membership.Report::problem).orElse("");
+        return switch (membership().phase()) {
+            case WORKER, VOTER -> problem;
+            case LEAVING ->
+                "the demotion waits until a majority of the other managers answers, and no other manager is being added";
+            case JOINING -> {
+                if (status.state() != State.READY) {
+                    yield "the promotion waits until the node connects";
+                }
+                yield problem.isEmpty()
+                        ? "the promotion waits until the node has received the log"
+                        : "the promotion waits: " + problem;
+            }
+        };
     }
 
     public Node attached(List<Task.Attachment> given) {
-        return new Node(id, meta, spec, description, status, managerAddress, given);
+        return new Node(id, meta, spec, description, status, managerAddress, given, observed);
     }
 
     @Override
     public Node stamped(Meta stamp) {
-        return new Node(id, stamp, spec, description, status, managerAddress, attachments);
+        return new Node(id, stamp, spec, description, status, managerAddress, attachments, observed);
     }
 
     public boolean isManager() {

@@ -22,6 +22,15 @@ import java.util.stream.Stream;
 /// @param askAgain when the plan changes without a change of the state
 public record CertificatePlan(
         List<Job> obtain, List<Job> inquire, List<Certificate> forget, Optional<Instant> askAgain) {
+    /// Of the certificates of the swarm's own authority.
+    public static final Duration LOCAL_VALIDITY = Duration.ofDays(90);
+
+    /// They are valid from so long before they are made, for clocks that are behind.
+    public static final Duration BACKDATED = Duration.ofHours(1);
+
+    /// No authority asks for so long a wait, so a clock that was ahead has set it.
+    private static final Duration IMPLAUSIBLE_WAIT = Duration.ofDays(8);
+
     /// A name that does not reach the swarm, or an authority that is down, costs nobody's quota.
     private static final Duration FIRST_WAIT = Duration.ofSeconds(5);
 
@@ -58,8 +67,19 @@ public record CertificatePlan(
             return present.issued().filter(own -> own.source().equals(source.key()));
         }
 
-        private Optional<Instant> obtainAt() {
+        /// Whether the swarm has made it while the leader's clock was ahead.
+        private boolean isNotYetValid(Instant now) {
+            return source instanceof CertificateSource.Local
+                    && issued().filter(own -> own.end()
+                                    .minus(LOCAL_VALIDITY)
+                                    .minus(BACKDATED)
+                                    .isAfter(now))
+                            .isPresent();
+        }
+
+        private Optional<Instant> obtainAt(Instant now) {
             Optional<Instant> due = issued().isEmpty()
+                            || isNotYetValid(now)
                             || present.order()
                                     .filter(own -> own.source().equals(source.key()))
                                     .isPresent()
@@ -67,7 +87,8 @@ public record CertificatePlan(
                     : issued().flatMap(own -> own.renewal().at());
             Optional<Instant> retry = present.failure()
                     .filter(own -> own.source().equals(source.key()))
-                    .map(Certificate.Failure::retryAt);
+                    .map(Certificate.Failure::retryAt)
+                    .filter(now.plus(IMPLAUSIBLE_WAIT)::isAfter);
             return due.map(at -> retry.filter(at::isBefore).orElse(at));
         }
     }
@@ -83,7 +104,7 @@ public record CertificatePlan(
                         view.certificates().find(new Id<>(host)).orElseGet(() -> Certificate.wanted(host)), source);
                 Optional<Instant> askAt =
                         job.issued().flatMap(own -> own.renewal().askAt());
-                if (isDue(job.obtainAt(), now, times)) {
+                if (isDue(job.obtainAt(now), now, times)) {
                     obtain.add(job);
                 } else if (isDue(askAt, now, times)) {
                     inquire.add(job);

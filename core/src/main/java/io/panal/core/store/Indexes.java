@@ -3,6 +3,7 @@ package io.panal.core.store;
 import io.panal.core.model.Config;
 import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
+import io.panal.core.model.Membership;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
 import io.panal.core.model.PortConfig.Protocol;
@@ -57,6 +58,7 @@ final class Indexes {
     static final String EVERYWHERE = "everywhere";
     static final String INGRESS = "ingress";
     static final String MANAGER = "manager";
+    static final String WITH_LOG = "with log";
     static final String ENLISTED = "enlisted";
 
     /// Keeps the tasks of a slot next to each other.
@@ -276,9 +278,16 @@ final class Indexes {
     }
 
     private static List<String> standing(Node node) {
-        return Stream.concat(
+        return Stream.of(
                         Stream.of(MANAGER).filter(_ -> node.isManager()),
+                        Stream.of(WITH_LOG)
+                                .filter(_ -> node.actsAsManager()
+                                        || node.membership()
+                                                .report()
+                                                .flatMap(Membership.Report::log)
+                                                .isPresent()),
                         node.managerAddress().stream().map(_ -> ENLISTED))
+                .flatMap(keys -> keys)
                 .toList();
     }
 }

@@ -204,6 +204,11 @@ public final class View {
         return nodes().under(Indexes.BY_STANDING, Indexes.MANAGER);
     }
 
+    /// The nodes that have a copy of the log or should get one, in the order of their ids.
+    public Collection<Node> logHolders() {
+        return nodes().under(Indexes.BY_STANDING, Indexes.WITH_LOG);
+    }
+
     /// The nodes that have a manager's address, in the order of their ids.
     public Collection<Node> enlistedManagers() {
         return nodes().under(Indexes.BY_STANDING, Indexes.ENLISTED);

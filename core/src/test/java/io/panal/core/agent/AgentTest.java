@@ -15,6 +15,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -92,7 +93,8 @@ class AgentTest {
                         List.of(),
                         Duration.ofSeconds(5),
                         Node.Role.WORKER,
-                        Assignments.Trust.UNSAID));
+                        Assignments.Trust.UNSAID,
+                        Optional.empty()));
     }
 
     private void running() {

@@ -62,7 +62,7 @@ class LastOrdersTest {
         return switch (carried(word)) {
             case Downward.Orders whole -> node.heard(whole);
             case Downward.Changes news -> node.heard(news);
-            case Downward.Hosted _, Downward.Welcome _, Downward.Released _, Downward.OfImages _ ->
+            case Downward.Hosted _, Downward.Welcome _, Downward.Released _, Downward.Taken _, Downward.OfImages _ ->
                 throw new AssertionError("no orders: " + word);
         };
     }
@@ -79,7 +79,8 @@ class LastOrdersTest {
                 some("manager"),
                 Duration.ofSeconds(1 + chance.nextInt(3)),
                 chance.nextBoolean() ? Node.Role.MANAGER : Node.Role.WORKER,
-                Assignments.Trust.UNSAID);
+                Assignments.Trust.UNSAID,
+                Optional.empty());
     }
 
     private List<Network> known() {
@@ -177,7 +178,8 @@ class LastOrdersTest {
                 List.of(),
                 any.heartbeat(),
                 any.role(),
-                any.trust());
+                any.trust(),
+                Optional.empty());
 
         Downward word = manager.told("session", orders);
 
@@ -230,7 +232,8 @@ class LastOrdersTest {
                 List.of(),
                 Duration.ofSeconds(5),
                 Node.Role.WORKER,
-                Assignments.Trust.UNSAID);
+                Assignments.Trust.UNSAID,
+                Optional.empty());
     }
 
     @Test

@@ -467,15 +467,6 @@ class ControlTest {
         assertThat(cluster.ask(new Command.RemoveNode(leaving, false))).isInstanceOf(Answer.Done.class);
     }
 
-    @Test
-    void whoIsMemberWithoutBeingManagerIsRemoved() {
-        FakeCluster cluster = FakeCluster.of(1);
-        cluster.hear(new ManagerEvent.MembersChanged(
-                new java.util.TreeSet<>(java.util.List.of(FakeCluster.MANAGER, new Id<>("node1")))));
-
-        assertThat(cluster.effects).contains(new ManagerEffect.RemoveMember(new Id<>("node1")));
-    }
-
     private static Cluster.ClusterSpec withRegistry(String keeper) {
         ObjectNode spec = (ObjectNode) Codec.JSON.tree(Cluster.ClusterSpec.DEFAULT);
         spec.putObject("Labels").put(Cluster.ClusterSpec.REGISTRY, keeper);

@@ -12,6 +12,7 @@ import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
+import io.panal.core.model.Voters;
 import io.panal.core.store.Batch;
 import io.panal.core.store.View;
 import java.nio.charset.StandardCharsets;
@@ -25,7 +26,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /// A manager with fake nodes, in virtual time, on one thread.
@@ -92,7 +92,7 @@ final class FakeCluster {
 
     void lead() {
         terms++;
-        hear(new ManagerEvent.MembersChanged(new TreeSet<>(List.of(MANAGER))));
+        hear(new ManagerEvent.MembersSeen(Voters.of(List.of(MANAGER))));
         hear(new ManagerEvent.Led(terms, view, MANAGER, new ManagerEvent.Chance(42 + terms, "seed " + terms)));
     }
 
@@ -241,7 +241,7 @@ final class FakeCluster {
                                         assign.assignments().generation()));
                             }
                         });
-            case ManagerEffect.EndSession _, ManagerEffect.RemoveMember _ -> {}
+            case ManagerEffect.EndSession _, ManagerEffect.OfMembers _ -> {}
         }
     }
 

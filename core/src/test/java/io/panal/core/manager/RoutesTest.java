@@ -256,4 +256,17 @@ class RoutesTest {
         }
         assertThat(String.join(" ", waits)).isEqualTo(seconds);
     }
+
+    @Test
+    void aCertificateFromAClockThatWasAheadIsMadeAgain() {
+        cluster.create(routed("web", "a.test:80"));
+        Instant made = cluster.now.plus(Duration.ofDays(100));
+        var renewal = new Certificate.Renewal(Optional.of(made.plus(Duration.ofDays(60))), Optional.empty());
+        store(Certificate.wanted("a.test")
+                .received(new Certificate.Issued(
+                        "swarm", "pem", "this swarm", made.plus(CertificatePlan.LOCAL_VALIDITY), renewal)));
+
+        assertThat(plan(Duration.ofDays(100)).obtain()).isEmpty();
+        assertThat(plan(Duration.ZERO).obtain()).hasSize(1);
+    }
 }

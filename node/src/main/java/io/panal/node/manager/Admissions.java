@@ -86,6 +86,9 @@ final class Admissions implements Enrollment {
         if (role.isEmpty()) {
             return new Verdict.Refused(WRONG_TOKEN);
         }
+        if (!applicant.former().isEmpty()) {
+            return readmit(applicant, role.get(), cluster.get());
+        }
         Optional<Node.Arrival> arrival;
         try {
             arrival = arrival(applicant);
@@ -111,6 +114,21 @@ final class Admissions implements Enrollment {
                 () -> ask(new Command.AdmitNode(id, model(role.get()), applicant.remoteAddress(), arrival)),
                 cluster.get(),
                 new NodeName(id.value(), role.get(), cluster.get().id().value()));
+    }
+
+    /// The token never changes the node's role, and a worker's token never brings a manager's certificate.
+    private Verdict readmit(Applicant applicant, NodeRole ofToken, Cluster cluster) {
+        Optional<Node> node = applicant
+                .formerName(roots())
+                .filter(name -> name.clusterId().equals(cluster.id().value()))
+                .flatMap(name -> state.view().nodes().find(new Id<>(name.nodeId())));
+        if (node.isEmpty()) {
+            return new Verdict.Refused(
+                    "the swarm does not know this node any more: run \"docker swarm leave --force\" here, and join as a new node");
+        }
+        return node.get().actsAsManager() && ofToken != NodeRole.MANAGER
+                ? new Verdict.Refused("this node is a manager: use the token of \"docker swarm join-token manager\"")
+                : certified(node.get(), cluster);
     }
 
     private static Optional<Node.Arrival> arrival(Applicant applicant) {
@@ -151,17 +169,16 @@ final class Admissions implements Enrollment {
         if (node.isEmpty()) {
             return new Verdict.Refused("node %s no longer belongs to this swarm".formatted(peer.nodeId()));
         }
-        NodeRole role = node.get().isManager() ? NodeRole.MANAGER : NodeRole.WORKER;
-        if (role == NodeRole.WORKER
-                && peer.role() == NodeRole.MANAGER
-                && runtime.needs(node.get().id())) {
-            // A node that receives a worker's certificate erases its copy of the log.
-            return new Verdict.Later("node %s is still a member of the managers' log".formatted(peer.nodeId()));
-        }
+        return certified(node.get(), cluster.get());
+    }
+
+    private Verdict certified(Node node, Cluster cluster) {
+        String id = node.id().value();
+        NodeRole role = node.actsAsManager() ? NodeRole.MANAGER : NodeRole.WORKER;
         return admitted(
-                () -> new Answer.Done(peer.nodeId(), 0, List.of()),
-                cluster.get(),
-                new NodeName(peer.nodeId(), role, cluster.get().id().value()));
+                () -> new Answer.Done(id, 0, List.of()),
+                cluster,
+                new NodeName(id, role, cluster.id().value()));
     }
 
     /// An external CA signs before the admission, so that its failure leaves no node in the swarm's state.

@@ -7,13 +7,13 @@ import java.util.concurrent.locks.ReentrantLock;
 /// Wakes threads that wait for something to change.
 ///
 /// Read the count, then check the state, then wait: a signal in between is not lost.
-final class ChangeSignal {
+public final class ChangeSignal {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private long count;
 
     /// How many signals there have been.
-    long count() {
+    public long count() {
         lock.lock();
         try {
             return count;
@@ -22,7 +22,7 @@ final class ChangeSignal {
         }
     }
 
-    void signal() {
+    public void signal() {
         lock.lock();
         try {
             count++;
@@ -36,7 +36,7 @@ final class ChangeSignal {
     ///
     /// @param timeout does not wait if negative
     /// @return whether there was a signal in time
-    boolean await(long seen, Duration timeout) throws InterruptedException {
+    public boolean await(long seen, Duration timeout) throws InterruptedException {
         long left = timeout.toNanos();
         lock.lock();
         try {

@@ -22,6 +22,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Predicate;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.exc.JacksonIOException;
@@ -65,12 +66,17 @@ public final class ClusterState implements ReplicatedState {
     ///
     /// @return whether it has, in time
     public boolean await(long version, Duration timeout) throws InterruptedException {
+        return await(now -> now.version() >= version, timeout);
+    }
+
+    /// @return whether the view has fulfilled the condition in time
+    boolean await(Predicate<View> condition, Duration timeout) throws InterruptedException {
         Deadline deadline = Deadline.after(timeout);
         long seen = advanced.count();
-        while (view.version() < version && advanced.await(seen, deadline.left())) {
+        while (!condition.test(view) && advanced.await(seen, deadline.left())) {
             seen = advanced.count();
         }
-        return view.version() >= version;
+        return condition.test(view);
     }
 
     /// Encodes a batch that this manager proposes, and keeps one of only tasks, so that it need not decode it.

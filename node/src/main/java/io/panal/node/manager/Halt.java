@@ -4,7 +4,7 @@ import io.panal.consensus.log.DamagedLogException;
 import io.panal.consensus.log.DiskFullException;
 import java.io.IOException;
 
-/// Why a manager runs without its log. Its node still runs tasks, and [ManagerRecovery] ends the halt when it can.
+/// Why a manager runs without its log. Its node still runs tasks, and ends the halt when it can.
 ///
 /// @param why sentences for a user
 /// @param alone whether the state is loaded and there is no other manager, so that no newer state can exist

@@ -57,16 +57,20 @@ public final class KeyLock implements AutoCloseable {
                 while (!manager.catchUp(TIMEOUT)) {
                     Thread.sleep(PAUSE);
                 }
-                lock();
+                if (!lock()) {
+                    Thread.sleep(PAUSE);
+                    changes.release();
+                }
             }
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
     }
 
-    private void lock() throws InterruptedException {
-        if (manager.view().cluster().isEmpty()) {
-            return;
+    /// @return false if it must be tried again
+    private synchronized boolean lock() {
+        if (Thread.currentThread().isInterrupted() || manager.view().cluster().isEmpty()) {
+            return true;
         }
         try {
             Optional<EncryptionKey> key = key(manager.view()).flatMap(EncryptionKey::ofUnlockKey);
@@ -81,10 +85,10 @@ public final class KeyLock implements AutoCloseable {
                 }
             }
             manager.consensus().sealFor(key.map(KeyLock::purpose).orElse(0L));
+            return true;
         } catch (IOException failed) {
             LOG.log(WARNING, "could not encrypt the keys on disk with the new unlock key; trying again", failed);
-            Thread.sleep(PAUSE);
-            changes.release();
+            return false;
         }
     }
 
@@ -94,8 +98,9 @@ public final class KeyLock implements AutoCloseable {
         return ByteBuffer.wrap(digest).getLong();
     }
 
+    /// Waits for a change of the files that is under way; none follows.
     @Override
-    public void close() {
+    public synchronized void close() {
         unwatch.run();
         thread.interrupt();
     }

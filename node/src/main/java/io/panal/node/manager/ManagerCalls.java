@@ -4,6 +4,8 @@ import io.panal.consensus.identity.NodeName;
 import io.panal.consensus.identity.NodeRole;
 import io.panal.consensus.link.ManagerServices;
 import io.panal.consensus.link.NodeSession;
+import io.panal.consensus.log.ChangeResult;
+import io.panal.consensus.log.Member;
 import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
@@ -130,7 +132,12 @@ final class ManagerCalls implements ManagerServices {
         return state.view()
                 .nodes()
                 .find(new Id<>(nodeId))
-                .map(node -> node.isManager() ? NodeRole.MANAGER : NodeRole.WORKER);
+                .map(node -> node.actsAsManager() ? NodeRole.MANAGER : NodeRole.WORKER);
+    }
+
+    @Override
+    public ChangeResult voteRequested(Member joiner, int newestKey) throws InterruptedException {
+        return runtime.voteRequested(joiner, newestKey);
     }
 
     @Override

@@ -2,7 +2,6 @@ package io.panal.node.manager;
 
 import static java.lang.System.Logger.Level.ERROR;
 import static java.lang.System.Logger.Level.INFO;
-import static java.lang.System.Logger.Level.WARNING;
 
 import io.panal.consensus.identity.Identity;
 import io.panal.consensus.link.Generations;
@@ -21,9 +20,11 @@ import io.panal.consensus.log.StateAndListener;
 import io.panal.consensus.log.Submission;
 import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.member.NodeFacts;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import io.panal.core.model.Voters;
 import io.panal.core.store.Snapshot;
 import io.panal.core.store.View;
 import io.panal.kernel.time.Deadline;
@@ -35,7 +36,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeSet;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -45,6 +45,9 @@ import java.util.function.LongConsumer;
 /// The manager role of this node: its copy of the state, its membership in the log, and the port for other nodes.
 public final class ManagerRole implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ManagerRole.class.getName());
+
+    private static final Duration VOTES_FIRST = Duration.ofMillis(1500);
+    private static final Duration DEMOTION_LOOK = Duration.ofMillis(50);
 
     private final Id<Node> self;
     private final ClusterState state = new ClusterState();
@@ -60,6 +63,8 @@ public final class ManagerRole implements AutoCloseable {
     private final List<Runnable> leaderListeners = new CopyOnWriteArrayList<>();
     /// Why this manager has closed its log and changes nothing; its owner restarts it later.
     private volatile Optional<Halt> halt = Optional.empty();
+    private volatile boolean isDismissed;
+
     /// Empty until the log's member is created; events that come earlier are handled afterwards.
     private final AtomicReference<Optional<Consensus>> member = new AtomicReference<>(Optional.empty());
 
@@ -192,12 +197,23 @@ public final class ManagerRole implements AutoCloseable {
         return halt.map(Halt::why);
     }
 
-    /// Managers that are reachable according to the state; always includes this one.
-    public List<Id<Node>> reachable() {
-        return state.view().managers().stream()
-                .filter(node -> node.id().equals(self) || node.status().state() != Node.State.DOWN)
-                .map(Node::id)
-                .toList();
+    /// What the log's member does at this moment.
+    public NodeFacts.Member condition() {
+        Optional<Halt> stopped = halt;
+        if (stopped.isPresent()) {
+            return switch (stopped.get().cause()) {
+                case FULL_DISK -> NodeFacts.Member.FULL_DISK;
+                case DAMAGE -> NodeFacts.Member.DAMAGED;
+                case OTHER -> NodeFacts.Member.FAILED;
+            };
+        }
+        if (consensus().isClosed()) {
+            return NodeFacts.Member.FAILED;
+        }
+        if (consensus().isRemoved()) {
+            return NodeFacts.Member.REMOVED;
+        }
+        return consensus().isListed() ? NodeFacts.Member.LISTED : NodeFacts.Member.UNLISTED;
     }
 
     /// The address of another manager that leads; empty while this one is about to lead.
@@ -227,16 +243,17 @@ public final class ManagerRole implements AutoCloseable {
         return runtime.sessionOf(node);
     }
 
-    /// Tells the other managers this manager's address.
+    /// Tells the other managers this manager's address, in the background. When all managers start together, votes
+    /// go first: a connection costs more than a vote.
     public void announce() {
-        links.announce(consensus(), generations);
-    }
-
-    /// Asks another manager whether the swarm was recreated without this one; if so, calls [Endings#leftOut].
-    ///
-    /// @return whether it has answered
-    public boolean compareGeneration(String address) {
-        return links.compare(consensus(), address, generations);
+        Thread _ = Thread.ofVirtual().name("announce-soon").start(() -> {
+            try {
+                boolean _ = await(() -> leader().isPresent(), VOTES_FIRST);
+                links.announce(consensus(), generations);
+            } catch (InterruptedException _) {
+                Thread.currentThread().interrupt();
+            }
+        });
     }
 
     public Consensus consensus() {
@@ -253,7 +270,33 @@ public final class ManagerRole implements AutoCloseable {
     /// Has the leader carry out a command, and waits until this node's view contains the result.
     public Answer submit(Command command, Duration timeout) throws InterruptedException {
         Optional<Answer> refusal = OwnCertificates.refusal(command, state.view());
-        return refusal.isPresent() ? refusal.get() : requests.submit(command, Deadline.after(timeout));
+        Optional<Id<Node>> demoted = ManagerRuntime.demotedBy(command, state.view());
+        Deadline end = Deadline.after(timeout);
+        Answer answer = refusal.isPresent() ? refusal.get() : requests.submit(command, end);
+        if (answer instanceof Answer.Done && demoted.isPresent() && !hasLeft(demoted.get(), end)) {
+            return new Answer.Unavailable(
+                    "node %s is being demoted, but may still have a vote among the managers: keep it running until its `docker info` says \"Is Manager: false\". `docker node inspect` says what it waits for"
+                            .formatted(demoted.get()));
+        }
+        return answer;
+    }
+
+    /// Whoever has demoted a node may switch it off next. If it still had a vote, the other one of two managers
+    /// would be left without a majority. A removed member gets no more entries, so its node tells it.
+    private boolean hasLeft(Id<Node> node, Deadline end) throws InterruptedException {
+        while (!state.await(
+                view -> !ManagerRuntime.isLeaving(node, view) || (node.equals(self) && isDismissed), DEMOTION_LOOK)) {
+            if (end.isOver()) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /// Closes a member whose vote no longer counts.
+    public void dismiss() {
+        isDismissed = true;
+        close();
     }
 
     /// Has the leader relay a node's stream to this manager.
@@ -297,11 +340,6 @@ public final class ManagerRole implements AutoCloseable {
                 throw new IOException("could not write the state into the log: " + outcome);
             }
         }
-    }
-
-    /// Waits until a leader is known.
-    public void awaitLeader(Duration timeout) throws InterruptedException {
-        boolean _ = await(() -> leader().isPresent(), timeout);
     }
 
     private boolean await(BooleanSupplier condition, Duration timeout) throws InterruptedException {
@@ -366,20 +404,8 @@ public final class ManagerRole implements AutoCloseable {
         }
 
         @Override
-        public void removeMember(Id<Node> node) throws InterruptedException {
-            ChangeResult change = consensus().removeMember(node.value());
-            if (!(change instanceof ChangeResult.Done)) {
-                LOG.log(WARNING, () -> "could not remove the member node=%s outcome=%s".formatted(node, change));
-            }
-        }
-
-        @Override
-        public boolean needs(Id<Node> node) {
-            return consensus().isAdding(node.value())
-                    || consensus()
-                            .membership()
-                            .filter(settled -> !settled.holdsNode(node.value()))
-                            .isEmpty();
+        public Optional<Consensus> member() {
+            return member.get();
         }
     }
 
@@ -422,9 +448,12 @@ public final class ManagerRole implements AutoCloseable {
 
         @Override
         public void membersChanged(List<Member> members) {
-            TreeSet<Id<Node>> nodes = new TreeSet<>();
-            members.forEach(member -> nodes.add(new Id<>(member.nodeId())));
-            whenStarted(() -> runtime.membersChanged(nodes));
+            Voters _ = runtime.observeMembers();
+        }
+
+        @Override
+        public void stillLeading() {
+            Voters _ = runtime.observeMembers();
         }
 
         @Override
@@ -439,6 +468,7 @@ public final class ManagerRole implements AutoCloseable {
 
         @Override
         public void halted(String why) {
+            LOG.log(ERROR, () -> "manager halted reason=" + why);
             whenStarted(() -> {
                 halt = Optional.of(new Halt(
                         Halt.Cause.FULL_DISK, why, consensus().members().size() <= 1));

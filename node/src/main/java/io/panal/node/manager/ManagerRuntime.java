@@ -7,6 +7,9 @@ import static java.lang.System.Logger.Level.WARNING;
 import io.panal.consensus.actor.ActorLoop;
 import io.panal.consensus.link.NodeLog;
 import io.panal.consensus.link.NodeSession;
+import io.panal.consensus.log.ChangeResult;
+import io.panal.consensus.log.Consensus;
+import io.panal.consensus.log.Member;
 import io.panal.consensus.log.Submission;
 import io.panal.core.agent.Assignments;
 import io.panal.core.agent.Downward;
@@ -19,23 +22,28 @@ import io.panal.core.manager.Manager;
 import io.panal.core.manager.ManagerEffect;
 import io.panal.core.manager.ManagerEvent;
 import io.panal.core.manager.control.Answer;
+import io.panal.core.manager.control.Answers;
 import io.panal.core.manager.control.Command;
+import io.panal.core.member.SessionAdmission;
 import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
+import io.panal.core.model.Membership;
 import io.panal.core.model.Node;
+import io.panal.core.model.Voters;
 import io.panal.core.sharing.NodeWord;
 import io.panal.core.store.Batch;
+import io.panal.core.store.View;
 import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Histogram;
 import io.panal.kernel.time.Stopwatch;
 import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -44,6 +52,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /// Carries out what the manager's actor decides, and passes it requests and messages.
 ///
@@ -52,8 +61,7 @@ public final class ManagerRuntime implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ManagerRuntime.class.getName());
     private static final int KEY_SEED_BYTES = 32;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
-    private static final Duration MEMBERS_LOOK = Duration.ofMillis(20);
-    private static final Duration TIME_TO_ANSWER = Duration.ofSeconds(1);
+    private static final Duration VOTE_TIMEOUT = Duration.ofSeconds(2);
 
     /// From a proposal on: so short that a leader hardly ever loses its majority within it.
     private static final Duration BUSY = Duration.ofMillis(100);
@@ -97,6 +105,9 @@ public final class ManagerRuntime implements AutoCloseable {
     private final Log log;
     private final ActorLoop<ManagerEvent, ManagerEffect> loop;
     private final SharingRuntime sharing;
+    private final MemberWork members;
+    private final SessionAdmission admission;
+    private final Stopwatch uptime = Stopwatch.started();
     private final SecureRandom random = new SecureRandom();
     private final AtomicLong requests = new AtomicLong();
     private final Map<Long, ArrayBlockingQueue<Answer>> waiting = new ConcurrentHashMap<>();
@@ -122,10 +133,8 @@ public final class ManagerRuntime implements AutoCloseable {
         /// @param outcome must not block
         void submit(long term, byte[] entry, Consumer<Submission> outcome);
 
-        void removeMember(Id<Node> node) throws InterruptedException;
-
-        /// Whether the log may still need a node's copy: it does until the node's removal is committed.
-        boolean needs(Id<Node> node);
+        /// Empty until the log is open.
+        Optional<Consensus> member();
 
         /// Why nothing can be stored now, in a sentence for a user; empty if storing works.
         Optional<String> shortage();
@@ -144,6 +153,8 @@ public final class ManagerRuntime implements AutoCloseable {
                         this::perform,
                         broken)
                 .start();
+        this.members = new MemberWork(log::member, loop::tell);
+        this.admission = new SessionAdmission(self);
         this.sharing = new SharingRuntime(
                 state, session -> Optional.ofNullable(sessions.get(session)).map(SessionOrders::node), broken);
     }
@@ -167,6 +178,7 @@ public final class ManagerRuntime implements AutoCloseable {
         LOG.log(
                 INFO,
                 () -> "leading term=%d version=%d".formatted(term, state.view().version()));
+        Voters _ = members.observe();
         loop.tell(new ManagerEvent.Led(term, state.view(), self, randomNumbers()));
     }
 
@@ -187,13 +199,29 @@ public final class ManagerRuntime implements AutoCloseable {
         }
     }
 
-    /// Whether the log still needs a node's copy.
-    boolean needs(Id<Node> node) {
-        return log.needs(node);
+    Voters observeMembers() {
+        return members.observe();
     }
 
-    void membersChanged(Set<Id<Node>> members) {
-        loop.tell(new ManagerEvent.MembersChanged(members));
+    /// Passes a node's request for a vote to the actor, and waits a moment for the result.
+    ChangeResult voteRequested(Member joiner, int newestKey) throws InterruptedException {
+        Id<Node> node = new Id<>(joiner.nodeId());
+        if (!isLeading()) {
+            return new ChangeResult.NotLeader(Optional.empty());
+        }
+        if (!state.view().nodes().find(node).flatMap(Node::managerAddress).equals(Optional.of(joiner.address()))
+                && !(ask(new Command.EnlistMember(node, joiner.address()), TIMEOUT) instanceof Answer.Done)) {
+            return new ChangeResult.Failed("the leader could not store its address");
+        }
+        Predicate<View> votes = view -> view.nodes()
+                .find(node)
+                .flatMap(own -> own.membership().member())
+                .filter(own -> own.member().equals(joiner.id()))
+                .isPresent();
+        return loop.offer(new ManagerEvent.MemberOffered(node, joiner.id(), newestKey), 0, VOTE_TIMEOUT)
+                        && state.await(votes, VOTE_TIMEOUT)
+                ? new ChangeResult.Done()
+                : new ChangeResult.Failed(members.whyNotAdded(joiner));
     }
 
     /// @param ago how long ago the kernels of other nodes' hosts answered
@@ -212,43 +240,24 @@ public final class ManagerRuntime implements AutoCloseable {
         waiting.put(request, answer);
         try {
             Deadline end = Deadline.after(timeout);
-            Optional<Id<Node>> demoted = demotedBy(command);
+            Optional<Id<Node>> demoted = demotedBy(command, state.view());
+            if (demoted.isPresent() && members.isNeeded(demoted.get())) {
+                return isLeading() ? Answers.LOSS_OF_QUORUM : Answers.NO_LEADER;
+            }
             if (!loop.offer(new ManagerEvent.Asked(request, command), 0, timeout)) {
                 return new Answer.Unavailable(OVERLOADED);
             }
             Optional<Answer> given = Optional.ofNullable(answer.poll(end.left().toNanos(), TimeUnit.NANOSECONDS));
-            Answer said = given.orElseGet(() -> new Answer.Unavailable("context deadline exceeded"));
-            return said instanceof Answer.Done && demoted.isPresent() && !hasLeftTheLog(demoted.get(), end)
-                    ? stillVotes(demoted.get())
-                    : said;
+            return given.orElseGet(() -> new Answer.Unavailable("context deadline exceeded"));
         } finally {
             waiting.remove(request);
         }
     }
 
-    private static Answer stillVotes(Id<Node> node) {
-        return new Answer.Unavailable(
-                "node %s is being demoted, but may still have a vote among the managers: keep it running until its `docker info` says \"Is Manager: false\""
-                        .formatted(node));
-    }
-
-    private Optional<Id<Node>> demotedBy(Command command) {
+    static Optional<Id<Node>> demotedBy(Command command, View view) {
         return command instanceof Command.UpdateNode update && update.spec().role() == Node.Role.WORKER
-                ? state.view().nodes().find(update.id()).filter(Node::isManager).map(Node::id)
+                ? view.nodes().find(update.id()).filter(Node::isManager).map(Node::id)
                 : Optional.empty();
-    }
-
-    /// Whoever has demoted a node may switch it off next. If it still had a vote, the other one of two managers
-    /// would
-    /// be left without a majority. A leader that demotes itself stops leading when it has left.
-    private boolean hasLeftTheLog(Id<Node> node, Deadline end) throws InterruptedException {
-        while (log.needs(node)) {
-            if (!isLeading() || end.left().compareTo(TIME_TO_ANSWER) < 0) {
-                return node.equals(self) && !isLeading();
-            }
-            Thread.sleep(MEMBERS_LOOK);
-        }
-        return true;
     }
 
     /// Handles a node's message; messages of one session come in order. Waits while the leader is behind, which
@@ -303,7 +312,16 @@ public final class ManagerRuntime implements AutoCloseable {
         }
         switch (content) {
             case Upward.Hello _ -> throw new IllegalStateException("greeted above");
-            case Upward.Heartbeat _ -> pass(from, new ManagerEvent.HeartbeatReceived(node, session.session()), bytes);
+            case Upward.Heartbeat _ -> {
+                synchronized (admission) {
+                    admission.heartbeatReceived(node, session.session(), Instant.EPOCH.plus(uptime.elapsed()));
+                }
+                pass(from, new ManagerEvent.HeartbeatReceived(node, session.session()), bytes);
+            }
+            case Upward.OfMembership(Membership.Report report) -> {
+                follow(node, report);
+                pass(from, new ManagerEvent.MembershipReported(node, session.session(), report), bytes);
+            }
             case Upward.Reports(List<Report> reports) ->
                 pass(from, new ManagerEvent.Reported(node, session.session(), reports), bytes);
             case Upward.OfVolumes _
@@ -383,6 +401,24 @@ public final class ManagerRuntime implements AutoCloseable {
     private void openSession(NodeSession from, Id<Node> node, Upward.Hello hello, int bytes)
             throws InterruptedException {
         String session = Ids.fresh();
+        Optional<Downward.Taken> taken;
+        synchronized (admission) {
+            taken = state.view()
+                    .nodes()
+                    .find(node)
+                    .flatMap(known -> admission.opened(known, session, hello, Instant.EPOCH.plus(uptime.elapsed())));
+        }
+        if (taken.isPresent()) {
+            if (taken.get().isAlive()) {
+                nodeLog.log(
+                        WARNING,
+                        "refused a second host with the identity of node=" + node,
+                        () -> "address=" + from.remoteAddress());
+            }
+            from.send(Codec.BINARY.write(taken.get()));
+            from.close("another host may have this node's identity");
+            return;
+        }
         sessions.put(session, new SessionOrders(from, new LastOrders(!hello.keepsOverlays())));
         opened.put(from, new Opened(node, session));
         newest.put(node, from);
@@ -394,23 +430,18 @@ public final class ManagerRuntime implements AutoCloseable {
         }
         from.send(Codec.BINARY.write(new Downward.Welcome(session)));
         String address = hello.address().isEmpty() ? from.remoteAddress() : hello.address();
-        if (!pass(from, new ManagerEvent.SessionOpened(node, session, hello.description(), address), bytes)) {
-            return;
-        }
-        // No limit applies to this request, so a worker must not cause it.
-        boolean isManagerAtNewAddress = state.view()
-                .nodes()
-                .find(node)
-                .filter(known ->
-                        known.isManager() && !known.managerAddress().equals(Optional.of(hello.managerAddress())))
-                .isPresent();
-        if (!hello.managerAddress().isEmpty() && isManagerAtNewAddress) {
-            askWithoutReply(new Command.EnlistMember(node, hello.managerAddress()));
-        }
+        pass(from, new ManagerEvent.SessionOpened(node, session, hello.description(), address, hello.report()), bytes);
+        hello.report().ifPresent(report -> follow(node, report));
     }
 
-    private void askWithoutReply(Command command) {
-        loop.tell(new ManagerEvent.Asked(requests.incrementAndGet(), command));
+    /// The node's record cannot tell the log a manager's new address, because writing it may need that manager.
+    private void follow(Id<Node> node, Membership.Report report) {
+        if (!report.managerAddress().isEmpty()
+                && !node.equals(self)
+                && state.view().nodes().find(node).filter(Node::actsAsManager).isPresent()
+                && log.shortage().isEmpty()) {
+            log.member().ifPresent(own -> own.follow(node.value(), report.managerAddress()));
+        }
     }
 
     private void attachContainer(NodeSession from, Id<Node> node, Upward.Hosts request) {
@@ -452,10 +483,12 @@ public final class ManagerRuntime implements AutoCloseable {
         try {
             Answer answer = ask(command, TIMEOUT);
             nodeLog.log(INFO, "node is leaving or shutting down command=" + command, () -> "answer=" + answer);
+            // A manager's removal may need its vote. If the leader changes meanwhile, it asks the next one.
             if (command instanceof Command.FarewellNode(Id<Node> gone)
-                    && state.view().nodes().find(gone).filter(Node::isManager).isEmpty()) {
-                // The node leaves the log only when it is released: its own removal may need its vote.
-                log.removeMember(gone);
+                    && !(answer instanceof Answer.Done
+                            && state.await(view -> !isLeaving(gone, view), TIMEOUT)
+                            && isDownAfter(command, gone))) {
+                return;
             }
             from.send(Codec.BINARY.write(new Downward.Released()));
         } catch (InterruptedException _) {
@@ -463,9 +496,25 @@ public final class ManagerRuntime implements AutoCloseable {
         }
     }
 
+    /// A greeting or report in the same turn makes the node ready again.
+    private boolean isDownAfter(Command farewell, Id<Node> node) throws InterruptedException {
+        return state.view().nodes().find(node).stream().allMatch(Node::isDown)
+                || ask(farewell, TIMEOUT) instanceof Answer.Done;
+    }
+
+    static boolean isLeaving(Id<Node> node, View view) {
+        return view.nodes()
+                .find(node)
+                .filter(own -> own.membership().phase() == Membership.Phase.LEAVING)
+                .isPresent();
+    }
+
     void sessionClosed(NodeSession from) {
         Opened session = opened.remove(from);
         if (session != null) {
+            synchronized (admission) {
+                admission.closed(session.node(), session.session());
+            }
             sessions.remove(session.session());
             newest.remove(session.node(), from);
             loop.tell(new ManagerEvent.SessionClosed(session.node(), session.session()));
@@ -513,7 +562,7 @@ public final class ManagerRuntime implements AutoCloseable {
                     recipient.node().close(why);
                 }
             }
-            case ManagerEffect.RemoveMember(Id<Node> node) -> blockingWork.execute(() -> removeMember(node));
+            case ManagerEffect.OfMembers order -> blockingWork.execute(() -> members.perform(order));
         }
     }
 
@@ -525,14 +574,6 @@ public final class ManagerRuntime implements AutoCloseable {
             case Submission.Busy(String why) -> new ManagerEvent.Abandoned(batch, why);
             case Submission.Unknown(String why) -> new ManagerEvent.Abandoned(batch, why);
         };
-    }
-
-    private void removeMember(Id<Node> node) {
-        try {
-            log.removeMember(node);
-        } catch (InterruptedException _) {
-            Thread.currentThread().interrupt();
-        }
     }
 
     @Override

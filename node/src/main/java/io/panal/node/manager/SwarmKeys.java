@@ -8,15 +8,19 @@ import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.JoinToken;
 import io.panal.consensus.identity.NodeName;
 import io.panal.consensus.identity.NodeRole;
+import io.panal.consensus.identity.SigningRequest;
+import io.panal.consensus.identity.TlsFacts;
 import io.panal.core.api.ApiRefusal;
 import io.panal.core.api.KeyMaker;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.ExternalCa;
 import io.panal.kernel.crypto.Pem;
 import java.io.IOException;
+import java.security.KeyPair;
 import java.security.SecureRandom;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -181,6 +185,27 @@ public final class SwarmKeys implements KeyMaker {
                 .rotation()
                 .map(next -> readable(next.caCertificate(), next.caKey()).endorsedBy(certificates(next.crossSigned())))
                 .orElseGet(() -> root(authority).orElseThrow());
+    }
+
+    /// Issues a manager's certificate with the key in a swarm's state, or asks its external CA.
+    ///
+    /// @param caller what this node shows to an external CA
+    public static Credentials managerCredentials(Cluster cluster, String node, Optional<Identity> caller)
+            throws IOException {
+        var name = new NodeName(node, NodeRole.MANAGER, cluster.id().value());
+        List<X509Certificate> roots = certificates(cluster.authority().caCertificate());
+        if (!cluster.authority().hasSigningKey()) {
+            return external(cluster.authority(), cluster.spec().caConfig().externalCas(), caller)
+                    .orElseThrow()
+                    .credentials(name, roots);
+        }
+        Authority signer = signer(cluster.authority());
+        KeyPair key = SigningRequest.newKey();
+        Duration validity = cluster.spec().caConfig().nodeCertExpiry().orElse(Authority.NODE_VALIDITY);
+        return new Credentials(
+                key.getPrivate(),
+                signer.chain(signer.issue(new SigningRequest(key.getPublic()), name, Instant.now(), validity)),
+                roots);
     }
 
     /// Reads certificates of the swarm's state.

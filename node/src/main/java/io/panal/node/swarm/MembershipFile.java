@@ -2,6 +2,7 @@ package io.panal.node.swarm;
 
 import io.panal.core.codec.Codec;
 import io.panal.kernel.disk.DurableFile;
+import io.panal.network.dataplane.HostAddress;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -11,10 +12,12 @@ import java.util.Optional;
 ///
 /// @param path `DATA/swarm/seat`
 public record MembershipFile(Path path) {
+    /// @param manager whether the node has a log
     /// @param listenAddress host:port at which this node listens for managers and agents
-    /// @param advertiseAddress address at which others reach this node, without a port
+    /// @param advertiseAddress host:port at which others reach this node
     /// @param dataPathAddress underlay address for overlay packets
     /// @param managers last known addresses of managers, host:port
+    /// @param hostAddress empty from release 0.1.0
     public record Details(
             String clusterId,
             String nodeId,
@@ -22,26 +25,85 @@ public record MembershipFile(Path path) {
             String listenAddress,
             String advertiseAddress,
             String dataPathAddress,
-            List<String> managers) {
+            List<String> managers,
+            Optional<HostAddress> hostAddress) {
         public Details {
             managers = List.copyOf(managers);
         }
 
-        /// The same node at other addresses, with itself as the only known manager.
-        Details asOnlyManager(String listen, String advertise, String dataPath) {
-            return new Details(clusterId, nodeId, true, listen, advertise, dataPath, List.of(advertise));
+        /// The addresses of a request, for a node without an id.
+        ///
+        /// @param managers none for the only manager
+        static Details asked(Swarm.Addresses asked, List<String> managers, NodeOptions options) throws IOException {
+            NodeAddresses.HostPort listen = NodeAddresses.listen(asked.listen());
+            String named = options.advertised(asked.advertise(), listen);
+            NodeAddresses.HostPort advertise = NodeAddresses.advertise(
+                    named, listen, managers.isEmpty() ? "" : NodeAddresses.hostOf(managers.getFirst()));
+            boolean isFixed =
+                    listen.host().equals(advertise.host()) || NodeAddresses.isLiteral(NodeAddresses.hostOf(named));
+            return new Details(
+                    "",
+                    "",
+                    false,
+                    listen.toString(),
+                    advertise.toString(),
+                    NodeAddresses.dataPath(asked.dataPath(), advertise),
+                    managers.isEmpty() ? List.of(advertise.toString()) : managers,
+                    HostAddress.behind(advertise.host(), isFixed));
+        }
+
+        /// The same node after a request, which keeps the addresses that it does not name.
+        Details readdressed(Swarm.Addresses asked) throws IOException {
+            NodeAddresses.HostPort listen = NodeAddresses.listen(asked.listen());
+            SwarmPorts.requireUsable(listen.toString(), listenAddress);
+            if (!asked.advertise().isEmpty()) {
+                return asked(asked, List.of(), NodeOptions.NONE)
+                        .admitted(clusterId, nodeId)
+                        .roleChanged(manager);
+            }
+            String dataPath = NodeAddresses.dataPath(asked.dataPath(), new NodeAddresses.HostPort(dataPathAddress, 0));
+            String formerPort = listenAddress.substring(listenAddress.lastIndexOf(':'));
+            String own = advertiseAddress.replaceFirst(formerPort + "$", ":" + listen.port());
+            return new Details(clusterId, nodeId, manager, listen.toString(), own, dataPath, List.of(own), hostAddress);
+        }
+
+        /// Replaces the host's former address wherever this node uses it.
+        Details movedTo(HostAddress next) {
+            String from = hostAddress.orElse(next).address();
+            String advertise = NodeAddresses.hostOf(advertiseAddress).equals(from)
+                    ? advertiseAddress.replace(from, next.address())
+                    : advertiseAddress;
+            return new Details(
+                    clusterId,
+                    nodeId,
+                    manager,
+                    listenAddress,
+                    advertise,
+                    dataPathAddress.equals(from) ? next.address() : dataPathAddress,
+                    managers,
+                    Optional.of(next));
         }
 
         Details managersChanged(List<String> others) {
-            return new Details(clusterId, nodeId, manager, listenAddress, advertiseAddress, dataPathAddress, others);
+            return new Details(
+                    clusterId, nodeId, manager, listenAddress, advertiseAddress, dataPathAddress, others, hostAddress);
         }
 
-        Details admitted(String cluster, String node, boolean manages) {
-            return new Details(cluster, node, manages, listenAddress, advertiseAddress, dataPathAddress, managers);
+        Details admitted(String cluster, String node) {
+            return new Details(
+                    cluster, node, manager, listenAddress, advertiseAddress, dataPathAddress, managers, hostAddress);
         }
 
         Details roleChanged(boolean manages) {
-            return new Details(clusterId, nodeId, manages, listenAddress, advertiseAddress, dataPathAddress, managers);
+            return new Details(
+                    clusterId,
+                    nodeId,
+                    manages,
+                    listenAddress,
+                    advertiseAddress,
+                    dataPathAddress,
+                    managers,
+                    hostAddress);
         }
     }
 
@@ -51,9 +113,5 @@ public record MembershipFile(Path path) {
 
     void save(Details details) throws IOException {
         new DurableFile(path).save(Codec.JSON.write(details));
-    }
-
-    void remove() throws IOException {
-        new DurableFile(path).remove();
     }
 }

@@ -1,89 +1,140 @@
 package io.panal.node.swarm;
 
+import io.panal.consensus.identity.NodeRole;
 import io.panal.core.api.Standing;
 import io.panal.core.manager.control.Answers;
+import io.panal.core.member.Next.Wait;
+import io.panal.core.member.NodeFacts;
+import io.panal.core.model.Membership;
 import io.panal.node.manager.Halt;
 import io.panal.node.manager.ManagerRole;
+import io.panal.node.swarm.MembershipFile.Details;
+import io.panal.node.swarm.SwarmMembership.State;
+import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
-/// The part of `docker info` about this node's swarm.
+/// What `docker info` says about this node's swarm.
 final class MembershipInfo {
+
     private MembershipInfo() {}
 
     static Swarm.Membership of(SwarmMembership membership) {
-        return membership
-                .inside()
-                .map(MembershipInfo::inside)
-                .or(() -> membership.pending().map(MembershipInfo::pending))
-                .or(() -> membership.locked().map(MembershipInfo::locked))
-                .or(() ->
-                        membership.unusable().map(why -> new Swarm.Membership("", "", "error", false, why, List.of())))
-                .orElseGet(Swarm.Membership::none);
-    }
-
-    /// The node's membership before a restart, until it is restored.
-    static Swarm.Membership saved(SwarmMembership membership) {
-        return membership
-                .saved()
-                .map(details -> new Swarm.Membership(
-                        details.nodeId(),
-                        NodeAddresses.hostOf(details.advertiseAddress()),
-                        "active",
-                        details.manager(),
+        return switch (membership.state()) {
+            case State.Outside _ -> Swarm.Membership.none();
+            case State.Joining(Details asked) -> of(asked, "pending");
+            case State.Locked(Details details) ->
+                new Swarm.Membership(
                         "",
-                        unknown(details.managers())))
-                .orElseGet(Swarm.Membership::none);
+                        NodeAddresses.hostOf(details.advertiseAddress()),
+                        "locked",
+                        false,
+                        new Standing.Locked().refusal().orElseThrow(),
+                        List.of());
+            case State.Unusable(String why) -> new Swarm.Membership("", "", "error", false, why, List.of());
+            case State.Inside(ActiveMembership active) -> inside(active, membership.status());
+        };
     }
 
-    private static Swarm.Membership locked(MembershipFile.Details details) {
+    static Swarm.Membership of(Details details, String state) {
         return new Swarm.Membership(
-                "",
+                details.nodeId(),
                 NodeAddresses.hostOf(details.advertiseAddress()),
-                "locked",
-                false,
-                new Standing.Locked().refusal().orElseThrow(),
-                List.of());
-    }
-
-    private static Swarm.Membership inside(ActiveMembership now) {
-        String trouble = now.manager()
-                .filter(manager -> manager.leader().isEmpty())
-                .map(manager -> manager.halted().orElse(Answers.NO_LEADER.why()))
-                .orElse("");
-        boolean isBroken = now.manager()
-                .flatMap(ManagerRole::halt)
-                .filter(halt -> halt.cause() != Halt.Cause.FULL_DISK)
-                .isPresent();
-        return new Swarm.Membership(
-                now.nodeId().value(),
-                NodeAddresses.hostOf(now.details().advertiseAddress()),
-                isBroken ? "error" : "active",
-                now.manager().isPresent(),
-                trouble,
-                peers(now));
-    }
-
-    private static Swarm.Membership pending(MembershipFile.Details details) {
-        return new Swarm.Membership(
-                "",
-                NodeAddresses.hostOf(details.advertiseAddress()),
-                "pending",
-                false,
+                state,
+                details.manager(),
                 "",
                 unknown(details.managers()));
     }
 
-    private static List<Swarm.Peer> peers(ActiveMembership now) {
-        return now.manager()
-                .map(manager -> manager.view().enlistedManagers().stream()
-                        .flatMap(node -> node.managerAddress().stream()
-                                .map(address -> new Swarm.Peer(node.id().value(), address)))
-                        .toList())
-                .filter(known -> !known.isEmpty())
-                .orElseGet(() -> unknown(now.managers()));
+    private static Swarm.Membership inside(ActiveMembership now, SwarmMembership.Status status) {
+        Optional<ManagerRole> manager = now.manager();
+        Optional<String> error = manager.flatMap(ManagerRole::halt)
+                .filter(halt -> halt.cause() != Halt.Cause.FULL_DISK)
+                .map(Halt::why);
+        if (status.next() == Wait.TOKEN) {
+            error = Optional.of(error.map(why -> why + " Also, ").orElse("") + status.problem());
+        }
+        String trouble = manager.filter(role -> role.leader().isEmpty())
+                .map(role -> role.halted().orElse(Answers.NO_LEADER.why()))
+                .orElse("");
+        List<Swarm.Peer> peers = manager.stream()
+                .flatMap(role -> role.view().enlistedManagers().stream())
+                .map(node ->
+                        new Swarm.Peer(node.id().value(), node.managerAddress().orElseThrow()))
+                .toList();
+        return new Swarm.Membership(
+                now.nodeId().value(),
+                NodeAddresses.hostOf(now.details().advertiseAddress()),
+                error.isPresent() ? "error" : "active",
+                manager.isPresent(),
+                error.orElse(trouble),
+                peers.isEmpty() ? unknown(now.heard().managers()) : peers);
     }
 
     private static List<Swarm.Peer> unknown(List<String> addresses) {
         return addresses.stream().map(address -> new Swarm.Peer("", address)).toList();
+    }
+
+    /// The change of role that is under way, if no problem holds it up.
+    static Optional<String> progress(SwarmMembership.Status status) {
+        if (status.next() == Wait.DISMISSAL) {
+            return Optional.of("the demotion waits for the leader's order to erase the log");
+        }
+        return status.facts()
+                .flatMap(NodeFacts::orders)
+                .filter(orders -> orders.phase() == Membership.Phase.JOINING)
+                .map(_ -> "the promotion waits until this node has received the log");
+    }
+
+    /// A text changes only when its cause does, because the leader stores it.
+    static String problem(Wait wait, ActiveMembership node, SwarmFiles files) {
+        String rejoin =
+                "run \"docker swarm join --token <token> <manager>:2377\" here, with the token of \"docker swarm join-token %s\" on a manager. The node keeps its id, labels and volumes"
+                        .formatted(node.identity().name().role() == NodeRole.MANAGER ? "manager" : "worker");
+        X509Certificate own = node.identity().credentials().certificate();
+        return switch (wait) {
+            case NOTHING, DISMISSAL -> "";
+            case TOKEN ->
+                "this node's certificate %s. If this host's clock is wrong, set it. Otherwise %s"
+                        .formatted(
+                                node.identity().credentials().expired(Instant.now())
+                                        ? "expired at " + own.getNotAfter().toInstant()
+                                        : "is not valid before "
+                                                + own.getNotBefore().toInstant(),
+                                rejoin);
+            case IDENTITY -> "this host has a new address, and asks the leader whether it is a copy of another";
+            case ROOM -> "the disk of %s is full: the manager continues when 64 MiB are free".formatted(files.log());
+            case QUORUM -> node.manager().flatMap(ManagerRole::halted).orElse("");
+            case ADDRESS ->
+                "this host no longer has the address %s, at which the swarm expects it. Give it back, or add --advertise-addr <new> and %s"
+                        .formatted(node.details().hostAddress().orElseThrow().address(), rejoin);
+            case LEADER ->
+                "this node reaches no leader at %s (%s). If it was removed from the swarm, run \"docker swarm leave --force\". If the managers have other addresses now, %s"
+                        .formatted(
+                                String.join(", ", node.heard().managers()),
+                                node.agent().lastFailure(),
+                                rejoin);
+        };
+    }
+
+    static String ofClone(String other, SwarmFiles files) {
+        return """
+                The host at %s already runs this node, so this disk seems to be a clone, and runs no tasks. To make it \
+                a node of its own, run "docker swarm leave --force" here, and then "docker swarm join". If this host is \
+                the original, switch the other one off, delete %s here, and restart the daemon.""".formatted(other, files.directory().resolve("intent"));
+    }
+
+    static String ofDocker(SwarmFiles files) {
+        return """
+                %s belongs to Docker, whose swarm Panal cannot continue. Start Panal with another --data-root, or run \
+                "docker swarm leave --force", which moves that directory to %s.""".formatted(files.directory(), files.dockersAside());
+    }
+
+    static String ofDamage(String damage) {
+        return """
+                This node cannot read its membership in the swarm: %s. Containers keep running. Restore the directory from \
+                a backup and restart the daemon, or run "docker swarm leave --force" here, which removes this node's tasks, \
+                and then "docker swarm join".""".formatted(damage);
     }
 }

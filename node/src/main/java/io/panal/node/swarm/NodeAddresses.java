@@ -109,12 +109,16 @@ public final class NodeAddresses {
         return host.startsWith("[") ? host.substring(1, host.length() - 1) : host;
     }
 
+    static boolean isLiteral(String text) {
+        return text.matches("([0-9]+\\.){3}[0-9]+|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*");
+    }
+
     private static String address(String text, String what, boolean any) throws IOException {
         Optional<NetworkInterface> device = Optional.ofNullable(NetworkInterface.getByName(text));
         if (device.isPresent()) {
             return firstOf(device.get(), text, what);
         }
-        if (!text.matches("([0-9]+\\.){3}[0-9]+|[0-9a-fA-F:.]*:[0-9a-fA-F:.]*")) {
+        if (!isLiteral(text)) {
             throw new HttpRefusal(400, NOT_AN_ADDRESS.formatted(what));
         }
         try {

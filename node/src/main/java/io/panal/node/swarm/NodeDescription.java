@@ -1,8 +1,10 @@
 package io.panal.node.swarm;
 
+import io.panal.consensus.identity.TlsFacts;
 import io.panal.core.model.Drivers;
 import io.panal.core.model.Node;
 import io.panal.core.model.TaskSpec;
+import io.panal.kernel.disk.PathIdentity;
 import io.panal.kernel.system.CgroupLimits;
 import io.panal.network.dataplane.HostAddresses;
 import java.io.IOException;
@@ -33,6 +35,17 @@ public final class NodeDescription {
                 HostAddresses.ofOthers(),
                 HostAddresses.own(),
                 Optional.empty());
+    }
+
+    /// Without the node's certificate.
+    static Node.Description of(SwarmNode.Host host) throws IOException {
+        return describe(host.engineVersion(), host.options().get(), TlsFacts.NONE)
+                .withTransferPort(host.images().port());
+    }
+
+    /// Names the running kernel and its network namespace, which no copy of a disk contains.
+    static String hostId() throws IOException {
+        return PathIdentity.of(Path.of("/proc/self/ns/net"));
     }
 
     /// The scheduler gives a task only to a node that names its drivers here.

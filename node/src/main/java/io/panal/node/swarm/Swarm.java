@@ -1,5 +1,6 @@
 package io.panal.node.swarm;
 
+import io.panal.core.api.InitSettings;
 import io.panal.core.api.KeyMaker;
 import io.panal.core.api.Standing;
 import io.panal.core.manager.control.Answer;
@@ -46,6 +47,11 @@ public interface Swarm {
     /// The swarm's part of `docker info`; answers even without a quorum.
     Membership membership();
 
+    /// What keeps this node from its role or from its leader, for a user; empty if nothing does.
+    default Optional<String> waitsFor() {
+        return Optional.empty();
+    }
+
     /// Why other nodes cannot fetch images and volumes from this one; empty if they can.
     default Optional<String> portProblem() {
         return Optional.empty();
@@ -69,11 +75,11 @@ public interface Swarm {
 
     /// Makes this node the only manager of a swarm with a saved state.
     ///
-    /// @param order this node's addresses; only with `forceNewCluster` may it be in that swarm already
+    /// @param force whether it may be in that swarm already
     /// @return this node's id in it
-    String restore(Init order, View saved) throws IOException;
+    String restore(Addresses addresses, boolean force, View saved) throws IOException;
 
-    /// Joins a swarm; refuses after 20 s and continues in the background.
+    /// Joins a swarm, or returns to its own one; refuses after 20 s and continues in the background.
     void join(Join order) throws IOException;
 
     /// Leaves the swarm.
@@ -107,35 +113,14 @@ public interface Swarm {
     /// @param address host:port
     record Peer(String nodeId, String address) {}
 
-    /// `POST /swarm/init`.
-    ///
-    /// @param listen host:port
-    /// @param advertise address or interface, with an optional port; empty chooses one
-    record Init(
-            String listen,
-            String advertise,
-            DataPath dataPath,
-            List<String> addressPools,
-            int subnetSize,
-            boolean forceNewCluster,
-            String availability,
-            Optional<Cluster.ClusterSpec> spec) {
-        public Init {
-            addressPools = List.copyOf(addressPools);
-        }
-    }
+    /// As the user has typed them: addresses or interfaces, the first two with an optional port. Empty chooses one.
+    record Addresses(String listen, String advertise, String dataPath) {}
 
-    /// @param port VXLAN's UDP port; 0 means 4789
-    record DataPath(String address, int port) {}
+    /// `POST /swarm/init`.
+    record Init(Addresses addresses, Cluster.Addressing addressing, boolean forceNewCluster, InitSettings settings) {}
 
     /// `POST /swarm/join`.
-    record Join(
-            String listen,
-            String advertise,
-            String dataPathAddress,
-            List<String> remotes,
-            String token,
-            String availability) {
+    record Join(Addresses addresses, List<String> remotes, String token, String availability) {
         public Join {
             remotes = List.copyOf(remotes);
         }

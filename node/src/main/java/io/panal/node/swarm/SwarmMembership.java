@@ -1,287 +1,397 @@
 package io.panal.node.swarm;
 
+import static java.lang.System.Logger.Level.DEBUG;
 import static java.lang.System.Logger.Level.ERROR;
 import static java.lang.System.Logger.Level.INFO;
 import static java.lang.System.Logger.Level.WARNING;
 
-import io.panal.consensus.identity.CertificateFiles;
 import io.panal.consensus.identity.Credentials;
-import io.panal.consensus.identity.EncryptionKey;
-import io.panal.consensus.identity.Identity;
-import io.panal.consensus.log.Consensus;
+import io.panal.core.api.InitSettings;
 import io.panal.core.codec.Codec;
+import io.panal.core.member.Intent;
+import io.panal.core.member.Next;
+import io.panal.core.member.Next.Step;
+import io.panal.core.member.Next.Wait;
+import io.panal.core.member.NodeFacts;
+import io.panal.core.member.NodeReconciler;
+import io.panal.core.member.StepPauses;
 import io.panal.http.HttpRefusal;
-import io.panal.kernel.disk.DurableFile;
-import io.panal.node.manager.ManagerRole;
+import io.panal.kernel.time.Deadline;
+import io.panal.kernel.time.Stopwatch;
+import io.panal.node.manager.ChangeSignal;
+import io.panal.node.swarm.MembershipFile.Details;
+import io.panal.node.swarm.SwarmFiles.StoredIntent;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
-import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.ReentrantLock;
-import org.jspecify.annotations.Nullable;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 
-/// This node's membership in at most one swarm, and its files on disk.
+/// The one actor that changes this node's membership. It asks [NodeReconciler] for the next step at the start,
+/// after each step and event, and by a timer. Its steps block, so it has an executor instead of a mailbox.
 final class SwarmMembership implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(SwarmMembership.class.getName());
-    private static final String ALREADY =
-            "This node is already part of a swarm. Use \"docker swarm leave\" to leave this swarm and join another one.";
+    private static final Duration WHILE_WAITING = Duration.ofMillis(500);
+    private static final Duration WHILE_SETTLED = Duration.ofSeconds(5);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+
+    sealed interface State {
+        record Outside() implements State {}
+
+        record Joining(Details asked) implements State {}
+
+        record Locked(Details details) implements State {}
+
+        /// @param why sentences for a user
+        record Unusable(String why) implements State {}
+
+        record Inside(ActiveMembership active) implements State {}
+    }
+
+    /// What the actor has last observed and decided.
+    ///
+    /// @param problem for a user; empty if nothing holds the node up
+    record Status(Optional<NodeFacts> facts, Next next, String problem) {
+        /// Whether the node has its role and its orders.
+        boolean isSettled() {
+            return next == Wait.NOTHING && facts.flatMap(NodeFacts::orders).isPresent();
+        }
+    }
+
+    /// Runs on the actor's thread.
+    interface Work {
+        void run() throws IOException, InterruptedException;
+    }
+
+    /// @param entering for [Step#ENTER]. It has the request's secrets, which are not stored
+    /// @param outcome gets the first failure, or nothing when the intent is fulfilled
+    private record Request(Work entering, BlockingQueue<Optional<IOException>> outcome) {}
 
     private final SwarmNode.Host host;
-    private final Path directory;
-    private final MembershipFile file;
-    private final CertificateFiles certificates;
-    /// Exists while this node leaves a swarm.
-    private final DurableFile leaving;
-
-    private final ReentrantLock lock = new ReentrantLock();
-    private volatile @Nullable ActiveMembership inside;
-    private volatile Optional<MembershipFile.Details> pending = Optional.empty();
-    private volatile Optional<MembershipFile.Details> locked = Optional.empty();
-    private volatile Optional<String> unusable = Optional.empty();
+    private final SwarmFiles files;
+    private final ScheduledExecutorService actor = Executors.newSingleThreadScheduledExecutor(
+            Thread.ofPlatform().name("membership").daemon().factory());
+    private final Stopwatch uptime = Stopwatch.started();
+    private final StepPauses pauses = new StepPauses();
+    private final ChangeSignal looked = new ChangeSignal();
+    private volatile State state = new State.Outside();
+    private volatile Status status = new Status(Optional.empty(), Wait.NOTHING, "");
+    private StoredIntent intent = new StoredIntent(Intent.NONE);
+    private Optional<Request> request = Optional.empty();
+    private Optional<Future<?>> timer = Optional.empty();
 
     SwarmMembership(SwarmNode.Host host) {
         this.host = host;
-        directory = host.data().resolve("swarm");
-        file = new MembershipFile(directory.resolve("seat"));
-        leaving = new DurableFile(directory.resolve("leaving"));
-        certificates = new CertificateFiles(directory.resolve("certificates"));
+        files = new SwarmFiles(host.data().resolve("swarm"));
     }
 
     SwarmNode.Host host() {
         return host;
     }
 
-    /// An operation that begins or ends a membership; only one runs at a time.
-    interface Change<T> {
-        T make() throws IOException, InterruptedException;
+    SwarmFiles files() {
+        return files;
     }
 
-    <T> T exclusively(Change<T> change) throws IOException, InterruptedException {
-        lock.lockInterruptibly();
-        try {
-            return change.make();
-        } finally {
-            lock.unlock();
-        }
+    State state() {
+        return state;
     }
 
-    /// Empty outside a swarm, and until a join has succeeded.
+    Status status() {
+        return status;
+    }
+
     Optional<ActiveMembership> inside() {
-        return Optional.ofNullable(inside);
+        return state instanceof State.Inside(ActiveMembership active) ? Optional.of(active) : Optional.empty();
     }
 
-    /// The membership that this node has asked for, until a manager accepts it.
-    Optional<MembershipFile.Details> pending() {
-        return pending;
-    }
-
-    /// The membership before the restart, until somebody unlocks its keys.
-    Optional<MembershipFile.Details> locked() {
-        return locked;
-    }
-
-    /// Why the saved membership cannot be used, in sentences for a user; empty if it can, or if there is none.
-    Optional<String> unusable() {
-        return unusable;
-    }
-
-    /// Restores the membership of before the restart.
-    ///
-    /// @return false if the key is wrong
-    boolean unlock(EncryptionKey key) throws IOException {
-        if (!certificates.unlock(key)) {
-            return false;
+    /// Runs work between two steps. It goes on if the caller is interrupted.
+    void call(Work work) throws IOException, InterruptedException {
+        try {
+            actor.submit(() -> {
+                        try {
+                            work.run();
+                            return true;
+                        } finally {
+                            pauses.clear();
+                            status = observe();
+                            lookAfter(Duration.ZERO);
+                        }
+                    })
+                    .get();
+        } catch (ExecutionException failed) {
+            if (failed.getCause() instanceof IOException refused) {
+                throw refused;
+            }
+            throw new IllegalStateException(failed.getCause());
         }
-        restore();
-        return true;
     }
 
-    void joinBegins(MembershipFile.Details details) {
-        pending = Optional.of(details);
+    /// Checks a request and stores its intent; returns the work for [Step#ENTER].
+    interface Beginning {
+        Work begin() throws IOException, InterruptedException;
     }
 
-    void joinEnded() {
-        pending = Optional.empty();
+    /// Begins a request between two steps, and waits until its intent is fulfilled.
+    ///
+    /// @return false if it goes on in the background
+    boolean request(Beginning beginning, Duration timeout) throws IOException, InterruptedException {
+        var outcome = new LinkedBlockingQueue<Optional<IOException>>();
+        call(() -> {
+            Work entering = beginning.begin();
+            answer(Optional.of(new HttpRefusal(500, "another command has cancelled this one: see docker info")));
+            request = Optional.of(new Request(entering, outcome));
+        });
+        var given = Optional.ofNullable(outcome.poll(timeout.toNanos(), TimeUnit.NANOSECONDS));
+        if (given.isPresent() && given.get().isPresent()) {
+            throw given.get().get();
+        }
+        return given.isPresent();
+    }
+
+    private void answer(Optional<IOException> failure) {
+        request.ifPresent(waiting -> waiting.outcome().add(failure));
+        request = Optional.empty();
+    }
+
+    /// @return whether the actor has observed the condition in time
+    boolean await(Predicate<Status> condition, Duration timeout) throws InterruptedException {
+        Deadline end = Deadline.after(timeout);
+        long seen = looked.count();
+        while (!condition.test(status) && !end.isOver() && looked.await(seen, end.left())) {
+            seen = looked.count();
+        }
+        return condition.test(status);
+    }
+
+    private void wake() {
+        try {
+            actor.execute(() -> lookAfter(Duration.ZERO));
+        } catch (RejectedExecutionException _) {
+            LOG.log(DEBUG, "an event came after the daemon began to stop");
+        }
+    }
+
+    private void lookAfter(Duration delay) {
+        timer.ifPresent(due -> due.cancel(false));
+        timer = Optional.of(actor.schedule(this::look, delay.toNanos(), TimeUnit.NANOSECONDS));
+    }
+
+    private void look() {
+        try {
+            status = observe();
+            if (intent.kind() == Intent.NONE) {
+                answer(Optional.empty());
+            }
+            looked.signal();
+            if (status.next() instanceof Step step) {
+                attempt(step);
+                lookAfter(Duration.ZERO);
+            } else {
+                boolean isConnected = status.facts().stream().allMatch(own -> own.session() == NodeFacts.Session.OPEN);
+                lookAfter(status.next() == Wait.NOTHING && isConnected ? WHILE_SETTLED : WHILE_WAITING);
+            }
+        } catch (IOException failed) {
+            LOG.log(WARNING, "could not examine this host, trying again reason=" + failed);
+            lookAfter(WHILE_SETTLED);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        } catch (RuntimeException | Error invariant) {
+            if (!actor.isShutdown()) {
+                LOG.log(ERROR, "actor stopped name=membership", invariant);
+                host.broken().accept("membership: " + invariant);
+            }
+        }
+    }
+
+    private Status observe() throws IOException {
+        Optional<ActiveMembership> active = inside();
+        Optional<NodeFacts> facts =
+                active.isPresent() ? Optional.of(active.get().facts()) : Optional.empty();
+        Next next = NodeReconciler.next(
+                intent.kind(), facts, pauses.resting(facts.flatMap(NodeFacts::orders), elapsed()), Instant.now());
+        if (active.isEmpty()) {
+            return new Status(facts, next, "");
+        }
+        String problem = switch (next) {
+            case Step _ -> status.problem();
+            case Next.Retry(Step step) -> pauses.lastingFailure(step, elapsed()).orElse("");
+            case Wait wait -> MembershipInfo.problem(wait, active.get(), files);
+        };
+        // The leader knows these two itself.
+        active.get().report(next == Wait.LEADER || next == Wait.IDENTITY ? "" : problem);
+        return new Status(facts, next, problem);
+    }
+
+    private Instant elapsed() {
+        return Instant.EPOCH.plus(uptime.elapsed());
+    }
+
+    private void attempt(Step step) throws IOException, InterruptedException {
+        try {
+            perform(step);
+            pauses.succeeded(step, elapsed());
+            LOG.log(step == Step.ENTER ? DEBUG : INFO, () -> "membership step=" + step);
+        } catch (IOException | UncheckedIOException failed) {
+            if (pauses.failed(step, String.valueOf(failed.getMessage()), elapsed())) {
+                LOG.log(WARNING, () -> "this node could not %s reason=%s".formatted(step.aim(), failed.getMessage()));
+            }
+            try {
+                if (step == Step.ENTER || intent.kind() == Intent.FORCE_NEW) {
+                    abandon();
+                }
+            } finally {
+                answer(Optional.of(
+                        failed instanceof HttpRefusal own
+                                ? own
+                                : new HttpRefusal(500, String.valueOf(failed.getMessage()))));
+            }
+        }
+    }
+
+    private void perform(Step step) throws IOException, InterruptedException {
+        switch (step) {
+            case ENTER -> request.map(Request::entering).orElse(this::abandon).run();
+            case LEAVE -> leave();
+            case STAY_OUT -> {
+                intendAnyway(new StoredIntent(
+                        Intent.STAY_OUT,
+                        InitSettings.NONE,
+                        inside().flatMap(own -> own.heard().otherHost()).orElse(intent.otherHost())));
+                stayOut();
+            }
+            case REMOVE_OTHERS -> {
+                ActiveMembership active = inside().orElseThrow();
+                active.manager().orElseThrow().consensus().removeOthers();
+                files.seat()
+                        .save(active.details()
+                                .roleChanged(true)
+                                .managersChanged(List.of(active.details().advertiseAddress())));
+                intend(new StoredIntent(Intent.LEAD_ALONE, intent.settings(), ""));
+                load();
+            }
+            case TAKE_OVER -> new SwarmInitialization(this).takeOver(intent.settings());
+            case Step other -> inside().orElseThrow().perform(other);
+        }
+    }
+
+    /// This and the following methods run on the actor's thread.
+    void intend(StoredIntent next) throws IOException {
+        files.save(next);
+        intent = next;
+    }
+
+    /// A full disk must keep no node in its swarm.
+    void intendAnyway(StoredIntent next) {
+        try {
+            intend(next);
+        } catch (IOException full) {
+            intent = next;
+            LOG.log(WARNING, "could not save the intent, which a crash would lose reason=" + full.getMessage());
+        }
+    }
+
+    /// Returns to what the files say, after a request has failed or a crash has lost it.
+    private void abandon() throws IOException {
+        become(new State.Outside());
+        if (intent.kind() != Intent.RESTORE && !Files.exists(files.seat().path())) {
+            files.delete();
+        }
+        intend(new StoredIntent(Intent.NONE));
+        load();
+    }
+
+    private void leave() throws IOException {
+        become(new State.Outside());
+        files.delete();
+        try {
+            host.cleanup().removeAll();
+            intend(new StoredIntent(Intent.NONE));
+        } catch (IOException failed) {
+            intent = new StoredIntent(Intent.NONE);
+            LOG.log(WARNING, "could not remove everything of the former swarm; trying again at the next start", failed);
+        }
+    }
+
+    private void stayOut() throws IOException {
+        become(new State.Unusable(MembershipInfo.ofClone(intent.otherHost(), files)));
+        host.cleanup().removeAll();
+    }
+
+    /// Stops what runs, and reads the files. If they are unusable, changes none of them.
+    void load() {
+        become(new State.Outside());
+        try {
+            intent = files.intent();
+            Optional<Details> details = files.seat().load();
+            if (files.areDockers()) {
+                become(new State.Unusable(MembershipInfo.ofDocker(files)));
+            } else if (intent.kind() == Intent.STAY_OUT) {
+                stayOut();
+            } else if (details.isPresent() && files.certificates().isLocked()) {
+                become(new State.Locked(details.get()));
+                LOG.log(INFO, "the swarm is locked; unlock it with docker swarm unlock");
+            } else if (details.isPresent() && intent.kind() != Intent.LEAVE) {
+                Credentials own = files.certificates()
+                        .load()
+                        .orElseThrow(() -> new IOException("a file in %s is missing"
+                                .formatted(files.directory().resolve("certificates"))));
+                ActiveMembership _ = open(details.get(), own);
+            }
+        } catch (IOException | Codec.Malformed unreadable) {
+            become(new State.Unusable(MembershipInfo.ofDamage(String.valueOf(unreadable.getMessage()))));
+        }
+    }
+
+    /// Creates the node's parts; starts and saves nothing.
+    ActiveMembership open(Details details, Credentials credentials) throws IOException {
+        var active = new ActiveMembership(host, files, new ActiveMembership.Saved(details, credentials), this::wake);
+        become(new State.Inside(active));
+        return active;
+    }
+
+    void become(State next) {
+        Optional<ActiveMembership> former = inside();
+        state = next;
+        status = new Status(Optional.empty(), Step.ENTER, "");
+        pauses.clear();
+        former.ifPresent(ActiveMembership::close);
+        if (next instanceof State.Unusable(String why)) {
+            LOG.log(ERROR, () -> "not in the swarm reason=" + why);
+        }
     }
 
     void refuseIfJoined() throws HttpRefusal {
-        Optional<String> why = unusable;
-        if (why.isPresent()) {
-            throw new HttpRefusal(503, why.get());
+        if (state instanceof State.Unusable(String why)) {
+            throw new HttpRefusal(503, why);
         }
-        if (inside != null || pending.isPresent() || locked.isPresent()) {
-            throw new HttpRefusal(503, ALREADY);
+        if (!(state instanceof State.Outside) || request.isPresent()) {
+            throw new HttpRefusal(
+                    503,
+                    "This node is already part of a swarm. Use \"docker swarm leave\" to leave this swarm and join another one.");
         }
-    }
-
-    /// Creates the membership; starts and saves nothing yet.
-    ActiveMembership open(MembershipFile.Details details, Identity identity) throws IOException {
-        leaving.remove();
-        ActiveMembership entered = new ActiveMembership(host, file, certificates, details, identity);
-        inside = entered;
-        return entered;
-    }
-
-    /// Saves what a restart needs.
-    void keep(MembershipFile.Details details, Credentials credentials) throws IOException {
-        leaving.remove();
-        certificates.save(credentials);
-        file.save(details);
-    }
-
-    /// The saved membership.
-    Optional<MembershipFile.Details> saved() {
-        try {
-            return file.load();
-        } catch (IOException | Codec.Malformed unreadable) {
-            LOG.log(WARNING, "could not read the swarm membership reason=" + unreadable.getMessage());
-            return Optional.empty();
-        }
-    }
-
-    /// Restores the membership of before a restart, if there was one. If its files are unusable, changes none of
-    /// them, and the node stays outside the swarm until it leaves.
-    void restore() throws IOException {
-        if (leaving.read().isPresent()) {
-            delete();
-            removeTraces();
-        }
-        if (isDockers()) {
-            giveUp("""
-            %s belongs to Docker, whose swarm Panal cannot continue. Start Panal with another --data-root, or run \
-            "docker swarm leave --force", which moves that directory to %s.""".formatted(directory, dockersAside()));
-            return;
-        }
-        try {
-            restoreSaved();
-        } catch (IOException | Codec.Malformed unreadable) {
-            close();
-            giveUp("""
-            This node cannot read its membership in the swarm: %s. Containers keep running. Restore the directory from \
-            a backup and restart the daemon, or run "docker swarm leave --force" here, which removes this node's tasks, \
-            and then "docker swarm join".""".formatted(unreadable.getMessage()));
-        }
-    }
-
-    private void giveUp(String why) {
-        locked = Optional.empty();
-        unusable = Optional.of(why);
-        LOG.log(ERROR, () -> "not in the swarm reason=" + why);
-    }
-
-    /// Docker 28.5 writes this file on managers and workers.
-    private boolean isDockers() {
-        return Files.exists(directory.resolve("docker-state.json")) && !Files.exists(file.path());
-    }
-
-    private Path dockersAside() {
-        return directory.resolveSibling("swarm-of-docker");
-    }
-
-    private void restoreSaved() throws IOException {
-        Optional<MembershipFile.Details> details = file.load();
-        if (details.isEmpty()) {
-            return;
-        }
-        locked = certificates.isLocked() ? details : Optional.empty();
-        if (locked.isPresent()) {
-            LOG.log(INFO, "the swarm is locked; unlock it with docker swarm unlock");
-            return;
-        }
-        Credentials credentials = certificates
-                .load()
-                .orElseThrow(
-                        () -> new IOException("a file in %s is missing".formatted(directory.resolve("certificates"))));
-        ActiveMembership _ = startSaved(details.get(), new Identity(credentials));
-    }
-
-    /// Starts the saved membership.
-    ActiveMembership startSaved(MembershipFile.Details details, Identity identity) throws IOException {
-        ActiveMembership entered = open(details, identity);
-        if (details.manager()) {
-            ManagerRole _ = entered.startManager(new ManagerRole.Beginning.Restart());
-            entered.announce();
-        }
-        entered.work();
-        return entered;
-    }
-
-    /// Ends the membership and removes everything of the swarm from this host. If a crash or failure interrupts
-    /// this, the next start completes it.
-    void leave() throws IOException {
-        if (isDockers()) {
-            if (Files.exists(dockersAside())) {
-                throw new HttpRefusal(409, "%s exists already: move it away first".formatted(dockersAside()));
-            }
-            Files.move(directory, dockersAside());
-        }
-        try {
-            leaving.save(new byte[0]);
-        } catch (IOException full) {
-            LOG.log(
-                    WARNING,
-                    "could not note the networks to remove; a crash now would leave them behind reason="
-                            + full.getMessage());
-        }
-        delete();
-        removeTraces();
-    }
-
-    private void removeTraces() throws IOException {
-        try {
-            host.cleanup().removeAll();
-            leaving.remove();
-        } catch (IOException failed) {
-            LOG.log(
-                    WARNING,
-                    "could not remove everything of the former swarm; trying again at the daemon's next start",
-                    failed);
-        }
-    }
-
-    /// Ends the membership, if there is one, for a log that is restored. Tasks keep running, and the node's id
-    /// stays,
-    /// so that a restore that fails can be repeated. The former log and its keys are kept in `swarm-before-TIME`.
-    void putAside() throws IOException {
-        close();
-        if (Consensus.exists(ActiveMembership.raftOf(host))) {
-            Path aside = Files.createDirectories(
-                    directory.resolveSibling("swarm-before-" + Instant.now().getEpochSecond()));
-            for (String name : List.of("certificates", "raft")) {
-                Consensus.moveAway(directory.resolve(name), aside.resolve(name));
-            }
-            Optional<MembershipFile.Details> details = saved();
-            if (details.isPresent()) {
-                new MembershipFile(aside.resolve("seat")).save(details.get());
-            }
-        }
-        Consensus.erase(ActiveMembership.raftOf(host));
-        certificates.remove();
-        locked = Optional.empty();
-        unusable = Optional.empty();
-    }
-
-    /// Ends the membership and deletes its files.
-    void delete() throws IOException {
-        close();
-        locked = Optional.empty();
-        Consensus.erase(ActiveMembership.raftOf(host));
-        Consensus.erase(ActiveMembership.formerRaftOf(host));
-        Consensus.erase(ActiveMembership.damagedRaftOf(host));
-        file.remove();
-        certificates.remove();
-        unusable = Optional.empty();
     }
 
     /// The files stay for the next start.
     @Override
     public void close() {
-        ActiveMembership now = inside;
-        inside = null;
-        if (now != null) {
-            now.close();
+        actor.shutdownNow();
+        try {
+            boolean _ = actor.awaitTermination(STOP_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
         }
+        become(new State.Outside());
     }
 }

@@ -8,23 +8,25 @@ import io.panal.consensus.identity.EncryptionKey;
 import io.panal.consensus.link.ByteStream;
 import io.panal.containers.lifecycle.ContainerEvent;
 import io.panal.core.agent.AgentEvent;
+import io.panal.core.agent.Upward;
 import io.panal.core.api.KeyMaker;
 import io.panal.core.api.Standing;
 import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Answers;
 import io.panal.core.manager.control.Command;
+import io.panal.core.member.Next;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Secret;
 import io.panal.core.store.View;
 import io.panal.http.HttpRefusal;
-import io.panal.kernel.time.Deadline;
 import io.panal.network.dataplane.NodeListeners;
 import io.panal.network.local.SwarmAttachments;
 import io.panal.node.host.EventFeed;
 import io.panal.node.manager.ManagerRole;
 import io.panal.node.manager.SwarmKeys;
 import io.panal.node.sharing.SharedImages;
+import io.panal.node.swarm.SwarmMembership.State;
 import io.panal.node.work.TaskDirectories;
 import io.panal.node.work.TaskWork;
 import io.panal.volumes.backup.Backup;
@@ -43,20 +45,13 @@ import java.util.function.Supplier;
 /// This node in the swarm: joins, leaves, and serves as worker or manager.
 public final class SwarmNode implements Swarm, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(SwarmNode.class.getName());
-    private static final String LOCKED =
-            "Swarm is encrypted and locked. Please unlock it first or use `--force` to ignore this message.";
     private static final Duration SHUTDOWN_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration RESTART_TIMEOUT = Duration.ofSeconds(1);
-    private static final Duration LEAVE_TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration DEMOTION_NEWS = Duration.ofSeconds(2);
-    private static final Duration DEMOTION_LOOK = Duration.ofMillis(50);
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(20);
     private static final Duration RESTORE_TIMEOUT = Duration.ofSeconds(20);
 
     private final SwarmMembership membership;
-    private final SwarmInitialization initialization;
-    private final JoinAttempt joinAttempt;
     private final CountDownLatch restored = new CountDownLatch(1);
 
     /// What the host provides for the node's membership.
@@ -92,8 +87,6 @@ public final class SwarmNode implements Swarm, AutoCloseable {
 
     public SwarmNode(Host host) {
         membership = new SwarmMembership(host);
-        initialization = new SwarmInitialization(membership);
-        joinAttempt = new JoinAttempt(membership);
     }
 
     /// Restores the membership of before a restart, if there was one.
@@ -101,21 +94,38 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     /// The socket already answers by then; requests that need the swarm wait until this has ended.
     public void restore() throws IOException {
         try {
-            boolean _ = exclusively(() -> {
-                membership.restore();
-                return true;
-            });
+            membership.call(membership::load);
+            awaitStart();
+        } catch (InterruptedException _) {
+            throw interrupted();
         } finally {
             restored.countDown();
             membership.host().attachments().started();
         }
     }
 
-    /// Tells the managers about changed settings, in a new session.
+    /// Waits until the log is open and the agent runs.
+    private void awaitStart() throws InterruptedException {
+        boolean _ = membership.await(
+                status -> !(status.next() instanceof Next.Step) && status.next() != Next.Wait.IDENTITY,
+                RESTORE_TIMEOUT);
+    }
+
+    /// Tells the managers about changed settings.
     public void updateDescription() throws IOException {
-        Optional<ActiveMembership> inside = membership.inside();
-        if (inside.isPresent()) {
-            inside.get().updateDescription();
+        run(() -> membership.call(() -> {
+            if (membership.inside().isPresent()) {
+                membership.inside().get().describeAgain();
+            }
+        }));
+    }
+
+    private void run(SwarmMembership.Work request) throws IOException {
+        awaitRestored();
+        try {
+            request.run();
+        } catch (InterruptedException _) {
+            throw interrupted();
         }
     }
 
@@ -129,14 +139,6 @@ public final class SwarmNode implements Swarm, AutoCloseable {
         }
     }
 
-    private <T> T exclusively(SwarmMembership.Change<T> change) throws IOException {
-        try {
-            return membership.exclusively(change);
-        } catch (InterruptedException _) {
-            throw interrupted();
-        }
-    }
-
     @Override
     public KeyMaker keys() {
         return new SwarmKeys(() -> membership.inside().map(ActiveMembership::identity));
@@ -145,18 +147,21 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     @Override
     public Standing standing() {
         awaitRestored();
-        return membership
-                .inside()
-                .map(SwarmNode::standing)
-                .or(() -> membership.locked().map(_ -> new Standing.Locked()))
-                .or(() -> membership.unusable().map(Standing.Unusable::new))
-                .orElseGet(Standing.Outside::new);
+        return switch (membership.state()) {
+            case State.Outside _, State.Joining _ -> new Standing.Outside();
+            case State.Locked _ -> new Standing.Locked();
+            case State.Unusable(String why) -> new Standing.Unusable(why);
+            case State.Inside(ActiveMembership now) ->
+                now.manager()
+                        .<Standing>map(manager -> new Standing.Manager(now.nodeId(), manager.leader()))
+                        .orElseGet(Standing.Worker::new);
+        };
     }
 
-    private static Standing standing(ActiveMembership now) {
-        return now.manager()
-                .<Standing>map(manager -> new Standing.Manager(now.nodeId(), manager.leader(), manager.reachable()))
-                .orElseGet(Standing.Worker::new);
+    @Override
+    public Optional<String> waitsFor() {
+        SwarmMembership.Status status = membership.status();
+        return status.problem().isEmpty() ? MembershipInfo.progress(status) : Optional.of(status.problem());
     }
 
     /// @return empty on a worker and outside a swarm
@@ -175,7 +180,13 @@ public final class SwarmNode implements Swarm, AutoCloseable {
 
     @Override
     public Membership membership() {
-        return restored.getCount() > 0 ? MembershipInfo.saved(membership) : MembershipInfo.of(membership);
+        return restored.getCount() > 0
+                ? membership
+                        .files()
+                        .readableSeat()
+                        .map(saved -> MembershipInfo.of(saved, "active"))
+                        .orElseGet(Membership::none)
+                : MembershipInfo.of(membership);
     }
 
     @Override
@@ -241,7 +252,7 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     @Override
     public void unlock(String key) throws IOException {
         awaitRestored();
-        if (membership.locked().isEmpty()) {
+        if (!(membership.state() instanceof State.Locked)) {
             throw standing()
                     .refusal()
                     .map(why -> new HttpRefusal(503, why))
@@ -249,9 +260,15 @@ public final class SwarmNode implements Swarm, AutoCloseable {
         }
         EncryptionKey given =
                 EncryptionKey.ofUnlockKey(key).orElseThrow(() -> new HttpRefusal(400, "invalid key string"));
-        if (!exclusively(() -> membership.unlock(given))) {
-            throw new HttpRefusal(401, "swarm could not be unlocked: invalid key provided");
-        }
+        run(() -> membership.call(() -> {
+            if (!membership.files().certificates().unlock(given)) {
+                throw new HttpRefusal(401, "swarm could not be unlocked: invalid key provided");
+            }
+            if (membership.state() instanceof State.Locked) {
+                membership.load();
+            }
+        }));
+        run(this::awaitStart);
         LOG.log(INFO, "swarm unlocked");
     }
 
@@ -260,7 +277,7 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     public void announceShutdown() {
         membership.inside().filter(now -> !isAlone(now)).ifPresent(now -> {
             try {
-                if (!now.agent().announceShutdown(SHUTDOWN_TIMEOUT)) {
+                if (!now.agent().announce(new Upward.Parting(), SHUTDOWN_TIMEOUT)) {
                     LOG.log(
                             WARNING,
                             "could not notify the swarm of shutdown; this node will be marked down by timeout");
@@ -276,7 +293,7 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     public void announceRestart() {
         membership.inside().filter(now -> !isAlone(now)).ifPresent(now -> {
             try {
-                if (!now.agent().announceRestart(RESTART_TIMEOUT)) {
+                if (!now.agent().announce(new Upward.Pausing(), RESTART_TIMEOUT)) {
                     LOG.log(INFO, "could not notify the leader that this daemon stops");
                 }
             } catch (InterruptedException _) {
@@ -295,28 +312,20 @@ public final class SwarmNode implements Swarm, AutoCloseable {
 
     @Override
     public String init(Init order) throws IOException {
-        awaitRestored();
-        try {
-            return initialization.initialize(order);
-        } catch (InterruptedException _) {
-            throw interrupted();
-        }
+        run(() -> new SwarmInitialization(membership).initialize(order));
+        return membership().nodeId();
     }
 
     @Override
-    public String restore(Init order, View saved) throws IOException {
-        awaitRestored();
-        return exclusively(() -> new SwarmRestoration(membership).restore(order, saved));
+    public String restore(Addresses addresses, boolean force, View saved) throws IOException {
+        run(() -> new SwarmInitialization(membership)
+                .lead(() -> new SwarmRestoration(membership, saved).begin(addresses, force)));
+        return membership().nodeId();
     }
 
     @Override
     public void join(Join order) throws IOException {
-        awaitRestored();
-        try {
-            joinAttempt.join(order);
-        } catch (InterruptedException _) {
-            throw interrupted();
-        }
+        run(new SwarmJoin(membership, order)::run);
     }
 
     @Override
@@ -334,75 +343,7 @@ public final class SwarmNode implements Swarm, AutoCloseable {
 
     @Override
     public void leave(boolean force) throws IOException {
-        awaitRestored();
-        Optional<ActiveMembership> now = membership.inside();
-        Optional<String> unread = membership.locked().map(_ -> LOCKED).or(membership::unusable);
-        if (unread.isPresent()) {
-            leaveUnread(force, unread.get());
-            return;
-        }
-        if (now.isEmpty()) {
-            if (membership.pending().isEmpty()) {
-                throw new HttpRefusal(503, "This node is not part of a swarm");
-            }
-            joinAttempt.stop();
-            return;
-        }
-        if (!force) {
-            refuseIfManager(now.get());
-        }
-        exclusively(() -> leaveSwarm(now.get()));
-    }
-
-    /// Waits for a demotion that is under way, so that `node demote` and `swarm leave` can follow each other.
-    private static void refuseIfManager(ActiveMembership now) throws IOException {
-        try {
-            if (now.manager().isPresent()) {
-                boolean _ = now.manager().get().catchUp(DEMOTION_NEWS);
-            }
-            Deadline deadline = Deadline.after(WRITE_TIMEOUT);
-            while (now.isBeingDemoted()) {
-                if (deadline.isOver()) {
-                    throw new HttpRefusal(503, "this node is still being demoted: try again, or use `--force`");
-                }
-                Thread.sleep(DEMOTION_LOOK);
-            }
-        } catch (InterruptedException _) {
-            throw interrupted();
-        }
-        Optional<ManagerRole> manager = now.manager();
-        if (manager.isPresent()) {
-            throw new HttpRefusal(503, manager.get().halted().orElseGet(() -> leaveWarning(manager.get())));
-        }
-    }
-
-    private void leaveUnread(boolean force, String why) throws IOException {
-        if (!force) {
-            throw new HttpRefusal(503, why);
-        }
-        exclusively(() -> {
-            membership.leave();
-            LOG.log(INFO, "swarm left without notice to its managers");
-            return true;
-        });
-    }
-
-    private boolean leaveSwarm(ActiveMembership now) throws IOException, InterruptedException {
-        boolean told = now.agent().announceLeave(LEAVE_TIMEOUT);
-        if (!told) {
-            LOG.log(WARNING, "left without an answer from the leader; the swarm will mark this node down");
-        }
-        membership.leave();
-        LOG.log(INFO, () -> "swarm left cluster=" + now.details().clusterId());
-        return told;
-    }
-
-    private static String leaveWarning(ManagerRole manager) {
-        long managers = manager.view().managers().size();
-        return "You are attempting to leave the swarm on a node that is participating as a manager. "
-                + (managers <= 1
-                        ? "Removing the last manager erases all current state of the swarm. Use `--force` to ignore this message. "
-                        : "The only way to restore a swarm that has lost consensus is to reinitialize it with `--force-new-cluster`. Use `--force` to suppress this message.");
+        run(new SwarmLeave(membership, force)::run);
     }
 
     @Override

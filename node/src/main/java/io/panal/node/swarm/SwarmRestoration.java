@@ -1,11 +1,8 @@
 package io.panal.node.swarm;
 
-import static java.lang.System.Logger.Level.INFO;
-
 import io.panal.consensus.identity.Credentials;
-import io.panal.consensus.identity.Identity;
-import io.panal.consensus.identity.NodeName;
-import io.panal.consensus.identity.NodeRole;
+import io.panal.consensus.log.Consensus;
+import io.panal.core.member.Intent;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Node;
 import io.panal.core.model.Volume;
@@ -13,7 +10,11 @@ import io.panal.core.store.Batch;
 import io.panal.core.store.Change;
 import io.panal.core.store.View;
 import io.panal.http.HttpRefusal;
+import io.panal.node.manager.Ids;
+import io.panal.node.manager.ManagerRole;
 import io.panal.node.manager.SwarmKeys;
+import io.panal.node.swarm.MembershipFile.Details;
+import io.panal.node.swarm.SwarmFiles.StoredIntent;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -24,50 +25,53 @@ import java.util.Optional;
 ///
 /// A node of that swarm keeps its id, and with it its tasks and volumes. Any other host becomes a new node, because it
 /// has none of a former manager's data.
-final class SwarmRestoration {
-    private static final System.Logger LOG = System.getLogger(SwarmRestoration.class.getName());
-
-    private final SwarmMembership membership;
-
-    SwarmRestoration(SwarmMembership membership) {
-        this.membership = membership;
-    }
-
-    /// Call it in [SwarmMembership#exclusively].
-    ///
-    /// @return this node's id
-    String restore(Swarm.Init order, View saved) throws IOException, InterruptedException {
+record SwarmRestoration(SwarmMembership membership, View saved) {
+    SwarmMembership.Work begin(Swarm.Addresses addresses, boolean isForced) throws IOException {
         Cluster cluster = saved.cluster().orElseThrow();
-        Optional<MembershipFile.Details> former = former(cluster, order.forceNewCluster());
-        MembershipFile.Details details = former.isPresent()
-                ? SwarmInitialization.formerAddresses(order, former.get())
-                : SwarmInitialization.details(membership, order, cluster.id().value());
+        Optional<Details> former = former(cluster, isForced);
+        Details details = former.isPresent()
+                ? former.get().readdressed(addresses)
+                : Details.asked(
+                                addresses,
+                                List.of(),
+                                membership.host().options().get())
+                        .admitted(cluster.id().value(), Ids.fresh());
         if (former.isEmpty()) {
             new SwarmPorts(membership.host())
                     .requireFree(details, Optional.of(cluster.addressing().dataPathPort()));
         }
-        Credentials credentials = SwarmEntry.signed(
-                cluster,
-                new NodeName(details.nodeId(), NodeRole.MANAGER, details.clusterId()),
-                SwarmKeys.certificates(cluster.authority().caCertificate()),
-                membership.inside().map(ActiveMembership::identity));
-        var identity = new Identity(credentials);
-        membership.putAside();
+        Credentials own = SwarmKeys.managerCredentials(
+                cluster, details.nodeId(), membership.inside().map(ActiveMembership::identity));
+        membership.intend(new StoredIntent(Intent.RESTORE));
+        return () -> writeLog(details.roleChanged(true), own);
+    }
+
+    /// The log's generation is the time in seconds, which is above that of any log of this swarm, even of one that
+    /// was recreated after the backup. A former manager that returns therefore becomes a worker.
+    private void writeLog(Details details, Credentials own) throws IOException, InterruptedException {
+        membership.become(new SwarmMembership.State.Outside());
+        membership.files().putAside();
+        ActiveMembership node = membership.open(details, own);
+        Node self = SwarmInitialization.self(details, node.greeting("").description(), Node.Availability.ACTIVE);
         try {
-            ActiveMembership opened = membership.open(details, identity);
-            opened.beginLog(continued(saved, SwarmEntry.self(details, opened.description(), "active")));
-        } finally {
-            membership.close();
+            node.startManager(new ManagerRole.Beginning.Bootstrap(Instant.now().getEpochSecond()))
+                    .append(continued(self), SwarmInitialization.TIMEOUT);
+        } catch (IOException failed) {
+            membership.become(new SwarmMembership.State.Outside());
+            Consensus.erase(membership.files().log());
+            throw new IOException(
+                    "could not restore the swarm: %s. Remove the cause, and restore it again"
+                            .formatted(failed.getMessage()),
+                    failed);
         }
-        membership.keep(details, credentials);
-        SwarmInitialization.leadAlone(membership.startSaved(details, identity), false);
-        LOG.log(INFO, () -> "swarm restored cluster=%s node=%s".formatted(details.clusterId(), details.nodeId()));
-        return details.nodeId();
+        membership.intend(new StoredIntent(Intent.LEAD_ALONE));
+        membership.files().save(details, own);
+        membership.load();
     }
 
     /// This node's membership in the saved swarm; empty if it is in none.
-    private Optional<MembershipFile.Details> former(Cluster cluster, boolean isForced) throws HttpRefusal {
-        Optional<MembershipFile.Details> own = membership.saved();
+    private Optional<Details> former(Cluster cluster, boolean isForced) throws HttpRefusal {
+        Optional<Details> own = membership.files().readableSeat();
         if (own.isEmpty()) {
             membership.refuseIfJoined();
         } else if (!own.get().clusterId().equals(cluster.id().value())) {
@@ -83,7 +87,7 @@ final class SwarmRestoration {
 
     /// The saved state with this node, and without the moves and restores that were under way: they may have ended
     /// since, and a restore would replace the volume's newer data once more.
-    private static View continued(View saved, Node self) {
+    private View continued(Node self) {
         Instant now = Instant.now();
         List<Change> changes = new ArrayList<>();
         if (saved.nodes().find(self.id()).isEmpty()) {

@@ -16,6 +16,7 @@ import io.panal.core.agent.LastOrders;
 import io.panal.core.agent.Report;
 import io.panal.core.agent.Upward;
 import io.panal.core.codec.Codec;
+import io.panal.core.member.NodeFacts;
 import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
 import io.panal.core.sharing.LeaderWord;
@@ -23,6 +24,7 @@ import io.panal.network.local.SwarmAttachments;
 import io.panal.node.manager.Ids;
 import io.panal.node.manager.ManagerRuntime;
 import io.panal.node.sharing.SharedImages;
+import io.panal.node.work.TaskDirectories;
 import io.panal.node.work.TaskWork;
 import java.io.IOException;
 import java.time.Duration;
@@ -33,8 +35,6 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Consumer;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
@@ -43,8 +43,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
     private static final System.Logger LOG = System.getLogger(WorkerRole.class.getName());
     private static final Duration FIRST_PERIOD = Duration.ofSeconds(5);
 
-    private final Supplier<Upward.Hello> hello;
-    private final Consumer<Assignments> orders;
+    private final LeaderContact contact;
     private final SwarmAttachments attachments;
     private final SharedImages images;
     private final Identity identity;
@@ -52,7 +51,6 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
     private final ActorLoop<AgentEvent, AgentEffect> loop;
     private final TaskWork work;
     private final NodeLink link;
-    private final CountDownLatch firstOrders = new CountDownLatch(1);
     private final CountDownLatch released = new CountDownLatch(1);
     private final Outbox outgoing = new Outbox(() -> reconnect("the leader does not read this node's messages"));
     private final Thread sender = Thread.ofVirtual().name("agent-sender").unstarted(this::sendMessages);
@@ -60,6 +58,13 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
             Thread.ofPlatform().name("heartbeats").daemon().factory());
     /// Orders last received on the open session; messages come one after the other.
     private LastOrders last = new LastOrders();
+
+    private String manager = "";
+
+    /// What this node has to say about itself, and what it has said in the open session.
+    private Upward.Hello hello;
+
+    private Upward.Hello said;
     /// Why this node goes. Each new session repeats it, because it may have been said between two.
     private volatile Optional<Upward> lastWord = Optional.empty();
 
@@ -72,42 +77,36 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
         void opened(String kind, byte[] request, ByteStream stream) throws IOException, InterruptedException;
     }
 
-    /// @param work creates the part that runs tasks; it reports to the given consumer
-    /// @param attachments attachments of this host's own containers to the swarm's networks
-    /// @param images images that nodes fetch from each other
-    /// @param orders receives each set of orders, for the managers' addresses and the node's role
-    /// @param broken receives the reason why the agent cannot continue
-    public record Parts(
-            Supplier<Upward.Hello> hello,
-            Function<Consumer<AgentEvent>, TaskWork> work,
-            SwarmAttachments attachments,
-            SharedImages images,
-            Consumer<Assignments> orders,
-            Streams streams,
-            Consumer<String> broken) {}
-
     /// @param managers presently known managers, host:port
     /// @param dialAddress gives the address at which this node dials a manager
-    public WorkerRole(
-            Parts parts, Identity identity, Supplier<List<String>> managers, UnaryOperator<String> dialAddress) {
-        this.hello = parts.hello();
-        this.orders = parts.orders();
-        this.attachments = parts.attachments();
-        this.images = parts.images();
-        this.identity = identity;
-        this.streams = parts.streams();
+    record Connection(
+            Identity identity,
+            LeaderContact contact,
+            Supplier<List<String>> managers,
+            UnaryOperator<String> dialAddress) {}
+
+    WorkerRole(SwarmNode.Host host, Upward.Hello hello, Connection connection, Streams streams) {
+        this.hello = hello;
+        this.said = hello;
+        this.contact = connection.contact();
+        this.attachments = host.attachments();
+        this.images = host.images();
+        this.identity = connection.identity();
+        this.streams = streams;
         this.loop = new ActorLoop<>(
                 "agent",
                 new Agent(),
                 new ActorLoop.Timekeeping<>(AgentEvent.Woken::new, AgentEvent.ClockJumped::new),
                 this::perform,
-                parts.broken());
-        this.work = parts.work().apply(loop::tell);
-        this.link = new NodeLink(identity, managers, dialAddress, this);
+                host.broken());
+        var here = new TaskDirectories(
+                new Id<>(identity.name().nodeId()), () -> greeting().description(), host.run());
+        this.work = host.work().apply(here, loop::tell);
+        this.link = new NodeLink(identity, connection.managers(), connection.dialAddress(), this);
     }
 
     /// Finds what already runs on the host, then connects to a manager.
-    public WorkerRole start() throws IOException {
+    void start() throws IOException {
         work.report();
         attachments.joinedSwarm(new SwarmAttachments.Leader() {
             @Override
@@ -124,8 +123,8 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
         work.volumes().start(reports -> outgoing.add(new Upward.OfVolumes(reports)));
         var _ = loop.start();
         sender.start();
+        contact.seek();
         link.start();
-        return this;
     }
 
     /// Connects again, because another manager may lead now.
@@ -133,9 +132,33 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
         link.connectAgain();
     }
 
-    /// Opens a new session with a new description of this node.
-    void reconnect(String why) {
+    private void reconnect(String why) {
         link.reconnect(why);
+    }
+
+    String lastFailure() {
+        return link.lastFailure();
+    }
+
+    private synchronized Upward.Hello greeting() {
+        return hello;
+    }
+
+    /// Tells the leader what has changed. Only a report can change within a session, and release 0.1.0 takes none.
+    synchronized void describe(Upward.Hello next) {
+        hello = next;
+        LeaderContact.Heard heard = contact.heard();
+        if (next.equals(said) || heard.session() != NodeFacts.Session.OPEN || lastWord.isPresent()) {
+            return;
+        }
+        if (next.description().equals(said.description())
+                && next.address().equals(said.address())
+                && heard.orders().orElseThrow().knowsPhases()) {
+            outgoing.add(new Upward.OfMembership(next.report().orElseThrow()));
+        } else {
+            reconnect("this node has changed");
+        }
+        said = next;
     }
 
     public TaskWork work() {
@@ -143,9 +166,11 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
     }
 
     @Override
-    public void connected(String manager) {
+    public synchronized void connected(String manager) {
+        this.manager = manager;
+        said = hello;
         LOG.log(INFO, () -> "manager found address=" + manager);
-        outgoing.begin(hello.get());
+        outgoing.begin(hello);
         lastWord.ifPresent(outgoing::add);
     }
 
@@ -153,6 +178,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
     public void disconnected(String why) {
         LOG.log(INFO, () -> "session with the manager ended reason=" + why);
         nextHeartbeat.cancel(false);
+        contact.seek();
         attachments.sessionClosed();
         images.sessionClosed();
     }
@@ -172,6 +198,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
             case Downward.Changes news -> applyOrders(news.session(), last.heard(news), message.length);
             case Downward.Hosted hosted -> attachments.answered(hosted);
             case Downward.OfImages(LeaderWord word) -> images.received(word);
+            case Downward.Taken taken -> contact.refused(taken);
             case Downward.Released _ -> released.countDown();
         }
     }
@@ -181,12 +208,12 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
             period = assignments.heartbeat();
             scheduleHeartbeats();
         }
-        orders.accept(assignments);
+
         attachments.ordered(assignments.network());
         work.volumes().ordered(assignments.volumes());
         try {
             if (loop.offer(new AgentEvent.Ordered(session, assignments), bytes, ManagerRuntime.ROOM_TIMEOUT)) {
-                firstOrders.countDown();
+                contact.ordered(manager, assignments);
             } else {
                 reconnect("this node does not keep up with its orders");
             }
@@ -240,35 +267,10 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
         }
     }
 
-    /// Waits for the leader's first orders; the cluster's state then shows this node as ready.
+    /// Says why this node goes.
     ///
-    /// @return whether they came in time
-    boolean awaitOrders(Duration timeout) throws InterruptedException {
-        return firstOrders.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
-    }
-
-    /// Announces that this node leaves, and waits until that is committed.
-    ///
-    /// @return whether it was, in time
-    boolean announceLeave(Duration timeout) throws InterruptedException {
-        return announce(new Upward.Farewell(), timeout);
-    }
-
-    /// Announces that this host shuts down, and waits until that is committed.
-    ///
-    /// @return whether it was, in time
-    boolean announceShutdown(Duration timeout) throws InterruptedException {
-        return announce(new Upward.Parting(), timeout);
-    }
-
-    /// Announces that the daemon restarts and its containers continue to run.
-    ///
-    /// @return whether the leader confirmed it in time
-    boolean announceRestart(Duration timeout) throws InterruptedException {
-        return announce(new Upward.Pausing(), timeout);
-    }
-
-    private boolean announce(Upward word, Duration timeout) throws InterruptedException {
+    /// @return whether the leader has confirmed it in time
+    boolean announce(Upward word, Duration timeout) throws InterruptedException {
         lastWord = Optional.of(word);
         outgoing.add(word);
         return released.await(timeout.toNanos(), TimeUnit.NANOSECONDS);

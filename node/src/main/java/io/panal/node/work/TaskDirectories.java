@@ -3,8 +3,9 @@ package io.panal.node.work;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import java.nio.file.Path;
+import java.util.function.Supplier;
 
 /// This node, and its directory for running tasks.
 ///
 /// @param run directory in memory, for files that need not survive a reboot
-public record TaskDirectories(Id<Node> node, Node.Description description, Path run) {}
+public record TaskDirectories(Id<Node> node, Supplier<Node.Description> description, Path run) {}

@@ -272,7 +272,8 @@ public final class TaskWork implements AutoCloseable {
 
     /// Prepares what a request cannot say, the task's files and its network, and creates its container.
     private String create(Assignment order, String image) throws IOException, InterruptedException {
-        CreateContainer request = TaskRequests.of(order, here.node(), here.description());
+        CreateContainer request =
+                TaskRequests.of(order, here.node(), here.description().get());
         String id = ContainerCreation.newId();
         List<MountPlan> mounts = files.write(order, TaskRequests.container(order));
         String asked = request.config().hostname();

@@ -54,7 +54,7 @@ class ClusterCallsTest {
 
         @Override
         public Standing standing() {
-            return new Standing.Manager(SELF, Optional.of(SELF), List.of(SELF));
+            return new Standing.Manager(SELF, Optional.of(SELF));
         }
 
         @Override

@@ -58,12 +58,12 @@ class NoSwarm implements Swarm {
 
     @Override
     public String init(Init order) throws IOException {
-        throw new HttpRefusal(400, "advertise address was " + order.advertise());
+        throw new HttpRefusal(400, "advertise address was " + order.addresses().advertise());
     }
 
     @Override
-    public String restore(Init order, View saved) throws IOException {
-        return init(order);
+    public String restore(Addresses addresses, boolean force, View saved) throws IOException {
+        throw new HttpRefusal(400, "advertise address was " + addresses.advertise());
     }
 
     @Override

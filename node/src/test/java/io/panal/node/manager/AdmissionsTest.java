@@ -5,21 +5,28 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.panal.consensus.identity.Authority;
 import io.panal.consensus.identity.NodeName;
 import io.panal.consensus.identity.NodeRole;
+import io.panal.consensus.identity.SigningRequest;
+import io.panal.consensus.link.Enrollment;
 import io.panal.consensus.link.Enrollment.Verdict;
+import io.panal.consensus.log.Consensus;
 import io.panal.consensus.log.Submission;
+import io.panal.core.api.InitSettings;
 import io.panal.core.codec.Codec;
+import io.panal.core.model.Cluster;
 import io.panal.core.model.Id;
+import io.panal.core.model.Membership;
 import io.panal.core.model.Node;
+import io.panal.core.model.Stored;
 import io.panal.core.store.Batch;
 import io.panal.core.store.Change;
 import io.panal.node.swarm.MembershipFile;
-import io.panal.node.swarm.Swarm;
-import io.panal.node.swarm.SwarmEntry;
+import java.io.IOException;
+import java.security.KeyPair;
+import java.security.cert.X509Certificate;
+import java.time.Duration;
 import java.time.Instant;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -30,11 +37,12 @@ class AdmissionsTest {
     private static final NodeName DEMOTED = new NodeName("demoted", NodeRole.MANAGER, "cluster");
 
     private final ClusterState state = new ClusterState();
-    private final Set<Id<Node>> members = new HashSet<>();
-    private final ManagerRuntime runtime = new ManagerRuntime(new Id<>("self"), state, new Members(), _ -> {});
+    private final Authority authority = Authority.create(Instant.now());
+    private final KeyPair key = SigningRequest.newKey();
+    private final ManagerRuntime runtime = new ManagerRuntime(new Id<>("self"), state, new SilentLog(), _ -> {});
     private final Admissions admissions = new Admissions(state, Optional.empty(), runtime, Optional::empty);
 
-    private final class Members implements ManagerRuntime.Log {
+    private final class SilentLog implements ManagerRuntime.Log {
         @Override
         public Optional<String> shortage() {
             return Optional.empty();
@@ -44,29 +52,26 @@ class AdmissionsTest {
         public void submit(long term, byte[] entry, Consumer<Submission> outcome) {}
 
         @Override
-        public void removeMember(Id<Node> node) {}
-
-        @Override
-        public boolean needs(Id<Node> node) {
-            return members.contains(node);
+        public Optional<Consensus> member() {
+            return Optional.empty();
         }
     }
 
     @BeforeEach
-    void lead() {
-        var order = new Swarm.Init("", "", new Swarm.DataPath("", 0), List.of(), 0, false, "active", Optional.empty());
-        var details =
-                new MembershipFile.Details("cluster", "self", true, "127.0.0.1:2377", "127.0.0.1:2377", "", List.of());
-        state.apply(
-                1,
-                1,
-                Codec.BINARY.write(new Batch(
-                        Instant.EPOCH,
-                        List.of(
-                                new Change.Put(SwarmEntry.cluster(order, details, Authority.create(Instant.now()))),
-                                new Change.Put(
-                                        Node.admitted(new Id<>(DEMOTED.nodeId()), Node.Role.WORKER, "10.0.0.2"))))));
+    void lead() throws IOException {
+        var details = new MembershipFile.Details("cluster", "self", true, "", "", "", List.of(), Optional.empty());
+        put(Managers.founding(InitSettings.NONE, details, authority).cluster());
+        enter(Membership.Phase.WORKER);
         runtime.led(1);
+    }
+
+    private void put(Stored<?> object) {
+        state.apply(1, 1, Codec.BINARY.write(new Batch(Instant.EPOCH, List.of(new Change.Put(object)))));
+    }
+
+    private void enter(Membership.Phase phase) {
+        put(Node.admitted(new Id<>(DEMOTED.nodeId()), Node.Role.WORKER, "10.0.0.2")
+                .observedAs(new Membership(phase, Optional.empty(), false, Optional.empty(), Optional.empty())));
     }
 
     @AfterEach
@@ -74,17 +79,55 @@ class AdmissionsTest {
         runtime.close();
     }
 
-    /// A node with a worker's certificate erases its copy of the log; if it were one of two managers, the other
-    /// could do nothing more.
+    private static NodeName name(Verdict verdict) {
+        return ((Verdict.Admitted) verdict).name();
+    }
+
+    /// A worker's certificate silences its log; if it were one of two managers, the other could do nothing more.
     @Test
     void aDemotedNodeGetsAWorkersCertificateOnceItHasLeftTheLog() {
-        members.add(new Id<>(DEMOTED.nodeId()));
-        assertThat(admissions.renew(DEMOTED)).isInstanceOf(Verdict.Later.class);
+        assertThat(name(admissions.renew(DEMOTED)).role()).isEqualTo(NodeRole.WORKER);
+        enter(Membership.Phase.LEAVING);
+        assertThat(name(admissions.renew(DEMOTED)).role()).isEqualTo(NodeRole.MANAGER);
+    }
 
-        members.clear();
-        assertThat(admissions.renew(DEMOTED))
-                .isInstanceOfSatisfying(
-                        Verdict.Admitted.class,
-                        admitted -> assertThat(admitted.name().role()).isEqualTo(NodeRole.WORKER));
+    private X509Certificate expired(Authority by, NodeName name) {
+        return by.issue(
+                new SigningRequest(key.getPublic()),
+                name,
+                Instant.now().minus(Duration.ofDays(100)),
+                Authority.NODE_VALIDITY);
+    }
+
+    private Cluster.JoinTokens tokens() {
+        return state.view().cluster().orElseThrow().authority().joinTokens();
+    }
+
+    private Verdict rejoin(KeyPair with, String token, X509Certificate... chain) {
+        return admissions.enroll(new Enrollment.Applicant(with.getPublic(), token, "", "10.0.0.2", List.of(chain)));
+    }
+
+    @Test
+    void aNodeReturnsAsItselfInTheRoleThatTheStateHas() {
+        assertThat(name(rejoin(key, tokens().manager(), expired(authority, DEMOTED))))
+                .isEqualTo(new NodeName("demoted", NodeRole.WORKER, "cluster"));
+    }
+
+    @Test
+    void nobodyReturnsWithoutTheNodesKeyItsCertificateAndATokenOfItsRole() {
+        X509Certificate own = expired(authority, DEMOTED);
+        X509Certificate foreign = expired(Authority.create(Instant.now()), DEMOTED);
+        String token = tokens().worker();
+
+        assertThat(List.of(
+                        rejoin(SigningRequest.newKey(), token, own),
+                        rejoin(key, "", own),
+                        rejoin(key, token, foreign),
+                        rejoin(key, token, foreign, own),
+                        rejoin(key, token, foreign, authority.certificate()),
+                        rejoin(key, token, expired(authority, new NodeName("removed", NodeRole.WORKER, "cluster")))))
+                .hasOnlyElementsOfType(Verdict.Refused.class);
+        enter(Membership.Phase.LEAVING);
+        assertThat(rejoin(key, token, own)).isInstanceOf(Verdict.Refused.class);
     }
 }

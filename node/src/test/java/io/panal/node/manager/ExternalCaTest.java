@@ -8,18 +8,18 @@ import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.JoinToken;
 import io.panal.consensus.identity.NodeRole;
 import io.panal.consensus.identity.SigningRequest;
+import io.panal.consensus.identity.TlsFacts;
 import io.panal.consensus.link.CertificateRequests;
 import io.panal.consensus.link.CertificateRequests.Joined;
 import io.panal.core.api.ApiRequest;
 import io.panal.core.api.ApiResult;
 import io.panal.core.api.ClusterApi;
+import io.panal.core.api.InitSettings;
 import io.panal.core.api.Query;
 import io.panal.core.api.Standing;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.ExternalCa;
-import io.panal.node.swarm.Swarm;
-import io.panal.node.swarm.SwarmInitialization;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -77,10 +77,7 @@ class ExternalCaTest {
                 Codec.JSON.tree(Map.of("CAConfig", settings)).toString(),
                 "");
         ApiResult result = new ClusterApi(Ids::fresh, new SwarmKeys(() -> Optional.of(first.identity)))
-                .handle(
-                        request,
-                        first.manager().view(),
-                        new Standing.Manager(first.id(), Optional.of(first.id()), List.of()));
+                .handle(request, first.manager().view(), new Standing.Manager(first.id(), Optional.of(first.id())));
         if (result instanceof ApiResult.Submit submit) {
             Managers.done(first, submit.command());
             return "";
@@ -203,9 +200,11 @@ class ExternalCaTest {
                 .hasMessageContaining("has no certificate yet");
     }
 
-    private SwarmInitialization.Founding founding(ExternalCa external) throws IOException {
-        var spec = Optional.of(Cluster.ClusterSpec.DEFAULT.signedBy(List.of(external)));
-        return SwarmInitialization.founding(
-                new Swarm.Init("", "", new Swarm.DataPath("", 0), List.of(), 0, false, "active", spec), first.details);
+    private Founding founding(ExternalCa external) throws IOException {
+        String spec = Codec.JSON
+                .tree(Cluster.ClusterSpec.DEFAULT.signedBy(List.of(external)))
+                .toString();
+        return Managers.founding(
+                new InitSettings(spec, Optional.empty()), first.details, Authority.create(Instant.now()));
     }
 }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.consensus.identity.NodeName;
 import io.panal.consensus.identity.NodeRole;
+import io.panal.consensus.log.Consensus;
 import io.panal.consensus.log.Submission;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Id;
@@ -54,11 +55,8 @@ class ManagerCallsTest {
         }
 
         @Override
-        public void removeMember(Id<Node> node) {}
-
-        @Override
-        public boolean needs(Id<Node> node) {
-            return false;
+        public Optional<Consensus> member() {
+            return Optional.empty();
         }
     }
 

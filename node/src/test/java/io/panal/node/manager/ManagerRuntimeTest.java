@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.consensus.identity.NodeName;
 import io.panal.consensus.identity.NodeRole;
+import io.panal.consensus.identity.TlsFacts;
 import io.panal.consensus.link.ByteStream;
 import io.panal.consensus.link.NodeSession;
+import io.panal.consensus.log.Consensus;
 import io.panal.consensus.log.Submission;
 import io.panal.core.agent.Report;
 import io.panal.core.agent.Upward;
@@ -57,11 +59,8 @@ class ManagerRuntimeTest {
         public void submit(long term, byte[] entry, Consumer<Submission> outcome) {}
 
         @Override
-        public void removeMember(Id<Node> node) {}
-
-        @Override
-        public boolean needs(Id<Node> node) {
-            return false;
+        public Optional<Consensus> member() {
+            return Optional.empty();
         }
     }
 

@@ -5,12 +5,15 @@ import io.panal.consensus.identity.Credentials;
 import io.panal.consensus.identity.EncryptionKey;
 import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.JoinToken;
+import io.panal.consensus.identity.NodeName;
 import io.panal.consensus.identity.NodeRole;
 import io.panal.consensus.identity.SigningRequest;
+import io.panal.consensus.identity.TlsFacts;
 import io.panal.consensus.link.CertificateRequests;
 import io.panal.consensus.link.ManagerLinks;
 import io.panal.consensus.log.ConsensusSettings;
 import io.panal.consensus.log.Retention;
+import io.panal.core.api.InitSettings;
 import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
 import io.panal.core.model.Cluster;
@@ -20,8 +23,7 @@ import io.panal.node.swarm.MembershipFile;
 import io.panal.node.swarm.NodeAddresses;
 import io.panal.node.swarm.NodeDescription;
 import io.panal.node.swarm.NodeOptions;
-import io.panal.node.swarm.Swarm;
-import io.panal.node.swarm.SwarmEntry;
+import io.panal.node.swarm.SwarmInitialization;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -114,7 +116,8 @@ final class Managers implements AutoCloseable {
     private MembershipFile.Details details(String cluster, String node) throws IOException {
         try (var socket = new ServerSocket(0, 1, InetAddress.ofLiteral(host))) {
             String address = new NodeAddresses.HostPort(host, socket.getLocalPort()).toString();
-            return new MembershipFile.Details(cluster, node, true, address, address, host, List.of(address));
+            return new MembershipFile.Details(
+                    cluster, node, true, address, address, host, List.of(address), Optional.empty());
         }
     }
 
@@ -125,15 +128,24 @@ final class Managers implements AutoCloseable {
     /// Creates the first manager; it leads when this returns.
     Member initialize() throws Exception {
         MembershipFile.Details details = details(cluster, Ids.fresh());
-        Member first = new Member(details, new Identity(SwarmEntry.first(authority, details, Authority.NODE_VALIDITY)));
+        var founding = founding(InitSettings.NONE, details, authority);
+        Member first = new Member(details, new Identity(founding.credentials()));
         ManagerRole manager = first.sit(new ManagerRole.Beginning.Bootstrap());
         await("the first leader", () -> leads(manager));
-        var order = new Swarm.Init("", "", new Swarm.DataPath("", 0), List.of(), 0, false, "active", Optional.empty());
         var create = new Command.CreateCluster(
-                SwarmEntry.cluster(order, details, authority), SwarmEntry.self(details, description(), "active"));
+                founding.cluster(), SwarmInitialization.self(details, description(), Node.Availability.ACTIVE));
         // On a busy host the first leadership may be lost and regained at once.
         await("the swarm", () -> isDone(first, create));
         return first;
+    }
+
+    static Founding founding(InitSettings settings, MembershipFile.Details first, Authority authority)
+            throws IOException {
+        return Founding.of(
+                settings,
+                new Cluster.Addressing(List.of(), 0, 4789),
+                new NodeName(first.nodeId(), NodeRole.MANAGER, first.clusterId()),
+                authority);
     }
 
     static boolean leads(ManagerRole manager) {
@@ -186,7 +198,7 @@ final class Managers implements AutoCloseable {
         var introduction = joined.links.introduce(at.address(), LIMIT);
         ManagerRole manager = joined.sit(new ManagerRole.Beginning.Join(introduction));
         joined.links.join(at.address(), manager.consensus(), LIMIT);
-        done(at, new Command.EnlistMember(joined.id(), joined.address()));
+
         return joined;
     }
 

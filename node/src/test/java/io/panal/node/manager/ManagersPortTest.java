@@ -7,18 +7,22 @@ import io.panal.consensus.identity.Identity;
 import io.panal.consensus.identity.JoinToken;
 import io.panal.consensus.identity.NodeRole;
 import io.panal.consensus.log.Consensus;
+import io.panal.consensus.log.Member;
 import io.panal.core.manager.control.Command;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import io.panal.kernel.time.Deadline;
 import io.panal.node.manager.RawCalls.Said;
 import java.io.ByteArrayInputStream;
 import java.io.DataInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.FutureTask;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -258,24 +262,53 @@ class ManagersPortTest {
     }
 
     @Test
-    void aClosedLogDoesNotEndTheRoleThatItsNodeHasLater() throws Exception {
-        Managers.Member second = managers.join(first);
-        ManagerRole former = second.manager();
-        first.manager().consensus().removeOthers();
-        first.manager().close();
-        former.close();
-        first.sit(new ManagerRole.Beginning.Restart());
-        Managers.await("its lead", () -> Managers.leads(first.manager()));
-        second.leftOut.clear();
-
-        boolean _ = former.compareGeneration(first.address());
-
-        assertThat(second.leftOut).isEmpty();
-    }
-
-    @Test
     void onlyALogThatWasPutAsideIsReopened() throws Exception {
         assertThat(Consensus.bringBack(first.settings(), directory.resolve("aside")))
                 .isFalse();
+    }
+
+    /// Its user may switch it off next.
+    @Test
+    void aDemotionIsAnsweredWhenTheNodeHasLostItsVoteAlsoIfItLed() throws Exception {
+        Managers.Member second = managers.join(first);
+        assertThat(second.manager().catchUp(Managers.LIMIT)).isTrue();
+        Node node = first.manager().view().nodes().require(first.id());
+
+        Managers.done(
+                second,
+                new Command.UpdateNode(
+                        node.id(),
+                        node.meta().version().index(),
+                        node.inRole(Node.Role.WORKER).spec()));
+        first.manager().close();
+
+        assertThat(second.manager().consensus().members()).hasSize(1);
+        assertThat(second.manager().catchUp(Managers.LIMIT)).isTrue();
+    }
+
+    @Test
+    void aJoinerThatHasGoneHoldsUpADemotionOnlyForAWhile() throws Exception {
+        Managers.Member second = managers.join(first);
+        Consensus log = first.manager().consensus();
+        Thread.ofVirtual()
+                .start(new FutureTask<>(() -> log.addMember(new Member("gone.1", "127.0.0.1:1"), log.newestKey())));
+        Managers.await("the addition", () -> !log.voters().isSettled());
+        Node node = first.manager().view().nodes().require(second.id());
+        var demotion = new Command.UpdateNode(
+                node.id(),
+                node.meta().version().index(),
+                node.inRole(Node.Role.WORKER).spec());
+
+        assertThat(first.manager().submit(demotion, Duration.ofSeconds(5)).toString())
+                .contains("keep it running");
+
+        Deadline end = Deadline.after(Duration.ofSeconds(50));
+        while (!first.manager()
+                .state()
+                .await(view -> !ManagerRuntime.isLeaving(node.id(), view), Duration.ofSeconds(1))) {
+            assertThat(first.manager().catchUp(Managers.LIMIT)).isTrue();
+            assertThat(end.isOver()).as("the demotion still waits").isFalse();
+        }
+        assertThat(log.members()).hasSize(1);
     }
 }

@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -71,7 +72,7 @@ class RestoreTest {
         new DurableFile(swarm.resolve("leaving")).save(new byte[0]);
         new MembershipFile(swarm.resolve("seat"))
                 .save(new MembershipFile.Details(
-                        "c", "n", false, "", "10.0.0.1:2377", "10.0.0.1", List.of("10.0.0.2:2377")));
+                        "c", "n", false, "", "10.0.0.1:2377", "10.0.0.1", List.of("10.0.0.2:2377"), Optional.empty()));
         for (int start = 0; start < 2; start++) {
             try (SwarmNode node = node()) {
                 node.restore();
@@ -85,7 +86,14 @@ class RestoreTest {
     void theMembershipIsShownBeforeItIsRestored() throws Exception {
         new MembershipFile(folder.resolve("data").resolve("swarm").resolve("seat"))
                 .save(new MembershipFile.Details(
-                        "c", "n", true, "0.0.0.0:2377", "10.0.0.1:2377", "10.0.0.1", List.of("10.0.0.1:2377")));
+                        "c",
+                        "n",
+                        true,
+                        "0.0.0.0:2377",
+                        "10.0.0.1:2377",
+                        "10.0.0.1",
+                        List.of("10.0.0.1:2377"),
+                        Optional.empty()));
         try (SwarmNode node = node()) {
             assertThat(node.membership().state()).isEqualTo("active");
             assertThat(node.membership().control()).isTrue();

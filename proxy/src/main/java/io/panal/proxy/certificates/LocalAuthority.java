@@ -5,6 +5,7 @@ import io.panal.core.model.Certificate;
 import io.panal.core.model.Issuer;
 import io.panal.core.model.Meta;
 import io.panal.core.model.Route;
+import io.panal.core.route.CertificatePlan;
 import io.panal.core.route.CertificateSource;
 import io.panal.kernel.crypto.Pem;
 import java.io.IOException;
@@ -45,10 +46,9 @@ import org.shredzone.acme4j.toolbox.JoseUtils;
 /// Users import its root into browsers, so name constraints (RFC 5280, 4.2.1.10) limit it to these domains.
 final class LocalAuthority {
     private static final Duration ROOT_VALIDITY = Duration.ofDays(20 * 365);
-    private static final Duration VALIDITY = Duration.ofDays(90);
 
-    /// For clients whose clocks are behind.
-    private static final Duration BACKDATED = Duration.ofHours(1);
+    /// Users import the root, so it cannot be replaced if the clock was ahead when it was made.
+    private static final Instant ROOT_BEGIN = Instant.parse("2025-01-01T00:00:00Z");
 
     private static final int SERIAL_BITS = 127;
     private static final SecureRandom RANDOM = new SecureRandom();
@@ -74,7 +74,7 @@ final class LocalAuthority {
                 .map(bytes -> new GeneralSubtree(
                         new GeneralName(GeneralName.iPAddress, new DEROctetString(new byte[2 * bytes]))))
                 .toArray(GeneralSubtree[]::new);
-        var builder = builder(name, name, keys.getPublic(), now, ROOT_VALIDITY)
+        var builder = builder(name, name, keys.getPublic(), ROOT_BEGIN, now.plus(ROOT_VALIDITY))
                 .addExtension(Extension.basicConstraints, true, new BasicConstraints(0))
                 .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.keyCertSign))
                 .addExtension(Extension.nameConstraints, true, new NameConstraints(domains, addresses))
@@ -95,7 +95,12 @@ final class LocalAuthority {
     Certificate.Issued issue(String host, Instant now) throws IOException {
         KeyPair keys = SigningRequest.newKey();
         var issuer = X500Name.getInstance(root.getSubjectX500Principal().getEncoded());
-        var builder = builder(issuer, new X500Name("O=Panal route"), keys.getPublic(), now, VALIDITY)
+        var builder = builder(
+                        issuer,
+                        new X500Name("O=Panal route"),
+                        keys.getPublic(),
+                        now.minus(CertificatePlan.BACKDATED),
+                        now.plus(CertificatePlan.LOCAL_VALIDITY))
                 .addExtension(Extension.basicConstraints, true, new BasicConstraints(false))
                 .addExtension(Extension.keyUsage, true, new KeyUsage(KeyUsage.digitalSignature))
                 .addExtension(Extension.extendedKeyUsage, false, new ExtendedKeyUsage(KeyPurposeId.id_kp_serverAuth))
@@ -117,10 +122,9 @@ final class LocalAuthority {
     }
 
     private static X509v3CertificateBuilder builder(
-            X500Name issuer, X500Name subject, PublicKey key, Instant now, Duration validity) {
+            X500Name issuer, X500Name subject, PublicKey key, Instant begin, Instant end) {
         var serial = new BigInteger(SERIAL_BITS, RANDOM).add(BigInteger.ONE);
-        return new JcaX509v3CertificateBuilder(
-                issuer, serial, Date.from(now.minus(BACKDATED)), Date.from(now.plus(validity)), subject, key);
+        return new JcaX509v3CertificateBuilder(issuer, serial, Date.from(begin), Date.from(end), subject, key);
     }
 
     private static JcaX509ExtensionUtils identifiers() {

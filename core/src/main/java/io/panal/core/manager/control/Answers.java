@@ -18,6 +18,9 @@ public final class Answers {
     static final Answer OUT_OF_SEQUENCE =
             new Answer.OutOfSequence("rpc error: code = Unknown desc = update out of sequence");
 
+    public static final Answer LOSS_OF_QUORUM =
+            precondition("can't remove member from the raft: this would result in a loss of quorum");
+
     private Answers() {}
 
     /// The version is set after the commit.

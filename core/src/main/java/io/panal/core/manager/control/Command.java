@@ -43,7 +43,7 @@ public sealed interface Command {
     /// @param arrival what the node reported about itself; if empty, it reports this in its first session
     record AdmitNode(Id<Node> id, Node.Role role, String address, Optional<Node.Arrival> arrival) implements Command {}
 
-    /// Makes a manager a member of consensus.
+    /// Stores the address of a manager that asks for a vote.
     ///
     /// @param managerAddress host:port at which the other managers reach it
     record EnlistMember(Id<Node> id, String managerAddress) implements Command {}

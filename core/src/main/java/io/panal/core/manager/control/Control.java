@@ -1,10 +1,8 @@
 package io.panal.core.manager.control;
 
 import io.panal.core.manager.turn.Turn;
-import io.panal.core.model.Id;
-import io.panal.core.model.Node;
+import io.panal.core.model.Voters;
 import io.panal.core.store.Kind;
-import java.util.NavigableSet;
 
 /// Checks commands and adds their changes to the draft. A refused command changes nothing.
 public final class Control {
@@ -12,11 +10,11 @@ public final class Control {
 
     /// @param members the members of consensus
     /// @return the answer to send after the turn is committed
-    public static Answer apply(Command command, Turn turn, NavigableSet<Id<Node>> members) {
+    public static Answer apply(Command command, Turn turn, Voters members) {
         return Repetition.refusal(command, turn.view()).orElseGet(() -> carriedOut(command, turn, members));
     }
 
-    private static Answer carriedOut(Command command, Turn turn, NavigableSet<Id<Node>> members) {
+    private static Answer carriedOut(Command command, Turn turn, Voters members) {
         return switch (command) {
             case Command.CreateCluster create -> ClusterControl.create(create, turn);
             case Command.ForceNewCluster anew -> ClusterControl.forceNew(anew, turn);

@@ -6,10 +6,10 @@ import io.panal.core.model.Node;
 import io.panal.core.model.Node.Role;
 import io.panal.core.model.Task;
 import io.panal.core.model.Volume;
+import io.panal.core.model.Voters;
 import io.panal.core.store.Kind;
 import io.panal.core.store.View;
 import java.util.List;
-import java.util.NavigableSet;
 import java.util.Optional;
 
 /// Commands for nodes: adds, changes, promotes, demotes and removes them.
@@ -71,7 +71,7 @@ final class NodeControl {
     }
 
     /// A manager that leaves stops being a manager, unless the others would lose their majority.
-    static Answer farewell(Command.FarewellNode command, Turn turn, NavigableSet<Id<Node>> members) {
+    static Answer farewell(Command.FarewellNode command, Turn turn, Voters members) {
         Optional<Node> node = turn.view().nodes().find(command.id());
         if (node.isEmpty()) {
             return Answers.missing("node", command.id());
@@ -79,12 +79,12 @@ final class NodeControl {
         GuestControl.leave(command.id(), turn);
         boolean stepsDown = node.get().isManager()
                 && demotion(node.get(), turn.view(), members).isEmpty();
-        Node leaving = stepsDown ? node.get().inRole(Role.WORKER).managingNoMore() : node.get();
+        Node leaving = stepsDown ? node.get().inRole(Role.WORKER) : node.get();
         turn.put(leaving.heard(Node.State.DOWN, "the node left the swarm"));
         return Answers.done(command.id());
     }
 
-    static Answer update(Command.UpdateNode command, Turn turn, NavigableSet<Id<Node>> members) {
+    static Answer update(Command.UpdateNode command, Turn turn, Voters members) {
         Optional<Node> found = turn.view().nodes().find(command.id());
         if (found.isEmpty()) {
             return Answers.missing("node", command.id());
@@ -98,41 +98,31 @@ final class NodeControl {
         if (refusal.isPresent()) {
             return refusal.get();
         }
-        Node changed = node.respecified(command.spec());
-        turn.put(isDemoted ? changed.managingNoMore() : changed);
+        turn.put(node.respecified(command.spec()));
         return Answers.done(command.id());
     }
 
     /// Why a manager cannot become a worker; empty if it can.
-    private static Optional<Answer> demotion(Node node, View view, NavigableSet<Id<Node>> members) {
+    private static Optional<Answer> demotion(Node node, View view, Voters members) {
         long managers = view.managers().size();
         if (managers <= 1) {
             return Optional.of(Answers.precondition("attempting to demote the last manager of the swarm"));
         }
-        if (!members.contains(node.id())) {
-            return Optional.empty();
-        }
-        long left = members.size() - 1L;
-        long reachable = members.stream()
-                .filter(id -> !id.equals(node.id()))
-                .filter(id -> view.nodes()
-                        .find(id)
-                        .filter(other -> other.status().state() == Node.State.READY)
-                        .isPresent())
-                .count();
-        return reachable >= left / 2 + 1
-                ? Optional.empty()
-                : Optional.of(Answers.precondition(
-                        "can't remove member from the raft: this would result in a loss of quorum"));
+        // Managers that were demoted before are about to go too.
+        List<Id<Node>> staying = members.without(node.id()).stream()
+                .filter(id -> view.nodes().find(id).filter(Node::isManager).isPresent())
+                .toList();
+        boolean isSafe = !members.members().containsKey(node.id()) || Voters.isMajority(members.answering(), staying);
+        return isSafe ? Optional.empty() : Optional.of(Answers.LOSS_OF_QUORUM);
     }
 
-    static Answer remove(Command.RemoveNode command, Turn turn, NavigableSet<Id<Node>> members) {
+    static Answer remove(Command.RemoveNode command, Turn turn, Voters members) {
         Optional<Node> found = turn.view().nodes().find(command.id());
         if (found.isEmpty()) {
             return Answers.missing("node", command.id());
         }
         Node node = found.get();
-        if (node.isManager() || members.contains(node.id())) {
+        if (node.actsAsManager() || members.members().containsKey(node.id())) {
             return Answers.precondition(("node %s is a cluster manager and is a member of the raft cluster."
                             + " It must be demoted to worker before removal")
                     .formatted(node.id()));

@@ -1,8 +1,9 @@
 package io.panal.core.manager.dispatcher;
 
 import io.panal.core.agent.Assignments;
+import io.panal.core.manager.ManagerEvent;
 import io.panal.core.model.Id;
-import io.panal.core.model.Node;
+import io.panal.core.model.Membership;
 import io.panal.core.model.Task;
 import java.time.Duration;
 import java.time.Instant;
@@ -16,7 +17,7 @@ import java.util.TreeSet;
 final class AgentSession {
     private static final int UNACKNOWLEDGED_MOST = 64;
 
-    private final String name;
+    private final ManagerEvent.SessionOpened opened;
     private Optional<Assignments> told = Optional.empty();
     private final TaskOrders tasks;
 
@@ -32,9 +33,15 @@ final class AgentSession {
     /// The node's tasks that should stop and get no new connections from any node, and since when.
     private final NavigableMap<Id<Task>, Instant> outSince = new TreeMap<>();
 
-    AgentSession(Id<Node> node, String name) {
-        this.name = name;
-        this.tasks = new TaskOrders(node);
+    AgentSession(ManagerEvent.SessionOpened opened) {
+        this.opened = opened;
+        this.tasks = new TaskOrders(opened.node());
+    }
+
+    /// The node's greeting with a later report.
+    ManagerEvent.SessionOpened openedWith(Membership.Report report) {
+        return new ManagerEvent.SessionOpened(
+                opened.node(), name(), opened.description(), opened.address(), Optional.of(report));
     }
 
     TaskOrders tasks() {
@@ -42,7 +49,7 @@ final class AgentSession {
     }
 
     String name() {
-        return name;
+        return opened.session();
     }
 
     /// The node's orders may have changed.
@@ -122,7 +129,8 @@ final class AgentSession {
                 wanted.managers(),
                 wanted.heartbeat(),
                 wanted.role(),
-                wanted.trust());
+                wanted.trust(),
+                wanted.membership());
         if (!isSameNetwork) {
             await(next.generation());
         }
@@ -147,7 +155,7 @@ final class AgentSession {
                 && one.volumes().equals(other.volumes())
                 && one.managers().equals(other.managers())
                 && one.heartbeat().equals(other.heartbeat())
-                && one.role() == other.role()
+                && one.membership().equals(other.membership())
                 && one.trust().equals(other.trust());
     }
 }

@@ -13,6 +13,7 @@ import io.panal.core.manager.turn.Limits;
 import io.panal.core.manager.turn.Moment;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
+import io.panal.core.model.Membership;
 import io.panal.core.model.Network;
 import io.panal.core.model.Node;
 import io.panal.core.model.Task;
@@ -40,6 +41,7 @@ public final class Dispatcher {
     public record Concern(Map<Id<Node>, List<Id<Task>>> nodes, Map<Id<Network>, Touched> networks, boolean everyNode) {}
 
     private static final String SILENT = "heartbeat failure";
+    private static final String EXPIRED = "its certificate expired at ";
 
     /// A new leader allows this time for each node's TLS handshake and reports, because all nodes connect at
     /// once. It exceeds the default of three heartbeats from 500 nodes on.
@@ -105,7 +107,7 @@ public final class Dispatcher {
         if (!lastHeard.containsKey(event.node())) {
             lastArrival = now;
         }
-        sessions.put(event.node(), new AgentSession(event.node(), event.session()));
+        sessions.put(event.node(), new AgentSession(event));
         queue.put(event.node(), Optional.of(Instant.EPOCH));
         heard(event.node(), now);
         inbox.add(event);
@@ -187,6 +189,12 @@ public final class Dispatcher {
         }
     }
 
+    public void reported(ManagerEvent.MembershipReported event) {
+        Optional.ofNullable(sessions.get(event.node()))
+                .filter(session -> session.name().equals(event.session()))
+                .ifPresent(session -> inbox.add(session.openedWith(event.report())));
+    }
+
     public UnclaimedVolumes unclaimed() {
         return unclaimed;
     }
@@ -236,6 +244,7 @@ public final class Dispatcher {
             }
             if (node.isDown()) {
                 orphan(node, turn, most);
+                noteExpiry(node, turn);
             } else if (dead.contains(node.id()) || !deadline(node, grace, view).isAfter(turn.now())) {
                 turn.put(node.heard(Node.State.DOWN, SILENT));
                 // If the node is alive after all, it opens a new session.
@@ -243,6 +252,20 @@ public final class Dispatcher {
             }
         }
         return true;
+    }
+
+    /// A node with an expired certificate cannot connect to say so. The note goes if the leader's clock was wrong.
+    private static void noteExpiry(Node node, Turn turn) {
+        String said = node.status().message();
+        String why = node.membership()
+                .report()
+                .flatMap(Membership.Report::certificateEnd)
+                .filter(end -> end.isBefore(turn.shown()) && !node.actsAsManager())
+                .map(end -> EXPIRED + end)
+                .orElse(said.startsWith(EXPIRED) ? SILENT : said);
+        if (!why.equals(said)) {
+            turn.put(node.heard(Node.State.DOWN, why));
+        }
     }
 
     /// The last turn's batch was committed, so its reports are in the state.

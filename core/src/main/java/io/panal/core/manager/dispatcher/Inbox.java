@@ -150,7 +150,8 @@ final class Inbox {
 
     private static void register(SessionOpened arrival, Turn turn) {
         turn.view().nodes().find(arrival.node()).ifPresent(node -> {
-            Node registered = node.registered(arrival.description(), arrival.address());
+            Node registered =
+                    node.registered(arrival.description(), arrival.address()).reported(arrival.report());
             if (!registered.equals(node)) {
                 turn.put(registered);
             }

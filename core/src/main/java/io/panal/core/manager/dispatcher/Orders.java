@@ -5,6 +5,7 @@ import io.panal.core.agent.Assignments;
 import io.panal.core.manager.endpoints.Endpoints;
 import io.panal.core.manager.orchestrator.Preparation;
 import io.panal.core.model.Cluster;
+import io.panal.core.model.Membership;
 import io.panal.core.model.Node;
 import io.panal.core.model.Revision;
 import io.panal.core.model.Service;
@@ -38,7 +39,7 @@ final class Orders {
     }
 
     /// What the orders of all nodes have in common, in one state.
-    record Common(View view, List<String> managers, Duration heartbeat, Assignments.Trust trust) {
+    record Common(View view, List<String> managers, Duration heartbeat, Assignments.Trust trust, long generation) {
         static Common of(View view) {
             return new Common(
                     view,
@@ -46,7 +47,12 @@ final class Orders {
                             .flatMap(other -> other.managerAddress().stream())
                             .collect(Collectors.toUnmodifiableList()),
                     Orders.heartbeat(view),
-                    view.cluster().map(Cluster::authority).map(Orders::trust).orElse(Assignments.Trust.UNSAID));
+                    view.cluster().map(Cluster::authority).map(Orders::trust).orElse(Assignments.Trust.UNSAID),
+                    view.logHolders().stream()
+                            .flatMap(node -> node.membership().member().stream())
+                            .mapToLong(Membership.LogId::generation)
+                            .max()
+                            .orElse(0));
         }
     }
 
@@ -58,8 +64,12 @@ final class Orders {
                 endpoints.of(node, tasks.networks(), common.view()),
                 common.managers(),
                 common.heartbeat(),
-                node.spec().role(),
-                common.trust());
+                node.actsAsManager() ? Node.Role.MANAGER : Node.Role.WORKER,
+                common.trust(),
+                Optional.of(new Membership.Orders(
+                        node.membership().phase(),
+                        common.generation(),
+                        node.membership().dismissed())));
     }
 
     private static Assignments.Trust trust(Cluster.Authority authority) {

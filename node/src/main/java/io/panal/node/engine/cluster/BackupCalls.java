@@ -111,18 +111,15 @@ public final class BackupCalls implements AutoCloseable {
 
     private Object restore(Call call) throws IOException, InterruptedException {
         ObjectNode body = JsonBodies.body(call);
-        var order = new Swarm.Init(
-                body.path("ListenAddr").asString(""),
-                body.path("AdvertiseAddr").asString(""),
-                new Swarm.DataPath(body.path("DataPathAddr").asString(""), 0),
-                List.of(),
-                0,
-                body.path("Force").asBoolean(false),
-                "active",
-                Optional.empty());
         try (Restic restic = given(body)) {
             Backup backup = SwarmBackups.find(restic, body.path("Snapshot").asString(""));
-            return shown(backup).put("NodeID", swarm.restore(order, SwarmBackups.read(restic, backup)));
+            return shown(backup)
+                    .put(
+                            "NodeID",
+                            swarm.restore(
+                                    MembershipCalls.addresses(body),
+                                    body.path("Force").asBoolean(false),
+                                    SwarmBackups.read(restic, backup)));
         }
     }
 

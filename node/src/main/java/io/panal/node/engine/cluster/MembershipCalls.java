@@ -1,8 +1,11 @@
 package io.panal.node.engine.cluster;
 
 import io.panal.core.api.FieldNames;
+import io.panal.core.api.InitSettings;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Cluster;
+import io.panal.core.model.Node;
+import io.panal.core.store.View;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
@@ -21,6 +24,7 @@ import tools.jackson.databind.node.ObjectNode;
 /// `/swarm/init`, `join`, `leave` and `unlock`: the requests that change this node's membership, not the swarm.
 public final class MembershipCalls {
     private static final int DEFAULT_SUBNET = 24;
+    private static final int VXLAN_PORT = 4789;
     private static final int ADDRESS_BITS = 32;
     private static final Pattern POOL = Pattern.compile("\\d{1,3}(?:\\.\\d{1,3}){3}/(\\d{1,2})");
     private static final int LEAST_DATA_PATH_PORT = 1024;
@@ -47,16 +51,21 @@ public final class MembershipCalls {
         ObjectNode body = JsonBodies.body(call);
         int asked = body.path("SubnetSize").asInt(0);
         int subnet = asked == 0 ? DEFAULT_SUBNET : asked;
-        String id = swarm.init(new Swarm.Init(
-                text(body, "ListenAddr"),
-                text(body, "AdvertiseAddr"),
-                new Swarm.DataPath(text(body, "DataPathAddr"), dataPathPort(body)),
-                pools(body, subnet),
-                subnet,
-                body.path("ForceNewCluster").asBoolean(false),
-                availability(body),
-                spec(body)));
-        JsonBodies.json(call, 200, id);
+        var addressing = new Cluster.Addressing(pools(body, subnet), subnet, dataPathPort(body));
+        boolean isForced = body.path("ForceNewCluster").asBoolean(false);
+        Optional<Cluster.Addressing> kept = swarm.copy().flatMap(View::cluster).map(Cluster::addressing);
+        if (isForced && kept.filter(own -> changes(body, addressing, own)).isPresent()) {
+            throw new HttpRefusal(
+                    400,
+                    "--force-new-cluster keeps the swarm's networks: leave out --data-path-port and --default-addr-pool");
+        }
+        JsonBodies.json(call, 200, swarm.init(new Swarm.Init(addresses(body), addressing, isForced, settings(body))));
+    }
+
+    private static boolean changes(ObjectNode body, Cluster.Addressing asked, Cluster.Addressing own) {
+        return (body.path("DataPathPort").asInt(0) != 0 && asked.dataPathPort() != own.dataPathPort())
+                || (!body.path("DefaultAddrPool").isEmpty()
+                        && !asked.defaultAddrPool().equals(own.defaultAddrPool()));
     }
 
     private static List<String> pools(ObjectNode body, int subnet) throws HttpRefusal {
@@ -79,32 +88,35 @@ public final class MembershipCalls {
         return isUnsaid ? List.of(Cluster.Addressing.DEFAULT_POOL) : pools;
     }
 
-    /// Clients send a spec full of zeros if the user gave no options; only other values count.
-    private static Optional<Cluster.ClusterSpec> spec(ObjectNode body) throws HttpRefusal {
-        if (!(body.path("Spec") instanceof ObjectNode)
-                && !body.path("AutoLockManagers").asBoolean(false)) {
-            return Optional.empty();
-        }
-        ObjectNode asked = FieldNames.spelled(body.withObjectProperty("Spec"), Cluster.ClusterSpec.class);
+    static Swarm.Addresses addresses(ObjectNode body) {
+        return new Swarm.Addresses(text(body, "ListenAddr"), text(body, "AdvertiseAddr"), text(body, "DataPathAddr"));
+    }
+
+    private static InitSettings settings(ObjectNode body) throws HttpRefusal {
+        ObjectNode asked = FieldNames.spelled(
+                body.path("Spec") instanceof ObjectNode spec ? spec : JsonBodies.object(), Cluster.ClusterSpec.class);
         ObjectNode authority = FieldNames.caseless(asked.path("CAConfig"));
         if (!(text(authority, "SigningCACert") + text(authority, "SigningCAKey")).isEmpty()) {
             throw new HttpRefusal(
                     400,
                     "a new swarm takes no signing CA cert or key: create it, then run docker swarm ca --rotate --ca-cert FILE");
         }
-        ObjectNode whole = (ObjectNode) Codec.JSON.tree(Cluster.ClusterSpec.DEFAULT);
-        overlay(whole, asked);
         if (body.path("AutoLockManagers").asBoolean(false)) {
-            whole.putObject("EncryptionConfig").put("AutoLockManagers", true);
+            asked.putObject("EncryptionConfig").put("AutoLockManagers", true);
         }
         try {
-            return Optional.of(usable(Codec.JSON.bind(whole, Cluster.ClusterSpec.class)));
+            var settings = new InitSettings(
+                    asked.toString(),
+                    Optional.of(Node.Availability.of(availability(body)))
+                            .filter(_ -> !text(body, "Availability").isEmpty()));
+            check(settings.appliedTo(Cluster.ClusterSpec.DEFAULT));
+            return settings;
         } catch (Codec.Malformed malformed) {
             throw new HttpRefusal(400, "invalid Spec: " + malformed.getMessage());
         }
     }
 
-    private static Cluster.ClusterSpec usable(Cluster.ClusterSpec spec) throws HttpRefusal {
+    private static void check(Cluster.ClusterSpec spec) throws HttpRefusal {
         if (spec.caConfig()
                 .nodeCertExpiry()
                 .filter(expiry -> expiry.compareTo(LEAST_EXPIRY) < 0)
@@ -112,10 +124,8 @@ public final class MembershipCalls {
             throw new HttpRefusal(
                     400, "rpc error: code = InvalidArgument desc = minimum certificate expiry time is: 1h0m0s");
         }
-        return spec;
     }
 
-    /// @return 0 if the client sent none
     private static int dataPathPort(ObjectNode body) throws HttpRefusal {
         int port = body.path("DataPathPort").asInt(0);
         if (port != 0 && (port < LEAST_DATA_PATH_PORT || port > LAST_DATA_PATH_PORT)) {
@@ -124,31 +134,13 @@ public final class MembershipCalls {
                     "Datapath port number is not in valid range (%d-%d) : %d"
                             .formatted(LEAST_DATA_PATH_PORT, LAST_DATA_PATH_PORT, port));
         }
-        return port;
-    }
-
-    private static void overlay(ObjectNode whole, ObjectNode asked) {
-        asked.properties().forEach(entry -> {
-            JsonNode value = entry.getValue();
-            if (value instanceof ObjectNode inner && whole.path(entry.getKey()) instanceof ObjectNode former) {
-                overlay(former, inner);
-            } else if (!value.isNull()
-                    && !(value.isNumber() && value.asLong() == 0)
-                    && !value.asString("x").isEmpty()) {
-                whole.set(entry.getKey(), value);
-            }
-        });
+        return port == 0 ? VXLAN_PORT : port;
     }
 
     private void join(Call call) throws IOException {
         ObjectNode body = JsonBodies.body(call);
         swarm.join(new Swarm.Join(
-                text(body, "ListenAddr"),
-                text(body, "AdvertiseAddr"),
-                text(body, "DataPathAddr"),
-                texts(body.path("RemoteAddrs")),
-                text(body, "JoinToken"),
-                availability(body)));
+                addresses(body), texts(body.path("RemoteAddrs")), text(body, "JoinToken"), availability(body)));
         JsonBodies.empty(call, 200);
     }
 

@@ -129,6 +129,12 @@ public final class InfoCalls {
             warnings.add(problem);
             node.withObjectProperty("Swarm").putArray("Warnings").add(problem);
         });
+        swarm.waitsFor()
+                .filter(what -> !node.path("Swarm").path("Error").asString("").contains(what))
+                .ifPresent(what -> {
+                    warnings.add(what);
+                    node.withObjectProperty("Swarm").put("WaitsFor", what);
+                });
         warnings.addAll(networks.problems());
         proxies.ownProblem().ifPresent(warnings::add);
         if (warnings.isEmpty()) {

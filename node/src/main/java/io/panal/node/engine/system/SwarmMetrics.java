@@ -68,8 +68,13 @@ public record SwarmMetrics(Swarm swarm, NodeProxies proxies) {
                 "Whether this manager knows a leader: without one nothing changes",
                 standing.leader().isPresent() ? 1 : 0);
         long managers = view.managers().size();
-        long reachable = standing.reachable().size();
-        out.family("panal_swarm_managers", "gauge", "Number of managers by their reachability from this one")
+        // Without a leader the state is old, and nobody observes the members.
+        long reachable = standing.leader().isEmpty()
+                ? 0
+                : view.logHolders().stream()
+                        .filter(node -> node.membership().reachable())
+                        .count();
+        out.family("panal_swarm_managers", "gauge", "Number of managers by whether they answer the leader with a vote")
                 .sample(Map.of("state", "reachable"), reachable)
                 .sample(Map.of("state", "unreachable"), Math.max(0, managers - reachable));
     }

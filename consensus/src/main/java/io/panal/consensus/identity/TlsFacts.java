@@ -1,6 +1,5 @@
-package io.panal.node.manager;
+package io.panal.consensus.identity;
 
-import io.panal.consensus.identity.Credentials;
 import io.panal.core.model.Node;
 import io.panal.kernel.crypto.Pem;
 import java.security.cert.X509Certificate;

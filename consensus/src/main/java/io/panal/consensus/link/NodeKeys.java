@@ -1,0 +1,86 @@
+package io.panal.consensus.link;
+
+import static java.lang.System.Logger.Level.INFO;
+
+import io.panal.consensus.identity.CertificateFiles;
+import io.panal.consensus.identity.Credentials;
+import io.panal.consensus.identity.Identity;
+import io.panal.consensus.identity.NodeRole;
+import io.panal.consensus.identity.TlsFacts;
+import io.panal.consensus.link.CertificateRequests.Joined;
+import io.panal.core.agent.Assignments;
+import io.panal.core.member.NodeFacts;
+import io.panal.core.model.Node;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/// Observes and replaces this node's certificate, its trusted roots and the lock on their files.
+public final class NodeKeys {
+    private static final System.Logger LOG = System.getLogger(NodeKeys.class.getName());
+
+    private final Identity identity;
+    private final CertificateFiles files;
+    private final double chance = ThreadLocalRandom.current().nextDouble();
+    private final AtomicBoolean isExposed = new AtomicBoolean();
+
+    public NodeKeys(Identity identity, CertificateFiles files) {
+        this.identity = identity;
+        this.files = files;
+    }
+
+    /// The present key was on disk in plain text before autolock.
+    public void exposed() {
+        isExposed.set(true);
+    }
+
+    public NodeFacts.Keys facts(Assignments.Trust wanted, boolean canIssue) {
+        Credentials own = identity.credentials();
+        Node.TlsInfo present = TlsFacts.of(own);
+        return new NodeFacts.Keys(
+                own.name().role() == NodeRole.MANAGER ? Node.Role.MANAGER : Node.Role.WORKER,
+                new NodeFacts.Validity(
+                        own.certificate().getNotBefore().toInstant(),
+                        own.renewAt(chance),
+                        own.certificate().getNotAfter().toInstant()),
+                isExposed.get()
+                        || !(wanted.issuer().isEmpty() || wanted.issuer().equals(present.certIssuerPublicKey())),
+                !wanted.roots().isEmpty() && !wanted.roots().equals(present.trustRoot()),
+                !files.isLockedWith(Optional.empty()),
+                canIssue);
+    }
+
+    /// @param role a certificate for another one is not used: the manager may be a deposed leader
+    public void request(String manager, NodeRole role) throws IOException, InterruptedException {
+        switch (CertificateRequests.renew(manager, identity, Duration.ZERO)) {
+            case Joined.Admitted(Credentials given) when given.name().role() == role -> use(given);
+            case Joined.Admitted _ -> throw new IOException("the leader has another role for it");
+            case Joined.Refused(String why) -> throw new IOException(why);
+            case Joined.Unanswered(String why, boolean _) -> throw new IOException(why);
+            case Joined.OtherSwarm _, Joined.OtherProgram _ -> throw new IOException(manager + " is no manager");
+        }
+    }
+
+    public void trust(String roots) throws IOException {
+        use(Credentials.of(identity.credentials().key(), identity.credentials().chainText(), roots));
+    }
+
+    public void unlock() throws IOException {
+        files.lockWith(Optional.empty(), identity.credentials());
+    }
+
+    /// Saves credentials, and uses them for new connections.
+    public void use(Credentials next) throws IOException {
+        files.save(next);
+        isExposed.compareAndSet(true, next.key().equals(identity.credentials().key()));
+        identity.replace(next);
+        LOG.log(
+                INFO,
+                () -> "certificate renewed role=%s until=%s"
+                        .formatted(
+                                next.name().role(),
+                                next.certificate().getNotAfter().toInstant()));
+    }
+}

@@ -1,0 +1,63 @@
+package io.panal.core.api;
+
+import io.panal.core.codec.Codec;
+import io.panal.core.manager.control.Command;
+import io.panal.core.model.Cluster;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.store.View;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// The settings of `swarm init`, which change the defaults or, with `--force-new-cluster`, the swarm's own.
+///
+/// @param spec JSON of a part of the swarm's spec
+/// @param availability of this node; empty for no change
+public record InitSettings(String spec, Optional<Node.Availability> availability) {
+    public static final InitSettings NONE = new InitSettings("{}", Optional.empty());
+
+    /// @throws Codec.Malformed if the result is no spec
+    public Cluster.ClusterSpec appliedTo(Cluster.ClusterSpec base) {
+        ObjectNode whole = (ObjectNode) Codec.JSON.tree(base);
+        overlay(whole, Codec.JSON.read(spec.getBytes(StandardCharsets.UTF_8), ObjectNode.class));
+        return Codec.JSON.bind(whole, Cluster.ClusterSpec.class);
+    }
+
+    /// Clients send a spec full of zeros if the user gave no options; only other values count.
+    private static void overlay(ObjectNode whole, ObjectNode asked) {
+        asked.properties().forEach(entry -> {
+            JsonNode value = entry.getValue();
+            if (value instanceof ObjectNode inner && whole.path(entry.getKey()) instanceof ObjectNode former) {
+                overlay(former, inner);
+            } else if (!List.of("null", "0", "false", "\"\"", "[]").contains(value.toString())) {
+                whole.set(entry.getKey(), value);
+            }
+        });
+    }
+
+    /// The commands that apply these settings to an existing swarm; none if it has them.
+    public List<Command> commands(View view, Id<Node> self, KeyMaker keys) {
+        List<Command> commands = new ArrayList<>();
+        Cluster cluster = view.cluster().orElseThrow();
+        Cluster.ClusterSpec wanted = appliedTo(cluster.spec());
+        if (!wanted.equals(cluster.spec())) {
+            var fresh = new Command.FreshKeys(
+                    new Cluster.JoinTokens("", ""),
+                    Optional.empty(),
+                    cluster.unlockKey().or(() -> Optional.of(keys.unlockKey())));
+            commands.add(new Command.UpdateCluster(cluster.meta().version().index(), wanted, fresh));
+        }
+        Node node = view.nodes().require(self);
+        Node.NodeSpec own = node.spec();
+        availability
+                .filter(asked -> asked != own.availability())
+                .map(asked -> new Node.NodeSpec(own.name(), own.labels(), own.role(), asked))
+                .ifPresent(next -> commands.add(
+                        new Command.UpdateNode(self, node.meta().version().index(), next)));
+        return commands;
+    }
+}

@@ -1,0 +1,212 @@
+package io.panal.core.manager;
+
+import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Id;
+import io.panal.core.model.Membership;
+import io.panal.core.model.Membership.LogId;
+import io.panal.core.model.Membership.Phase;
+import io.panal.core.model.Node;
+import io.panal.core.model.Voters;
+import io.panal.core.store.View;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+
+/// The leader's half of membership. It writes each node's phase from its role and the log's members, and changes
+/// the members until both agree: one change at a time, again and again.
+///
+/// It outlives a term, because a change that it has begun may do so too.
+final class MemberReconciler {
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+
+    /// A joining node repeats its offer, so an older one comes from a node that has gone.
+    private static final Duration OFFER_LIFE = Duration.ofSeconds(5);
+
+    private record Offer(ManagerEvent.MemberOffered said, Instant at) {}
+
+    /// In the order of their arrival, so that a node that cannot join keeps no other out.
+    private final Map<Id<Node>, Offer> offers = new LinkedHashMap<>();
+
+    private Voters voters = Voters.UNKNOWN;
+    private Optional<ManagerEffect.OfMembers> underway = Optional.empty();
+
+    /// Who has answered the roll call that has just ended.
+    private Optional<Set<Id<Node>>> present = Optional.empty();
+
+    private Optional<Instant> pausedUntil = Optional.empty();
+    private boolean hasNews;
+
+    Voters voters() {
+        return voters;
+    }
+
+    /// Whether [#record] has something to look at although the state is unchanged.
+    boolean hasNews() {
+        return hasNews;
+    }
+
+    /// Forgets what depends on the term or on its clock.
+    void beginAnew() {
+        offers.clear();
+        present = Optional.empty();
+        pausedUntil = Optional.empty();
+        hasNews = true;
+    }
+
+    void hear(ManagerEvent.OfMembers event, Instant now) {
+        switch (event) {
+            case ManagerEvent.MembersSeen(Voters seen) -> voters = seen;
+            case ManagerEvent.MemberOffered offer -> offers.put(offer.node(), new Offer(offer, now));
+            case ManagerEvent.RollCalled(Set<Id<Node>> answered) -> {
+                underway = Optional.empty();
+                present = Optional.of(answered);
+            }
+            case ManagerEvent.ChangeEnded(boolean isDone) -> {
+                underway = Optional.empty();
+                pausedUntil = isDone ? Optional.empty() : Optional.of(now.plus(PAUSE));
+            }
+        }
+        hasNews = true;
+    }
+
+    /// Writes the records that differ from what is observed.
+    void record(Turn turn) {
+        hasNews = false;
+        outdated(turn.view()).forEach(turn::put);
+    }
+
+    private List<Node> outdated(View view) {
+        if (voters.members().isEmpty()) {
+            return List.of();
+        }
+        Map<Id<Node>, Node> concerned = new TreeMap<>();
+        view.logHolders().forEach(node -> concerned.put(node.id(), node));
+        voters.members().keySet().forEach(id -> view.nodes().find(id).ifPresent(node -> concerned.put(id, node)));
+        return concerned.values().stream()
+                .filter(node -> !node.observed().equals(Optional.of(observe(node))))
+                .map(node -> node.observedAs(observe(node)))
+                .toList();
+    }
+
+    private Membership observe(Node node) {
+        Membership known = node.membership();
+        // During a change nobody gains or loses a vote for certain.
+        boolean isCertain = voters.isSettled() && underway.stream().allMatch(ManagerEffect.CallRoll.class::isInstance);
+        Optional<LogId> member = isCertain ? voters.logOf(node.id()) : known.member();
+        boolean mayVote = isCertain ? member.isPresent() : known.phase() != Phase.WORKER;
+        Phase ofManager = member.isPresent() ? Phase.VOTER : Phase.JOINING;
+        Phase ofWorker = mayVote ? Phase.LEAVING : Phase.WORKER;
+        Phase phase = node.isManager() ? ofManager : ofWorker;
+        Optional<LogId> dismissed = known.member()
+                .filter(_ -> !known.member().equals(member))
+                .or(() ->
+                        known.report().flatMap(Membership.Report::log).filter(_ -> isCertain && phase == Phase.WORKER))
+                // A log of another generation may have the only copy of some changes.
+                .filter(log -> log.generation() == voters.generation())
+                .or(known::dismissed);
+        return new Membership(
+                phase, member, member.isPresent() && voters.answering().contains(node.id()), dismissed, known.report());
+    }
+
+    /// Begins the next change, if one is needed and safe.
+    ///
+    /// @param view the committed state
+    /// @param isLatest whether no batch is under way, which could dismiss the log that is added
+    Optional<ManagerEffect.OfMembers> next(View view, boolean isLatest, Id<Node> self, Instant now) {
+        Optional<Set<Id<Node>>> answered = present;
+        present = Optional.empty();
+        pausedUntil = pausedUntil.filter(now::isBefore);
+        if (underway.isPresent()
+                || pausedUntil.isPresent()
+                || !voters.isSettled()
+                || view.cluster().isEmpty()) {
+            return Optional.empty();
+        }
+        offers.values().removeIf(offer -> offer.at().plus(OFFER_LIFE).isBefore(now));
+        Optional<Id<Node>> leaver = leaver(view, self);
+        if ((leaver.isEmpty() && offers.isEmpty()) || !outdated(view).isEmpty()) {
+            return Optional.empty();
+        }
+        underway = leaver.flatMap(node -> removal(node, self, answered, view))
+                .or(() -> isLatest ? addition(view) : Optional.empty());
+        if (underway.isEmpty() && answered.isPresent()) {
+            pausedUntil = Optional.of(now.plus(PAUSE));
+        }
+        return underway;
+    }
+
+    /// The next member to remove: silent ones first, the leader last.
+    private Optional<Id<Node>> leaver(View view, Id<Node> self) {
+        return voters.members().keySet().stream()
+                .filter(node -> !isWanted(node, view) || isReplaced(node, view))
+                .filter(node -> Voters.isMajority(voters.answering(), voters.without(node)))
+                .min(Comparator.<Id<Node>, Boolean>comparing(voters.answering()::contains)
+                        .thenComparing(self::equals));
+    }
+
+    private static boolean isWanted(Id<Node> node, View view) {
+        return view.nodes().find(node).filter(Node::isManager).isPresent();
+    }
+
+    /// Whether a silent member's node has lost that log, and offers another.
+    private boolean isReplaced(Id<Node> node, View view) {
+        Offer offer = offers.get(node);
+        return offer != null && !voters.answering().contains(node) && isAcceptable(offer.said(), view);
+    }
+
+    /// A member may have failed since its last heartbeat, so the others must answer once more.
+    ///
+    /// The leader hands over instead of removing itself. If it died halfway, it could have the longest log
+    /// without being a member, and nobody could be elected.
+    private Optional<ManagerEffect.OfMembers> removal(
+            Id<Node> node, Id<Node> self, Optional<Set<Id<Node>>> answered, View view) {
+        List<Id<Node>> others = voters.without(node);
+        if (answered.isEmpty()) {
+            return Optional.of(new ManagerEffect.CallRoll(others));
+        }
+        if (!Voters.isMajority(answered.get(), others)) {
+            return Optional.empty();
+        }
+        return node.equals(self)
+                ? others.stream()
+                        .filter(other -> answered.get().contains(other) && isWanted(other, view))
+                        .findFirst()
+                        .map(ManagerEffect.HandOver::new)
+                : Optional.of(new ManagerEffect.RemoveMember(node));
+    }
+
+    private Optional<ManagerEffect.OfMembers> addition(View view) {
+        Optional<ManagerEvent.MemberOffered> first = offers.values().stream()
+                .map(Offer::said)
+                .filter(offer -> !voters.members().containsKey(offer.node()) && isAcceptable(offer, view))
+                .findFirst();
+        first.ifPresent(offer -> offers.remove(offer.node()));
+        return first.map(offer -> new ManagerEffect.AddMember(
+                offer.member(),
+                view.nodes().require(offer.node()).managerAddress().orElseThrow(),
+                offer.newestKey()));
+    }
+
+    private boolean isAcceptable(ManagerEvent.MemberOffered offer, View view) {
+        Optional<LogId> log = Optional.of(new LogId(offer.member(), voters.generation()));
+        return view.nodes()
+                .find(offer.node())
+                .filter(node -> node.isManager() && node.managerAddress().isPresent())
+                .map(Node::membership)
+                .filter(known ->
+                        !known.dismissed().equals(log) && !known.member().equals(log))
+                .filter(known ->
+                        known.report().stream().allMatch(report -> report.log().equals(log)))
+                .isPresent();
+    }
+
+    Optional<Instant> wakeAt() {
+        return pausedUntil;
+    }
+}

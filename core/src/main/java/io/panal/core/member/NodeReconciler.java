@@ -1,0 +1,204 @@
+package io.panal.core.member;
+
+import io.panal.core.member.Next.Step;
+import io.panal.core.member.Next.Wait;
+import io.panal.core.member.NodeFacts.Address;
+import io.panal.core.member.NodeFacts.Member;
+import io.panal.core.member.NodeFacts.Session;
+import io.panal.core.model.Membership;
+import io.panal.core.model.Membership.Phase;
+import io.panal.core.model.Node;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/// The node's half of membership: compares orders, certificate, address, files and the running member, and names
+/// the next step. It remembers nothing, so a start after a crash is no special case.
+public final class NodeReconciler {
+    private final NodeFacts facts;
+    private final NodeFacts.Disk disk;
+    private final NodeFacts.Keys keys;
+
+    /// Without those of a swarm that this node's log has replaced.
+    private final Optional<Membership.Orders> orders;
+
+    private NodeReconciler(NodeFacts facts) {
+        this.facts = facts;
+        disk = facts.disk();
+        keys = facts.keys();
+        long own = disk.log().map(Membership.LogId::generation).orElse(0L);
+        orders = facts.orders().filter(given -> !given.knowsPhases() || given.generation() >= own);
+    }
+
+    /// @param facts empty outside a swarm, and while the node's files are locked or unreadable
+    /// @param resting steps that must not run now, see [StepPauses]; they hold up only what depends on them
+    /// @param now the host's clock, which may be wrong
+    public static Next next(Intent intent, Optional<NodeFacts> facts, Set<Step> resting, Instant now) {
+        Stream<NodeReconciler> inside = facts.map(NodeReconciler::new).stream();
+        Stream<Next> needs = switch (intent) {
+            case INIT, JOIN, RESTORE -> Stream.of(Step.ENTER);
+            case LEAVE -> Stream.of(Step.LEAVE);
+            case STAY_OUT -> inside.map(_ -> Step.STAY_OUT);
+            case FORCE_NEW -> inside.map(node -> node.withLog(Step.REMOVE_OTHERS));
+            case LEAD_ALONE -> inside.map(node -> node.withLog(Step.TAKE_OVER));
+            case NONE -> inside.flatMap(node -> node.needs(now));
+        };
+        return needs.filter(need -> need != Wait.NOTHING)
+                .map(need -> need instanceof Step step && resting.contains(step) ? new Next.Retry(step) : need)
+                .min(Comparator.comparingInt(NodeReconciler::rank))
+                .orElse(Wait.NOTHING);
+    }
+
+    /// Steps come first. Of the rest, a cause comes before what follows from it.
+    private static int rank(Next need) {
+        return switch (need) {
+            case Step _ -> 0;
+            case Wait.TOKEN, Wait.IDENTITY, Wait.ROOM, Wait.ADDRESS -> 1;
+            case Wait.QUORUM -> 2;
+            case Next.Retry _ -> 3;
+            case Wait.LEADER -> 4;
+            case Wait _ -> 5;
+        };
+    }
+
+    private Step withLog(Step step) {
+        return facts.member().isRunning() ? step : Step.OPEN_LOG;
+    }
+
+    private Stream<Next> needs(Instant now) {
+        if (facts.session() == Session.REFUSED) {
+            return Stream.of(Step.STAY_OUT);
+        }
+        if (mayBeClone()) {
+            return Stream.of(session(), Wait.IDENTITY);
+        }
+        return Stream.of(address(), seat(), lock(), disk.hasLog() ? log() : missingLog(), session(), certificate(now));
+    }
+
+    /// If no leader answers, the others may need this vote to elect one.
+    private boolean mayBeClone() {
+        return facts.address() != Address.SAME
+                && disk.hasLog()
+                && facts.member() == Member.CLOSED
+                && facts.orders().isEmpty()
+                && facts.session() != Session.LOST;
+    }
+
+    private Next session() {
+        return switch (facts.session()) {
+            case STOPPED -> Step.START_AGENT;
+            case LOST -> Wait.LEADER;
+            case SEEKING, OPEN, REFUSED -> Wait.NOTHING;
+        };
+    }
+
+    private Next address() {
+        return switch (facts.address()) {
+            case SAME -> Wait.NOTHING;
+            case CHANGED -> Step.FOLLOW_ADDRESS;
+            case GONE -> Wait.ADDRESS;
+        };
+    }
+
+    /// Without orders, the file is the only sign that a manager has lost its log.
+    private Next seat() {
+        return orders.isPresent() && (disk.saysManager() != disk.hasLog() || disk.isSeatOld())
+                ? Step.STORE_SEAT
+                : Wait.NOTHING;
+    }
+
+    private Next lock() {
+        return keys.isLocked() && !disk.hasLog() && isIn(Phase.WORKER) ? Step.UNLOCK_KEYS : Wait.NOTHING;
+    }
+
+    private Next missingLog() {
+        if (orders.isEmpty()) {
+            // The attempt fails, and its error tells the user what is missing.
+            return disk.saysManager() && keys.role() == Node.Role.MANAGER ? member() : Wait.NOTHING;
+        }
+        if (!wantsVote() || keys.role() == Node.Role.WORKER) {
+            return closedFor(Wait.NOTHING);
+        }
+        return closedFor(disk.hasRoom() ? Step.CREATE_LOG : Wait.ROOM);
+    }
+
+    private Next log() {
+        if (disk.log().isPresent() && disk.log().equals(orders.flatMap(Membership.Orders::dismissed))) {
+            return closedFor(Step.ERASE_LOG);
+        }
+        long newest = Math.max(
+                facts.newestGeneration(),
+                orders.map(Membership.Orders::generation).orElse(0L));
+        if (disk.log().filter(own -> own.generation() < newest).isPresent()) {
+            return closedFor(Step.KEEP_FORMER_LOG);
+        }
+        if (disk.log().isEmpty() && isIn(Phase.WORKER)) {
+            return closedFor(Step.KEEP_DAMAGED_LOG);
+        }
+        return keys.role() == Node.Role.WORKER ? closedFor(Wait.DISMISSAL) : member();
+    }
+
+    private Next closedFor(Next next) {
+        return facts.member() == Member.CLOSED ? next : Step.CLOSE_LOG;
+    }
+
+    /// A log runs until it is dismissed, whatever the phase: its own removal may need its vote.
+    private Next member() {
+        if (facts.member().isRunning() && isIn(Phase.LEAVING, Phase.WORKER)) {
+            return Wait.DISMISSAL;
+        }
+        return switch (facts.member()) {
+            case CLOSED, FAILED -> Step.OPEN_LOG;
+            case FULL_DISK -> disk.hasRoom() ? Step.OPEN_LOG : Wait.ROOM;
+            case DAMAGED -> wantsVote() ? Step.REPLACE_LOG : Wait.QUORUM;
+            case REMOVED -> wantsVote() ? afterRemoval() : Wait.DISMISSAL;
+            case UNLISTED -> wantsVote() ? Step.ASK_FOR_VOTE : Wait.NOTHING;
+            case LISTED -> isIn(Phase.JOINING) ? Step.ASK_FOR_VOTE : Wait.NOTHING;
+        };
+    }
+
+    /// Release 0.1.0 dismisses no log, and never adds a removed one again.
+    private Step afterRemoval() {
+        return orders.orElseThrow().knowsPhases() ? Step.OPEN_LOG : Step.REPLACE_LOG;
+    }
+
+    private Next certificate(Instant now) {
+        if (!keys.validity().includes(now)) {
+            // No manager accepts it, whether it has expired or comes from a clock that was ahead.
+            return keys.canIssue() ? Step.ISSUE_CERTIFICATE : Wait.TOKEN;
+        }
+        Node.Role wanted = wantedRole();
+        if (wanted != keys.role() || keys.isOutdated()) {
+            return wanted == Node.Role.MANAGER ? Step.GET_MANAGER_CERTIFICATE : Step.GET_WORKER_CERTIFICATE;
+        }
+        if (keys.hasOldRoots()) {
+            return Step.TRUST_ROOTS;
+        }
+        return now.isBefore(keys.validity().renewAt()) || facts.session() != Session.OPEN
+                ? Wait.NOTHING
+                : Step.RENEW_CERTIFICATE;
+    }
+
+    /// A worker's certificate would silence the log. Release 0.1.0 gives one only after the member's removal.
+    private Node.Role wantedRole() {
+        if (wantsVote()) {
+            return Node.Role.MANAGER;
+        }
+        boolean awaitsDismissal =
+                disk.hasLog() && orders.filter(Membership.Orders::knowsPhases).isPresent();
+        return isIn(Phase.WORKER) && !awaitsDismissal ? Node.Role.WORKER : keys.role();
+    }
+
+    private boolean wantsVote() {
+        return orders.filter(given -> given.phase().wantsVote()).isPresent();
+    }
+
+    private boolean isIn(Phase... phases) {
+        return orders.map(Membership.Orders::phase)
+                .filter(List.of(phases)::contains)
+                .isPresent();
+    }
+}

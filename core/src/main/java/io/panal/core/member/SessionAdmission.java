@@ -1,0 +1,86 @@
+package io.panal.core.member;
+
+import io.panal.core.agent.Downward;
+import io.panal.core.agent.Upward;
+import io.panal.core.model.Id;
+import io.panal.core.model.Membership;
+import io.panal.core.model.Node;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/// Gives a node's session to one host at a time, because a cloned disk has the same certificate.
+///
+/// A host that has rebooted looks like a second one too. So the newcomer waits until the first host is heard again,
+/// or has gone. Not thread-safe; its time must be monotonic.
+public final class SessionAdmission {
+    /// A dead host's last messages may still be on their way for so long.
+    private static final Duration IN_FLIGHT = Duration.ofSeconds(2);
+
+    private record Holder(String host, String session, Instant heard) {}
+
+    private static final int CHALLENGERS_MAX = 100;
+
+    private final Id<Node> self;
+    private final Map<Id<Node>, Holder> holders = new TreeMap<>();
+
+    /// When each waiting host of a node first asked.
+    private final Map<Id<Node>, Map<String, Instant>> waiting = new TreeMap<>();
+
+    /// @param self the leader's node
+    public SessionAdmission(Id<Node> self) {
+        this.self = self;
+    }
+
+    /// @param node as the state has it
+    /// @return empty if the host gets the session
+    public Optional<Downward.Taken> opened(Node node, String session, Upward.Hello hello, Instant now) {
+        String host = hello.report().map(Membership.Report::host).orElse("");
+        Holder holder = holders.get(node.id());
+        if (holder == null ? !mayRunElsewhere(node, host, hello) : !areTwo(holder.host(), host)) {
+            holders.put(node.id(), new Holder(host, session, now));
+            waiting.remove(node.id());
+            return Optional.empty();
+        }
+        Map<String, Instant> others = waiting.computeIfAbsent(node.id(), _ -> new TreeMap<>());
+        if (others.size() > CHALLENGERS_MAX) {
+            others.clear();
+        }
+        Instant since = others.computeIfAbsent(host, _ -> now);
+        return Optional.of(new Downward.Taken(
+                node.status().addr(), holder != null && holder.heard().isAfter(since.plus(IN_FLIGHT))));
+    }
+
+    /// While the first host's daemon restarts, or looks for a new leader, its containers run without a session.
+    private boolean mayRunElsewhere(Node node, String host, Upward.Hello hello) {
+        String known = node.membership().report().map(Membership.Report::host).orElse("");
+        List<String> had = node.description().stream()
+                .flatMap(said -> said.hostAddresses().stream())
+                .filter(address -> !address.startsWith("127.") && !address.equals("::1"))
+                .toList();
+        return !node.id().equals(self)
+                && !node.isDown()
+                && areTwo(known, host)
+                && !had.isEmpty()
+                && Collections.disjoint(had, hello.description().hostAddresses());
+    }
+
+    /// Release 0.1.0 names no host.
+    private static boolean areTwo(String host, String other) {
+        return !host.isEmpty() && !other.isEmpty() && !host.equals(other);
+    }
+
+    public void heartbeatReceived(Id<Node> node, String session, Instant now) {
+        holders.computeIfPresent(
+                node,
+                (_, holder) -> holder.session().equals(session) ? new Holder(holder.host(), session, now) : holder);
+    }
+
+    public void closed(Id<Node> node, String session) {
+        holders.computeIfPresent(node, (_, holder) -> holder.session().equals(session) ? null : holder);
+    }
+}

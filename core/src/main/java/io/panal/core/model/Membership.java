@@ -1,0 +1,79 @@
+package io.panal.core.model;
+
+import com.fasterxml.jackson.annotation.JsonInclude;
+import io.panal.core.text.Printable;
+import java.time.Instant;
+import java.util.Optional;
+
+/// A node's place among the managers, as the leader has observed it. Only the leader writes it.
+///
+/// Release 0.1.0 drops this record, and the next newer leader derives it again. So it needs no `Since`.
+///
+/// @param member the node's log that has a vote
+/// @param reachable whether that member answers the leader's Raft messages
+/// @param dismissed the node's last log that will never vote again
+/// @param report empty until the node connects, and for release 0.1.0
+@JsonInclude(JsonInclude.Include.NON_EMPTY)
+public record Membership(
+        Phase phase, Optional<LogId> member, boolean reachable, Optional<LogId> dismissed, Optional<Report> report) {
+    private static final int NAME_CHARACTERS_MAX = 100;
+    private static final int PROBLEM_CHARACTERS_MAX = 1000;
+
+    /// How far the node has come towards the role in its spec.
+    public enum Phase {
+        WORKER,
+        /// It should be a manager, and has no vote yet.
+        JOINING,
+        VOTER,
+        /// It should be a worker, and may still have a vote.
+        LEAVING;
+
+        public boolean wantsVote() {
+            return this == JOINING || this == VOTER;
+        }
+    }
+
+    /// Names one copy of the log.
+    ///
+    /// @param member `NODE.n`; never used for a second copy
+    /// @param generation from 1; a forced new swarm and a restore raise it
+    public record LogId(String member, long generation) {
+        public LogId {
+            member = Printable.line(member, NAME_CHARACTERS_MAX);
+        }
+    }
+
+    /// What a node says about itself. It may be hostile, so its texts are cut.
+    ///
+    /// @param host differs between two hosts that run at once, also if one has a copy of the other's disk
+    /// @param log the one on its disk
+    /// @param managerAddress host:port; empty without a log
+    /// @param problem what keeps it from its role, for a user; empty if nothing does
+    @JsonInclude(JsonInclude.Include.NON_EMPTY)
+    public record Report(
+            String host, Optional<Instant> certificateEnd, Optional<LogId> log, String managerAddress, String problem) {
+        public Report {
+            host = Printable.line(host, NAME_CHARACTERS_MAX);
+            managerAddress = Printable.line(managerAddress, NAME_CHARACTERS_MAX);
+            problem = Printable.line(problem, PROBLEM_CHARACTERS_MAX);
+        }
+    }
+
+    /// What the leader tells a node about its role.
+    ///
+    /// @param generation of the leader's log; 0 from release 0.1.0, which knows only roles and dismisses no log
+    /// @param dismissed the node erases this log. That is committed and final, so even a deposed leader may say it
+    public record Orders(Phase phase, long generation, Optional<LogId> dismissed) {
+        public boolean knowsPhases() {
+            return generation > 0;
+        }
+    }
+
+    public boolean hasVote() {
+        return phase == Phase.VOTER || member.isPresent();
+    }
+
+    Membership withReport(Optional<Report> next) {
+        return new Membership(phase, member, reachable, dismissed, next);
+    }
+}

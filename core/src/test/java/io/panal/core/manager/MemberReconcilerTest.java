@@ -1,0 +1,80 @@
+package io.panal.core.manager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.manager.control.Command;
+import io.panal.core.model.Id;
+import io.panal.core.model.Membership;
+import io.panal.core.model.Membership.LogId;
+import io.panal.core.model.Membership.Phase;
+import io.panal.core.model.Node;
+import io.panal.core.model.Voters;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// The leader's orders about the log's members. The simulator's `MembersTest` has both halves together.
+class MemberReconcilerTest {
+    private static final Id<Node> LEADER = FakeCluster.MANAGER;
+    private static final Id<Node> OTHER = new Id<>("node1");
+
+    private final FakeCluster cluster = FakeCluster.of(1);
+
+    private List<ManagerEffect> after(ManagerEvent event) {
+        cluster.effects.clear();
+        cluster.hear(event);
+        cluster.advance(Duration.ofSeconds(2));
+        return cluster.effects.stream()
+                .filter(ManagerEffect.OfMembers.class::isInstance)
+                .toList();
+    }
+
+    private Membership other() {
+        return cluster.view.nodes().require(OTHER).membership();
+    }
+
+    @Test
+    void aFailedRemovalIsRepeatedWithoutAnotherChange() {
+        var roll = new ManagerEffect.CallRoll(List.of(LEADER));
+        assertThat(after(new ManagerEvent.MembersSeen(Voters.of(List.of(LEADER, OTHER)))))
+                .containsExactly(roll);
+        assertThat(after(new ManagerEvent.RollCalled(Set.of(LEADER))))
+                .containsExactly(new ManagerEffect.RemoveMember(OTHER));
+
+        assertThat(after(new ManagerEvent.ChangeEnded(false))).containsExactly(roll);
+        assertThat(other().phase()).isEqualTo(Phase.LEAVING);
+    }
+
+    @ParameterizedTest(name = "generation {0}: {1}")
+    @CsvSource({"1, true", "2, false"})
+    void onlyALogOfTheLeadersGenerationIsDismissed(long generation, boolean isDismissed) {
+        after(new ManagerEvent.MembersSeen(Voters.of(List.of(LEADER, OTHER))));
+        after(new ManagerEvent.MembersSeen(new Voters(generation, Map.of(LEADER, "node0"), Set.of(LEADER), true)));
+
+        assertThat(other().phase()).isEqualTo(Phase.WORKER);
+        assertThat(other().dismissed())
+                .isEqualTo(Optional.of(new LogId("node1", 1)).filter(_ -> isDismissed));
+    }
+
+    @Test
+    void aDismissedLogNeverGetsAVoteAgain() {
+        after(new ManagerEvent.MembersSeen(Voters.of(List.of(LEADER, OTHER))));
+        after(new ManagerEvent.MembersSeen(Voters.of(List.of(LEADER))));
+        after(new ManagerEvent.RollCalled(Set.of()));
+        Node node = cluster.view.nodes().require(OTHER);
+        cluster.ask(new Command.UpdateNode(
+                OTHER,
+                node.meta().version().index(),
+                node.inRole(Node.Role.MANAGER).spec()));
+        cluster.ask(new Command.EnlistMember(OTHER, "host:2377"));
+
+        assertThat(after(new ManagerEvent.MemberOffered(OTHER, "node1", 1))).isEmpty();
+        assertThat(after(new ManagerEvent.MemberOffered(OTHER, "node1.2", 1)))
+                .containsExactly(new ManagerEffect.AddMember("node1.2", "host:2377", 1));
+    }
+}

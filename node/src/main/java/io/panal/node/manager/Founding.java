@@ -1,0 +1,57 @@
+package io.panal.node.manager;
+
+import io.panal.consensus.identity.Authority;
+import io.panal.consensus.identity.Credentials;
+import io.panal.consensus.identity.EncryptionKey;
+import io.panal.consensus.identity.NodeName;
+import io.panal.consensus.identity.TlsFacts;
+import io.panal.core.api.ApiRefusal;
+import io.panal.core.api.ExternalCas;
+import io.panal.core.api.InitSettings;
+import io.panal.core.model.Cluster;
+import io.panal.core.model.Id;
+import io.panal.core.model.Meta;
+import io.panal.http.HttpRefusal;
+import io.panal.kernel.crypto.Pem;
+import java.io.IOException;
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.Optional;
+
+/// A new swarm with its keys, and the credentials of its first manager.
+public record Founding(Cluster cluster, Credentials credentials) {
+    /// @param own the swarm's authority, unless the request names an external one
+    public static Founding of(InitSettings settings, Cluster.Addressing addressing, NodeName first, Authority own)
+            throws IOException {
+        Cluster.ClusterSpec asked = settings.appliedTo(Cluster.ClusterSpec.DEFAULT);
+        try {
+            Optional<X509Certificate> external = ExternalCas.firstRoot(asked).map(SwarmKeys::givenRoot);
+            X509Certificate root = external.orElse(own.certificate());
+            String text = Pem.text(List.of(root));
+            var cluster = new Cluster(
+                    new Id<>(first.clusterId()),
+                    Meta.UNSTAMPED,
+                    asked.signedBy(asked.caConfig().externalCas().stream()
+                            .map(each -> each.signingFor(text))
+                            .toList()),
+                    new Cluster.Authority(
+                            text,
+                            external.isPresent() ? "" : own.keyText(),
+                            SwarmKeys.tokens(root),
+                            TlsFacts.of(root),
+                            Optional.empty(),
+                            external.isPresent() ? SwarmKeys.generationKey() : ""),
+                    addressing,
+                    Optional.of(EncryptionKey.fresh().unlockKey())
+                            .filter(_ -> asked.encryptionConfig().autoLockManagers()));
+            return new Founding(cluster, SwarmKeys.managerCredentials(cluster, first.nodeId(), Optional.empty()));
+        } catch (ApiRefusal refusal) {
+            throw new HttpRefusal(refusal.status(), refusal.message());
+        } catch (IOException failed) {
+            throw new HttpRefusal(
+                    400,
+                    failed.getMessage()
+                            + ". The first manager has no certificate yet: if the CA demands one, create the swarm without --external-ca, then run docker swarm ca --rotate --ca-cert FILE --external-ca ...");
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package io.panal.node.swarm;
+
+import io.panal.core.agent.Assignments;
+import io.panal.core.agent.Downward;
+import io.panal.core.member.NodeFacts.Session;
+import io.panal.core.model.Membership;
+import io.panal.kernel.time.Deadline;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/// What this node has last heard from the managers. The links write it, and the membership's actor reads it.
+final class LeaderContact {
+    /// A manager's node asks only the leader that its log names, and nobody during an election, in which each
+    /// handshake delays the votes. After this time it asks all, in case its log no longer advances.
+    private static final Duration TRUSTS_LOG = Duration.ofSeconds(5);
+
+    private static final Duration SEEKS = Duration.ofSeconds(10);
+
+    /// @param leader host:port of the last session's manager
+    /// @param otherHost the address of a living host with this node's identity
+    record Heard(
+            Optional<Membership.Orders> orders,
+            Assignments.Trust trust,
+            List<String> managers,
+            long generation,
+            Session session,
+            String leader,
+            Optional<String> otherHost) {}
+
+    private final Runnable changed;
+    private Optional<Membership.Orders> orders = Optional.empty();
+    private Assignments.Trust trust = Assignments.Trust.UNSAID;
+    private List<String> managers;
+    private long generation;
+    private String leader;
+    private boolean isOpen;
+    private Optional<String> otherHost = Optional.empty();
+    private Optional<Deadline> seeks = Optional.empty();
+    private Deadline trustsLog = Deadline.after(TRUSTS_LOG);
+
+    /// @param changed must not block
+    LeaderContact(List<String> managers, Runnable changed) {
+        this.managers = managers;
+        leader = managers.getFirst();
+        this.changed = changed;
+    }
+
+    synchronized Heard heard() {
+        Session without =
+                seeks.map(end -> end.isOver() ? Session.LOST : Session.SEEKING).orElse(Session.STOPPED);
+        Session session = isOpen ? Session.OPEN : without;
+        return new Heard(
+                orders,
+                trust,
+                managers,
+                generation,
+                otherHost.isPresent() ? Session.REFUSED : session,
+                leader,
+                otherHost);
+    }
+
+    /// The agent starts, or its session has ended.
+    synchronized void seek() {
+        if (isOpen || seeks.isEmpty()) {
+            seeks = Optional.of(Deadline.after(SEEKS));
+            leaderChanged();
+        }
+        isOpen = false;
+    }
+
+    synchronized void leaderChanged() {
+        trustsLog = Deadline.after(TRUSTS_LOG);
+    }
+
+    synchronized boolean trustsLog() {
+        return !trustsLog.isOver();
+    }
+
+    synchronized void ordered(String by, Assignments given) {
+        Heard before = heard();
+        leader = by;
+        isOpen = true;
+        orders = Optional.of(given.memberOrders());
+        trust = given.trust();
+        managers = given.managers().isEmpty() ? managers : given.managers();
+        if (!heard().equals(before)) {
+            changed.run();
+        }
+    }
+
+    synchronized void refused(Downward.Taken taken) {
+        seeks = Optional.of(Deadline.after(SEEKS));
+        otherHost = otherHost.or(() -> Optional.of(taken.address()).filter(_ -> taken.isAlive()));
+        changed.run();
+    }
+
+    /// Another manager has recreated the swarm, and has proven it.
+    synchronized void overtaken(long by) {
+        generation = Math.max(generation, by);
+        changed.run();
+    }
+
+    synchronized void addManagers(Collection<String> more) {
+        managers = Stream.concat(managers.stream(), more.stream()).distinct().toList();
+    }
+}

@@ -1,0 +1,120 @@
+package io.panal.node.swarm;
+
+import io.panal.consensus.identity.CertificateFiles;
+import io.panal.consensus.identity.Credentials;
+import io.panal.consensus.log.Consensus;
+import io.panal.core.api.InitSettings;
+import io.panal.core.codec.Codec;
+import io.panal.core.member.Intent;
+import io.panal.kernel.disk.DurableFile;
+import io.panal.node.swarm.MembershipFile.Details;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/// The files of this node's membership, in `DATA/swarm`.
+record SwarmFiles(Path directory, MembershipFile seat, CertificateFiles certificates) {
+    /// @param settings of `--force-new-cluster`
+    /// @param otherHost the address of the host that has this node's identity
+    record StoredIntent(Intent kind, InitSettings settings, String otherHost) {
+        StoredIntent(Intent kind) {
+            this(kind, InitSettings.NONE, "");
+        }
+    }
+
+    SwarmFiles(Path directory) {
+        this(
+                directory,
+                new MembershipFile(directory.resolve("seat")),
+                new CertificateFiles(directory.resolve("certificates")));
+    }
+
+    Path log() {
+        return directory.resolve("raft");
+    }
+
+    /// The log of a manager that `--force-new-cluster` has left out.
+    Path formerLog() {
+        return directory.resolve("raft-former");
+    }
+
+    /// A damaged log that this manager has replaced with the others' state.
+    Path damagedLog() {
+        return directory.resolve("raft-damaged");
+    }
+
+    Path dockersAside() {
+        return directory.resolveSibling("swarm-of-docker");
+    }
+
+    /// Docker 28.5 writes this file on managers and workers.
+    boolean areDockers() {
+        return Files.exists(directory.resolve("docker-state.json")) && !Files.exists(seat.path());
+    }
+
+    Optional<Details> readableSeat() {
+        try {
+            return seat.load();
+        } catch (IOException | Codec.Malformed reportedAtStart) {
+            return Optional.empty();
+        }
+    }
+
+    /// Release 0.1.0 knows one intent, as the file `leaving`.
+    StoredIntent intent() throws IOException {
+        var otherwise = new StoredIntent(file("leaving").read().isPresent() ? Intent.LEAVE : Intent.NONE);
+        return file("intent")
+                .load()
+                .map(bytes -> Codec.JSON.read(bytes, StoredIntent.class))
+                .orElse(otherwise);
+    }
+
+    void save(StoredIntent intent) throws IOException {
+        file("leaving").remove();
+        if (intent.kind() == Intent.NONE) {
+            file("intent").remove();
+        } else {
+            file("intent").save(Codec.JSON.write(intent));
+        }
+    }
+
+    /// From here on, the node is in the swarm also after a restart.
+    void save(Details details, Credentials credentials) throws IOException {
+        certificates.save(credentials);
+        seat.save(details);
+    }
+
+    /// Makes room for another log. One that is there is kept with its keys in `swarm-before-TIME`. The node's id
+    /// stays, so that a restore that fails can be repeated.
+    void putAside() throws IOException {
+        if (Consensus.exists(log())) {
+            Path aside = Files.createDirectories(
+                    directory.resolveSibling("swarm-before-" + Instant.now().getEpochSecond()));
+            for (String name : List.of("certificates", "raft")) {
+                Consensus.moveAway(directory.resolve(name), aside.resolve(name));
+            }
+            if (Files.exists(seat.path())) {
+                Files.copy(seat.path(), aside.resolve("seat"), StandardCopyOption.REPLACE_EXISTING);
+            }
+        }
+        Consensus.erase(log());
+        certificates.remove();
+    }
+
+    /// All but the intent.
+    void delete() throws IOException {
+        for (Path log : List.of(log(), formerLog(), damagedLog())) {
+            Consensus.erase(log);
+        }
+        file("seat").remove();
+        certificates.remove();
+    }
+
+    private DurableFile file(String name) {
+        return new DurableFile(directory.resolve(name));
+    }
+}

@@ -1,0 +1,169 @@
+package io.panal.node.swarm;
+
+import static java.lang.System.Logger.Level.INFO;
+
+import io.panal.consensus.identity.Credentials;
+import io.panal.consensus.identity.JoinToken;
+import io.panal.consensus.identity.NodeName;
+import io.panal.consensus.identity.SigningRequest;
+import io.panal.consensus.link.CertificateRequests;
+import io.panal.consensus.link.CertificateRequests.Joined;
+import io.panal.core.codec.Codec;
+import io.panal.core.member.Intent;
+import io.panal.core.member.Next;
+import io.panal.core.member.Next.Wait;
+import io.panal.core.member.NodeFacts;
+import io.panal.core.model.Node;
+import io.panal.http.HttpRefusal;
+import io.panal.node.swarm.MembershipFile.Details;
+import io.panal.node.swarm.SwarmFiles.StoredIntent;
+import io.panal.node.swarm.SwarmMembership.State;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.security.KeyPair;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/// `docker swarm join`: gets a certificate with a token. A manager then gets its vote as a promoted node does.
+record SwarmJoin(SwarmMembership membership, Swarm.Join order) {
+    private static final System.Logger LOG = System.getLogger(SwarmJoin.class.getName());
+    private static final String LATE =
+            "Timeout was reached before node joined. The attempt to join the swarm will continue in the background. Use the \"docker info\" command to see the current swarm status of your node.";
+    private static final String WRONG_TOKEN =
+            "rpc error: code = InvalidArgument desc = A valid join token is necessary to join this cluster";
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration ENROL_TIMEOUT = Duration.ofSeconds(5);
+
+    void run() throws IOException, InterruptedException {
+        boolean isIn = membership.request(this::begin, TIMEOUT)
+                && membership.await(
+                        status -> status.isSettled() || membership.inside().isEmpty(), TIMEOUT);
+        if (!isIn || membership.inside().isEmpty()) {
+            throw new HttpRefusal(503, membership.state() instanceof State.Unusable(String why) ? why : LATE);
+        }
+    }
+
+    private SwarmMembership.Work begin() throws IOException, InterruptedException {
+        Optional<ActiveMembership> lost = membership.inside().filter(this::mayReturn);
+        if (lost.isPresent()) {
+            rejoin(lost.get());
+            return () -> {};
+        }
+        membership.refuseIfJoined();
+        if (!order.token().isEmpty() && JoinToken.parse(order.token()).isEmpty()) {
+            throw new HttpRefusal(500, "invalid join token");
+        }
+        Details asked = Details.asked(
+                order.addresses(), remotes(), membership.host().options().get());
+        var ports = new SwarmPorts(membership.host());
+        ports.requireFree(asked, Optional.empty());
+        var arrival = new Node.Arrival(
+                NodeDescription.of(membership.host()).withoutSubnets(),
+                Node.Availability.of(order.availability()),
+                asked.dataPathAddress(),
+                ports.udp());
+        KeyPair key = SigningRequest.newKey();
+        membership.files().putAside();
+        membership.intend(new StoredIntent(Intent.JOIN));
+        membership.become(new State.Joining(asked));
+        return () -> enrol(asked, key, new String(Codec.JSON.write(arrival), StandardCharsets.UTF_8));
+    }
+
+    /// Asks each manager once. If none answers, the intent stays.
+    private void enrol(Details asked, KeyPair key, String arrival) throws IOException, InterruptedException {
+        for (String remote : remotes()) {
+            Optional<Credentials> given =
+                    granted(remote, CertificateRequests.join(remote, key, token(), arrival, ENROL_TIMEOUT));
+            if (given.isPresent()) {
+                enter(asked, given.get());
+                return;
+            }
+        }
+    }
+
+    /// Whether the node is cut off from its swarm, and the token is one of that swarm.
+    private boolean mayReturn(ActiveMembership node) {
+        boolean isCutOff = node.heard().session() != NodeFacts.Session.OPEN
+                || List.<Next>of(Wait.TOKEN, Wait.ADDRESS)
+                        .contains(membership.status().next());
+        return isCutOff
+                && JoinToken.parse(order.token())
+                        .filter(token ->
+                                node.identity().credentials().roots().stream().anyMatch(token::pins))
+                        .isPresent();
+    }
+
+    private void rejoin(ActiveMembership node) throws IOException, InterruptedException {
+        String remote = remotes().getFirst();
+        boolean isMoved =
+                !order.addresses().advertise().isEmpty() || membership.status().next() == Wait.ADDRESS;
+        Details next = isMoved
+                ? Details.asked(
+                                order.addresses(),
+                                remotes(),
+                                membership.host().options().get())
+                        .roleChanged(node.details().manager())
+                : node.details().managersChanged(remotes());
+        Joined answer = CertificateRequests.rejoin(remote, node.identity().credentials(), token(), ENROL_TIMEOUT);
+        if (answer instanceof Joined.Unanswered(String why, boolean _)) {
+            throw new HttpRefusal(
+                    503,
+                    "%s gave this node no usable certificate: %s. Check the address, and the clocks of both hosts"
+                            .formatted(remote, why));
+        }
+        Credentials given = granted(remote, answer).orElseThrow();
+        if (!given.name().nodeId().equals(node.details().nodeId())) {
+            throw new HttpRefusal(501, "the leader cannot take a node back as itself: upgrade it first");
+        }
+        enter(next, given);
+    }
+
+    private void enter(Details details, Credentials given) throws IOException {
+        NodeName name = given.name();
+        membership.files().save(details.admitted(name.clusterId(), name.nodeId()), given);
+        membership.intend(new StoredIntent(Intent.NONE));
+        membership.load();
+        LOG.log(
+                INFO,
+                () -> "swarm joined cluster=%s node=%s role=%s"
+                        .formatted(name.clusterId(), name.nodeId(), name.role()));
+    }
+
+    private List<String> remotes() throws HttpRefusal {
+        if (order.remotes().isEmpty()) {
+            throw new HttpRefusal(400, "at least 1 RemoteAddr is required to join");
+        }
+        return NodeAddresses.managers(order.remotes());
+    }
+
+    private JoinToken token() throws HttpRefusal {
+        return JoinToken.parse(order.token()).orElseThrow(() -> new HttpRefusal(400, WRONG_TOKEN));
+    }
+
+    /// @return empty if the manager has not decided
+    private Optional<Credentials> granted(String address, Joined answer) throws HttpRefusal {
+        return switch (answer) {
+            case Joined.Admitted(Credentials credentials) -> Optional.of(credentials);
+            case Joined.Refused(String why) ->
+                throw new HttpRefusal(400, "rpc error: code = InvalidArgument desc = " + why);
+            case Joined.OtherSwarm _ ->
+                throw new HttpRefusal(500, "remote CA does not match fingerprint. Expected: " + token().fingerprint());
+            case Joined.OtherProgram _ ->
+                throw new HttpRefusal(
+                        400,
+                        "%s is not a manager of Panal; probably it is one of Docker. Panal cannot join a Docker swarm, because their nodes speak different protocols: create a swarm of Panal beside it and move the stacks, as docs/moving.md describes"
+                                .formatted(address));
+            case Joined.Unanswered(String why, boolean isPortClosed) -> {
+                LOG.log(INFO, () -> "not admitted yet manager=%s reason=%s".formatted(address, why));
+                if (isPortClosed) {
+                    throw new HttpRefusal(
+                            503,
+                            "rpc error: code = Unavailable desc = connection error: desc = \"transport: Error while dialing dial tcp %s: connect: connection refused\""
+                                    .formatted(address));
+                }
+                yield Optional.empty();
+            }
+        };
+    }
+}

@@ -1,0 +1,98 @@
+package io.panal.node.swarm;
+
+import static java.lang.System.Logger.Level.WARNING;
+
+import io.panal.core.agent.Upward;
+import io.panal.core.member.Intent;
+import io.panal.core.member.Next.Wait;
+import io.panal.http.HttpRefusal;
+import io.panal.node.manager.ManagerRole;
+import io.panal.node.swarm.SwarmFiles.StoredIntent;
+import io.panal.node.swarm.SwarmMembership.State;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.time.Duration;
+import java.util.Optional;
+
+/// `docker swarm leave`.
+record SwarmLeave(SwarmMembership membership, boolean isForced) {
+    private static final System.Logger LOG = System.getLogger(SwarmLeave.class.getName());
+    private static final String LOCKED =
+            "Swarm is encrypted and locked. Please unlock it first or use `--force` to ignore this message.";
+    private static final Duration DEMOTION_NEWS = Duration.ofSeconds(2);
+    private static final Duration FAREWELL_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration DEMOTION_TIMEOUT = Duration.ofSeconds(20);
+    private static final Duration REMOVAL_TIMEOUT = Duration.ofMinutes(30);
+
+    /// Waits for a demotion that is under way, so that `node demote` and `swarm leave` can follow each other.
+    void run() throws IOException, InterruptedException {
+        Optional<ManagerRole> manager = membership.inside().flatMap(ActiveMembership::manager);
+        if (!isForced && manager.isPresent()) {
+            boolean _ = isBeingDemoted() || manager.get().catchUp(DEMOTION_NEWS);
+            if (!membership.await(_ -> !isBeingDemoted(), DEMOTION_TIMEOUT)) {
+                throw new HttpRefusal(
+                        503,
+                        "this node is still being demoted: `docker info` says what it waits for. Try again, or use `--force`");
+            }
+        }
+        if (!membership.request(this::begin, REMOVAL_TIMEOUT)) {
+            throw new HttpRefusal(503, "this node is still removing its tasks");
+        }
+    }
+
+    private boolean isBeingDemoted() {
+        return membership
+                .inside()
+                .filter(node -> node.manager().isPresent())
+                .filter(node -> node.heard()
+                                .orders()
+                                .filter(orders -> !orders.phase().wantsVote())
+                                .isPresent()
+                        || node.manager()
+                                .flatMap(role -> role.view().nodes().find(node.nodeId()))
+                                .filter(own -> !own.isManager())
+                                .isPresent())
+                .isPresent();
+    }
+
+    private SwarmMembership.Work begin() throws IOException, InterruptedException {
+        Optional<String> objection = switch (membership.state()) {
+            case State.Outside _ -> throw new HttpRefusal(503, "This node is not part of a swarm");
+            case State.Joining _ -> Optional.empty();
+            case State.Locked _ -> Optional.of(LOCKED);
+            case State.Unusable(String why) -> Optional.of(why);
+            case State.Inside _
+            when membership.status().next() == Wait.IDENTITY ->
+                Optional.of(membership.status().problem());
+            case State.Inside(ActiveMembership node) ->
+                node.manager().map(role -> role.halted().orElseGet(() -> leaveWarning(role)));
+        };
+        if (objection.isPresent() && !isForced) {
+            throw new HttpRefusal(503, objection.get());
+        }
+        if (membership.state() instanceof State.Inside(ActiveMembership node)) {
+            Duration timeout =
+                    node.manager().flatMap(ManagerRole::leader).isPresent() ? DEMOTION_TIMEOUT : FAREWELL_TIMEOUT;
+            if (!node.agent().announce(new Upward.Farewell(), timeout)) {
+                LOG.log(WARNING, "left without an answer from the leader; the swarm will mark this node down");
+            }
+        }
+        SwarmFiles files = membership.files();
+        if (files.areDockers()) {
+            if (Files.exists(files.dockersAside())) {
+                throw new HttpRefusal(409, "%s exists already: move it away first".formatted(files.dockersAside()));
+            }
+            Files.move(files.directory(), files.dockersAside());
+        }
+        membership.intendAnyway(new StoredIntent(Intent.LEAVE));
+        return () -> {};
+    }
+
+    private static String leaveWarning(ManagerRole manager) {
+        long managers = manager.view().managers().size();
+        return "You are attempting to leave the swarm on a node that is participating as a manager. "
+                + (managers <= 1
+                        ? "Removing the last manager erases all current state of the swarm. Use `--force` to ignore this message. "
+                        : "The only way to restore a swarm that has lost consensus is to reinitialize it with `--force-new-cluster`. Use `--force` to suppress this message.");
+    }
+}

@@ -1,0 +1,357 @@
+package io.panal.simulator;
+
+import io.panal.core.manager.ManagerEvent;
+import io.panal.core.manager.control.Command;
+import io.panal.core.member.Intent;
+import io.panal.core.member.MemberId;
+import io.panal.core.member.Next;
+import io.panal.core.member.Next.Step;
+import io.panal.core.member.Next.Wait;
+import io.panal.core.member.NodeFacts;
+import io.panal.core.member.NodeFacts.Member;
+import io.panal.core.member.NodeReconciler;
+import io.panal.core.member.StepPauses;
+import io.panal.core.model.Cluster;
+import io.panal.core.model.Membership;
+import io.panal.core.model.Membership.Phase;
+import io.panal.core.model.Node;
+import io.panal.core.store.View;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+
+/// A machine's membership: its certificate and files, and the steps of [NodeReconciler] on them.
+final class SimulatedMember {
+    private static final Duration WHILE_WAITING = Duration.ofMillis(500);
+    private static final Duration WHILE_SETTLED = Duration.ofSeconds(5);
+
+    private final Replicas all;
+    private final World world;
+    private final SimulatedMachine machine;
+    private final SimulatedAgent agent;
+    private final SimulatedManagerRole manager;
+    private Consumer<Step> afterStep = _ -> {};
+
+    private Node.Role certified;
+    private boolean saysManager;
+    private boolean isLocked;
+    private boolean isDamaged;
+    private boolean hasRoom = true;
+
+    /// This and the following fields end with the daemon.
+    private Optional<Membership.Orders> orders = Optional.empty();
+
+    private StepPauses pauses = new StepPauses();
+    private Member whileStopped = Member.CLOSED;
+    private Next next = Wait.NOTHING;
+    private long looks;
+
+    SimulatedMember(Replicas all, SimulatedAgent agent, SimulatedManagerRole manager, Node.Role certified) {
+        this.all = all;
+        this.world = all.world();
+        this.machine = agent.machine();
+        this.agent = agent;
+        this.manager = manager;
+        this.certified = certified;
+        agent.passOrdersTo(given -> {
+            boolean isNew = !orders.equals(Optional.of(given));
+            orders = Optional.of(given);
+            if (isNew && !(next instanceof Step)) {
+                lookAfter(Duration.ZERO);
+            }
+        });
+    }
+
+    SimulatedMachine machine() {
+        return machine;
+    }
+
+    Next next() {
+        return next;
+    }
+
+    void afterEachStep(Consumer<Step> deed) {
+        afterStep = deed;
+    }
+
+    private Optional<Replica> log() {
+        return all.of(machine.id());
+    }
+
+    /// Whether it has an undamaged log that the committed members include.
+    boolean hasVote() {
+        return !isDamaged
+                && log().map(Replica::id)
+                        .filter(all.committedMembers()::contains)
+                        .isPresent();
+    }
+
+    void rise() {
+        lookAfter(Duration.ZERO);
+    }
+
+    void die() {
+        stop(Member.CLOSED);
+        orders = Optional.empty();
+        pauses = new StepPauses();
+        looks++;
+    }
+
+    void fillDisk(boolean isFull) {
+        hasRoom = !isFull;
+        if (isFull && log().filter(Replica::isOpen).isPresent()) {
+            stop(Member.FULL_DISK);
+        }
+    }
+
+    /// The next start notices it.
+    void damageLog() {
+        isDamaged = log().isPresent();
+    }
+
+    /// Gives the node a certificate of 90 days from its issuer's present time.
+    void certify(Instant issued) {
+        machine.certify(new NodeFacts.Validity(
+                issued.minus(Duration.ofHours(1)), issued.plus(Duration.ofDays(60)), issued.plus(Duration.ofDays(90))));
+    }
+
+    private void stop(Member why) {
+        whileStopped = why;
+        if (log().filter(Replica::isOpen).isPresent()) {
+            manager.deposed();
+            manager.die();
+            all.close(manager);
+        }
+    }
+
+    private NodeFacts facts() {
+        Optional<Replica> open = log().filter(Replica::isOpen);
+        Optional<Cluster> cluster = open.flatMap(_ -> manager.view().cluster());
+        isLocked = cluster.map(own -> own.unlockKey().isPresent()).orElse(isLocked);
+        return new NodeFacts(
+                orders,
+                0,
+                agent.link().isPresent() ? NodeFacts.Session.OPEN : NodeFacts.Session.SEEKING,
+                NodeFacts.Address.SAME,
+                new NodeFacts.Keys(certified, machine.certificate(), false, false, isLocked, cluster.isPresent()),
+                new NodeFacts.Disk(
+                        saysManager,
+                        false,
+                        log().isPresent(),
+                        log().map(own -> new Membership.LogId(own.id().toString(), 1)),
+                        hasRoom),
+                open.map(SimulatedMember::condition).orElse(whileStopped));
+    }
+
+    private static Member condition(Replica open) {
+        if (open.isRemoved()) {
+            return Member.REMOVED;
+        }
+        return open.members().contains(open.id()) ? Member.LISTED : Member.UNLISTED;
+    }
+
+    private void lookAfter(Duration delay) {
+        long look = ++looks;
+        world.after(delay, () -> {
+            if (look == looks) {
+                look();
+            }
+        });
+    }
+
+    private void look() {
+        NodeFacts facts = facts();
+        next = NodeReconciler.next(
+                Intent.NONE, Optional.of(facts), pauses.resting(orders, world.now()), machine.clock());
+        agent.report(facts.disk().log(), facts.member() == Member.CLOSED ? "" : manager.managerAddress());
+        if (!(next instanceof Step step)) {
+            lookAfter(next == Wait.NOTHING && agent.link().isPresent() ? WHILE_SETTLED : WHILE_WAITING);
+            return;
+        }
+        perform(step, isDone -> {
+            if (isDone) {
+                pauses.succeeded(step, world.now());
+            } else {
+                boolean _ = pauses.failed(step, "", world.now());
+            }
+            lookAfter(world.between(1, 50).multipliedBy(machine.slowness()));
+            afterStep.accept(step);
+        });
+    }
+
+    private void perform(Step step, Consumer<Boolean> ended) {
+        switch (step) {
+            case STORE_SEAT -> ended.accept(write(() -> saysManager = log().isPresent()));
+            case UNLOCK_KEYS -> ended.accept(write(() -> isLocked = false));
+            case ISSUE_CERTIFICATE -> ended.accept(write(() -> certify(machine.clock())));
+            case OPEN_LOG -> ended.accept(open());
+            case CLOSE_LOG -> {
+                stop(Member.CLOSED);
+                ended.accept(true);
+            }
+            case ERASE_LOG -> {
+                remove(all::erase);
+                ended.accept(true);
+            }
+            case CREATE_LOG ->
+                introduce(
+                        ended,
+                        told -> ended.accept(write(() -> {
+                            told.to(all.create(manager));
+                            open();
+                        })));
+            case REPLACE_LOG ->
+                introduce(ended, _ -> {
+                    remove(all::drop);
+                    ended.accept(true);
+                });
+            case ASK_FOR_VOTE ->
+                introduce(ended, told -> {
+                    told.to(log().orElseThrow());
+                    askForVote(log().orElseThrow(), ended);
+                });
+            case GET_MANAGER_CERTIFICATE -> requestCertificate(Node.Role.MANAGER, ended);
+            case GET_WORKER_CERTIFICATE -> requestCertificate(Node.Role.WORKER, ended);
+            case RENEW_CERTIFICATE -> requestCertificate(certified, ended);
+            case ENTER,
+                    LEAVE,
+                    STAY_OUT,
+                    REMOVE_OTHERS,
+                    TAKE_OVER,
+                    START_AGENT,
+                    FOLLOW_ADDRESS,
+                    KEEP_FORMER_LOG,
+                    KEEP_DAMAGED_LOG,
+                    TRUST_ROOTS -> throw new IllegalStateException("no simulated fact leads to " + step);
+        }
+    }
+
+    private boolean write(Runnable change) {
+        if (hasRoom) {
+            change.run();
+        }
+        return hasRoom;
+    }
+
+    private boolean open() {
+        stop(hasRoom ? Member.DAMAGED : Member.FULL_DISK);
+        return log().isPresent() && !isDamaged && write(log().orElseThrow()::rise);
+    }
+
+    private void remove(Consumer<Replica> removal) {
+        stop(Member.CLOSED);
+        removal.accept(log().orElseThrow());
+        manager.beginAnew();
+        isDamaged = false;
+    }
+
+    /// Calls the manager of the agent's session, which may have been deposed without knowing it.
+    private <A> void ask(
+            BiConsumer<SimulatedManagerRole, Consumer<Optional<A>>> serving,
+            Consumer<Boolean> ended,
+            Consumer<A> answered) {
+        if (agent.link().isEmpty()) {
+            ended.accept(false);
+            return;
+        }
+        SimulatedManagerRole leader = agent.link().get().manager();
+        all.network()
+                .<Optional<A>>call(
+                        machine,
+                        leader.machine(),
+                        reply -> {
+                            if (leader.isLeading()) {
+                                serving.accept(leader, reply);
+                            } else {
+                                reply.accept(Optional.empty());
+                            }
+                        },
+                        answer -> answer.ifPresentOrElse(answered, () -> ended.accept(false)),
+                        _ -> ended.accept(false));
+    }
+
+    private Node.Role roleAt(SimulatedManagerRole leader) {
+        return leader.view()
+                        .nodes()
+                        .find(machine.id())
+                        .filter(Node::actsAsManager)
+                        .isPresent()
+                ? Node.Role.MANAGER
+                : Node.Role.WORKER;
+    }
+
+    private record Introduction(List<MemberId> members, ManagerKeys keys) {
+        void to(Replica joining) {
+            joining.entrance().introduced(members);
+            joining.sealing().learn(keys);
+        }
+    }
+
+    private void introduce(Consumer<Boolean> ended, Consumer<Introduction> told) {
+        ask(
+                (leader, reply) -> all.confirm(
+                        leader,
+                        leads -> reply.accept(all.of(leader.machine().id())
+                                .filter(_ -> leads && roleAt(leader) == Node.Role.MANAGER)
+                                .map(own -> new Introduction(
+                                        own.members(), own.sealing().keys())))),
+                ended,
+                told);
+    }
+
+    private void askForVote(Replica own, Consumer<Boolean> ended) {
+        var offer = new ManagerEvent.MemberOffered(
+                machine.id(), own.id().toString(), own.sealing().keys().newest());
+        ask(
+                (leader, reply) -> {
+                    if (leader.view()
+                            .nodes()
+                            .require(machine.id())
+                            .managerAddress()
+                            .isEmpty()) {
+                        leader.ask(new Command.EnlistMember(machine.id(), manager.managerAddress()), _ -> {});
+                    }
+                    leader.hear(offer);
+                    reply.accept(Optional.of(true));
+                },
+                ended,
+                ended);
+    }
+
+    private void requestCertificate(Node.Role role, Consumer<Boolean> ended) {
+        this.<Instant>ask(
+                (leader, reply) ->
+                        reply.accept(Optional.of(leader.machine().clock()).filter(_ -> roleAt(leader) == role)),
+                ended,
+                issued -> ended.accept(issued.isBefore(machine.clock().plus(Duration.ofHours(1)))
+                        && write(() -> {
+                            certified = role;
+                            certify(issued);
+                        })));
+    }
+
+    /// Compares the six places of the node's role: spec, members, certificate, seat, directory and memory.
+    Optional<String> disagreement(View view) {
+        Node node = view.nodes().require(machine.id());
+        NodeFacts facts = facts();
+        boolean manages = node.isManager();
+        boolean agrees =
+                all.committedMembers().stream().anyMatch(member -> member.node().equals(node.id())) == manages
+                        && hasVote() == manages
+                        && certified == node.spec().role()
+                        && machine.certificate().includes(world.now())
+                        && saysManager == manages
+                        && log().isPresent() == manages
+                        && facts.member() == (manages ? Member.LISTED : Member.CLOSED)
+                        && (manages || !isLocked)
+                        && node.membership().phase() == (manages ? Phase.VOTER : Phase.WORKER)
+                        && node.membership().reachable() == manages;
+        return agrees
+                ? Optional.empty()
+                : Optional.of("%s should be a %s: %s, %s, next %s"
+                        .formatted(machine, node.spec().role(), node.membership(), facts, next));
+    }
+}
