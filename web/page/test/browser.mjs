@@ -6,6 +6,7 @@ import { readFile } from 'node:fs/promises';
 import { createRequire } from 'node:module';
 import { basename, dirname } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
+import { fileURLToPath } from 'node:url';
 import { chromium } from 'playwright-core';
 import { markedBuild, PRESSES } from './controls.mjs';
 
@@ -39,7 +40,7 @@ export async function openBrowser({ link = process.env.PANAL_PLAY, isAsShipped, 
     assert.ok(link, 'PANAL_PLAY is not set: it is the link that a running server printed');
     const { origin, searchParams } = new URL(link);
     const browser = await chromium.launch({
-        executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',
+        executablePath: fileURLToPath(new URL('chromium.py', import.meta.url)),
         args: ['--disable-quic', '--disable-component-update', '--disable-sync', '--disable-gpu'],
     });
     const context = await browser.newContext({ baseURL: origin, locale: 'en-GB', viewport: { width: 1280, height: 720 }, reducedMotion: 'reduce', ...options });
@@ -53,11 +54,14 @@ export async function openBrowser({ link = process.env.PANAL_PLAY, isAsShipped, 
     context.on('console', (line) => line.type() === 'error' && line.page()?.url().startsWith(origin) && errors.push(`${line.text()} ${line.location().url}`));
     context.on('response', (answer) => answer.status() === 404 && errors.push(`404 for ${answer.request().method()} ${answer.url()}`));
     const page = await context.newPage();
-    await page.goto(link);
+    await page.goto(link).catch(async (failure) => {
+        // An open browser would keep this process from ending.
+        await browser.close();
+        throw failure;
+    });
 
     function hasNoErrors() {
-        // Chromium breaks off its requests when any session's bridge appears, and the page asks again.
-        const excuses = [/ERR_NETWORK_CHANGED/, ...expected.splice(0)];
+        const excuses = expected.splice(0);
         assert.deepEqual(errors.splice(0).filter((error) => !excuses.some((excuse) => excuse.test(error))), []);
     }
     return {

@@ -64,11 +64,7 @@ before(async () => {
     student = await teacher.context().newPage();
     await student.goto(shared);
 });
-afterEach(() => {
-    // Chromium drops its connections when this host gains or loses a session's network.
-    browser.expects(/ERR_NETWORK_CHANGED/);
-    browser.hasNoErrors();
-});
+afterEach(() => browser.hasNoErrors());
 after(async () => {
     try {
         await browser?.close();
