@@ -7,6 +7,7 @@
 Each round applies one or two faults, holds them, heals them and waits until the swarm is whole again: all nodes ready,
 every manager takes a write, replicas as wanted, no orphan container, no address twice, mesh and DNS answer on every node.
 If the faults disturbed neither the leader nor a majority of the managers, the term on every manager's disk must be the same as before.
+A fault that is held for 30 s comes alone, and `panal doctor` must then name it, and blame no other node.
 With --role-changes, each round instead sends one promotion or demotion, once, and kills the node's or the leader's daemon during it.
 At the end the clients' history is checked: no acknowledged write lost, no refused write applied, no stale read, no
 version or name used twice, the same state on all managers. The runs of a scheduled job are counted.
@@ -44,6 +45,12 @@ SWARM = "/var/lib/panal/swarm"
 LOG = f"{SWARM}/raft/log/*"
 # These need all other nodes, so no second fault comes with them.
 ALONE = ("change-address", "clone", "demote-beside-full-disk", "expire", "force-new-cluster")
+# What doctor must say about the target after 30 s. The swarm heals the other faults by itself, or they are none.
+NAMED = {**dict.fromkeys(("power-off", "pause", "isolate", "deaf", "mute", "split", "force-new-cluster"), "is (down|unknown)"),
+         **dict.fromkeys(("cut-one-link", "lose-packets"), "is down|does not vote|are lost between"),
+         **dict.fromkeys(("full-disk", "demote-beside-full-disk"), "is full"),
+         "hang-containerd": "containerd does not answer", "drop-tunnel": "open 4789/udp", "wrong-clock": "clock", "clone": "seems to be a clone"}
+LONG = 30
 OK, REFUSED, UNKNOWN = "ok", "refused", "unknown"
 FIRST_PROCESS, DAEMON, CONTAINERD = r"^/bin/sh /run/panal-init ", r"^\S*java .*io\.panal\.program\.Main daemon", r"^\S*containerd "
 BEGAN = time.monotonic()
@@ -166,6 +173,13 @@ class Machine:
         """Stops or restarts the daemon; see setup/machine-daemon."""
         with open(f"{ROOT}/setup/machine-daemon") as script:
             self.shell(f"set -- {shlex.join(words)}\n{script.read()}")
+
+    def doctor(self):
+        """Its findings without notes. It asks the socket, because a wrong clock or address spoils TLS."""
+        first = self.processes(FIRST_PROCESS)
+        said = first and run(self.panal, "-H", f"unix:///proc/{first[0]}/root/run/panal/docker.sock", "doctor", "--json", check=False)
+        # The others are checks of this script's host.
+        return [found for check in json.loads(said or "[]") for found in check["Found"] if found.get("Severity", "note") != "note"]
 
     def standing(self):
         return self.must("GET", "/info")["Swarm"]
@@ -412,11 +426,12 @@ class Nemesis:
     def __init__(self, swarm, chance):
         self.swarm, self.chance, self.deck = swarm, chance, []
         self.leader, self.disturbed = None, set()  # of the present round
+        self.suspects = set()  # where the fault is, if that is not on the disturbed machines
 
-    def deal(self, names):
+    def deal(self, names, is_alone):
         """One or two faults; each comes once before any comes again."""
         self.deck = self.deck or self.chance.sample(names, len(names))
-        count = 1 if set(self.deck[:2]) & set(ALONE) else self.chance.choice([1, 2])
+        count = 1 if is_alone or set(self.deck[:2]) & set(ALONE) else self.chance.choice([1, 2])
         dealt, self.deck = self.deck[:count], self.deck[count:]
         return dealt
 
@@ -425,7 +440,7 @@ class Nemesis:
         return [name.removeprefix("fault_").replace("_", "-") for name in vars(Nemesis) if name.startswith("fault_")]
 
     def fault(self, name, target):
-        if name not in ("kill-containerd", "drain", "cut-one-link", "swap-roles"):
+        if name not in ("kill-containerd", "hang-containerd", "drop-tunnel", "demote-beside-full-disk", "drain", "cut-one-link", "swap-roles"):
             self.disturbed.add(target)
         return contextlib.contextmanager(getattr(self, "fault_" + name.replace("-", "_")))(target)
 
@@ -472,6 +487,16 @@ class Nemesis:
         target.send(signal.SIGKILL, CONTAINERD)
         yield
 
+    def fault_hang_containerd(self, target):
+        target.send(signal.SIGSTOP, CONTAINERD)
+        try:
+            yield
+        finally:
+            target.send(signal.SIGCONT, CONTAINERD)
+
+    def fault_drop_tunnel(self, target):
+        yield from self.cut(itertools.product(self.others(target), [target]), "udp dport 4789")
+
     def fault_power_off(self, target):
         target.power("kill")
         try:
@@ -499,11 +524,13 @@ class Nemesis:
         other = self.chance.choice([manager for manager in self.swarm.managers() if manager is not target])
         # The leader still reaches a majority, so the other end is the one that must give way.
         self.disturbed.add(other if target is self.leader else target)
+        self.suspects = {target, other}
         yield from self.cut(self.both_ways([target], [other]))
 
     def fault_split(self, target):
         side = [target, self.chance.choice(self.others(target))]
         self.disturbed.update(side)
+        self.suspects = set(side if sum(machine.is_manager for machine in side) < 2 else self.others(*side))
         yield from self.cut(self.both_ways(side, self.others(*side)))
 
     def fault_lose_packets(self, target):
@@ -585,6 +612,7 @@ class Nemesis:
             if retry(clone.standing)["LocalNodeState"] == "locked":
                 clone.must("POST", "/swarm/unlock", {"UnlockKey": self.swarm.unlock_keys[0]})
             clone.await_error("seems to be a clone")
+            self.suspects = {clone}
             yield
             expect(not clone.must("GET", "/containers/json?all=1"), "the clone has containers")
         finally:
@@ -594,6 +622,7 @@ class Nemesis:
         """The leader goes on alone, because it has every acknowledged write. The others return and are promoted."""
         self.disturbed.update(self.swarm.machines)
         lost = [manager for manager in self.swarm.managers() if manager is not self.leader]
+        self.suspects = set(lost)
         at_once(lambda manager: manager.daemon("stop"), lost)
         expiry = self.chance.randrange(48, 480) * 3600 * 10 ** 9
         self.leader.must("POST", "/swarm/init", {"ListenAddr": "0.0.0.0:2377", "ForceNewCluster": True, "Spec": {"CAConfig": {"NodeCertExpiry": expiry}}}, 120)
@@ -702,6 +731,21 @@ def check_machine(machine, tasks, web, names):
     expect(said.count(page) == len(names) + 1, f"{machine.name}: not all tasks answer on the overlay")
 
 
+def check_doctor(swarm, fault, suspects):
+    """Asks a manager that is well, and the suspects. Only a clock and a clone may be known to the suspect alone."""
+    well = next((manager for manager in swarm.managers() if manager not in suspects), swarm.managers()[0])
+    asked = [well, *(suspects if fault != "pause" else [])]
+    with concurrent.futures.ThreadPoolExecutor(6) as pool:
+        answers = list(pool.map(Machine.doctor, asked))
+    everything, names = sum(answers, []), {machine.name for machine in suspects if fault in NAMED}
+    say(f"    doctor: {[found['What'][:150] for found in answers[0]]}")
+    told = [f"{found['What']} > {found['Cure']}" for found in (everything if fault in ("wrong-clock", "clone") else answers[0]) if found["Object"]["Name"] in names]
+    expect(fault not in NAMED or any(re.search(NAMED[fault], text) for text in told), f"doctor does not name it: {everything}")
+    # The scheduled job has no second try, so any earlier fault may have failed its last run.
+    blamed = [found for found in everything if "--force-new-cluster" in found["Cure"] or not (found["Follows"] or found["Object"]["Name"] in names | {"minutely"})]
+    expect(not blamed, f"doctor blames something else: {blamed}")
+
+
 def recover(swarm, limit, checks=(check_managers, check_nodes, check_roles, check_tasks)):
     """Returns the seconds until each check passed, and the last complaint if one never did."""
     start, times = now(), {}
@@ -807,19 +851,19 @@ def longest_gap(history, start, end):
 
 def play_round(swarm, clients, nemesis, options):
     chance, leader = nemesis.chance, swarm.leader()
-    names = nemesis.deal(options.faults)
+    hold = options.hold or chance.choice([3, 8, 12] if options.quick else [3, 8, 15, 25, LONG])
+    names = nemesis.deal(options.faults, hold >= LONG)
     # Faults that need a leader begin first and end last.
     names.sort(key=lambda name: name not in ("drain", "swap-roles", "rotate-unlock-key"))
     followers = [manager for manager in swarm.managers() if manager is not leader]
     roles = {"leader": [leader], "follower": followers, "worker": nemesis.others(*swarm.managers())}
     aims = chance.choices(list(roles), [2, 2, 1], k=len(names))
     targets = [chance.choice(roles[aim]) for aim in aims]
-    hold = chance.choice([3, 8, 12] if options.quick else [3, 8, 15, 25])
     title = " + ".join(f"{name} {aim} {target.name}" for name, aim, target in zip(names, aims, targets))
     say(f"{title}, {hold} s")
     start, trouble = now(), None
     managers, term = set(swarm.managers()), leader.term()
-    nemesis.leader, nemesis.disturbed = leader, set()
+    nemesis.leader, nemesis.disturbed, nemesis.suspects = leader, set(), set()
     if not options.quick:
         clients.deploying.set()
     try:
@@ -828,6 +872,11 @@ def play_round(swarm, clients, nemesis, options):
                 held.enter_context(nemesis.fault(name, target))
                 time.sleep(chance.uniform(0, 1))
             time.sleep(hold)
+            try:  # some faults heal only if this block ends without an error
+                if hold >= LONG:
+                    check_doctor(swarm, names[0], nemesis.suspects or nemesis.disturbed or set(targets))
+            except RuntimeError as complaint:
+                trouble = str(complaint)
     except RuntimeError as error:
         trouble = f"the nemesis failed: {error}"
     clients.deploying.clear()
@@ -905,6 +954,7 @@ def parse():
     parser.add_argument("--autolock", action="store_true", help="lock the managers from the start, and unlock each after its starts")
     parser.add_argument("--minutes", type=float, default=60, help="ends after so many minutes at the latest")
     parser.add_argument("--faults", type=lambda text: text.split(","), default=Nemesis.names(), help="some of " + ",".join(Nemesis.names()))
+    parser.add_argument("--hold", type=int, help=f"seconds for every fault; from {LONG} on, doctor is asked")
     parser.add_argument("--pace", type=float, default=0.5, help="a client's mean pause, in seconds")
     parser.add_argument("--timeout", type=float, default=150, help="seconds that the swarm has to become whole")
     parser.add_argument("--quick", action="store_true", help="for a busy host: no service updates, and between rounds wait only for writes")

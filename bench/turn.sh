@@ -5,6 +5,7 @@
 #   bench/turn.sh waiting NODES SERVICES TASKS_OF_EACH  one service more while those find no node or address
 #   bench/turn.sh network NODES SERVICES TASKS_OF_EACH  one service more on their network, with the orders of all nodes
 #   bench/turn.sh steps NODES TASKS                     one step of an update, of a global service's update, of a job
+#   bench/turn.sh features NODES FEW MANY               a service's life with each feature at two sizes; ONLY=REGEX, ROUNDS=N
 #   bench/turn.sh lists NODES SERVICES TASKS_OF_EACH    service ls, and service ps of one
 #   bench/turn.sh parts [OPTIONS_OF_JMH]                finding, applying, encoding and decoding a task; Maven fetches JMH
 set -euo pipefail
@@ -16,7 +17,7 @@ work=$(mktemp -d)
 trap 'rm -r "$work"' EXIT
 path="$work:$work/*:$program/lib/*"
 source=Turns main=io.panal.bench.Turns
-if [ "${1:?place, more, waiting, network, steps, lists or parts}" = parts ]; then
+if [ "${1:?place, more, waiting, network, steps, features, lists or parts}" = parts ]; then
     shift
     source=Parts main=org.openjdk.jmh.Main
     for library in org.openjdk.jmh:jmh-{core,generator-annprocess}:1.37 net.sf.jopt-simple:jopt-simple:5.0.4 org.apache.commons:commons-math3:3.6.1; do
@@ -25,4 +26,4 @@ if [ "${1:?place, more, waiting, network, steps, lists or parts}" = parts ]; the
 fi
 "$jdk/javac" -proc:full -implicit:class -d "$work" -cp "$path" -sourcepath "$sources" "$sources/io/panal/bench/$source.java"
 # Java runs as in the manager of a large swarm (docs/operations.md).
-"$jdk/java" -Xms"${HEAP:-4g}" -Xmx"${HEAP:-4g}" -Xmn512m -XX:+UseG1GC -XX:+UseTransparentHugePages -XX:+UseCompactObjectHeaders -cp "$path" "$main" "$@"
+"$jdk/java" -Donly="${ONLY:-.*}" -Drounds="${ROUNDS:-1}" -Xms"${HEAP:-4g}" -Xmx"${HEAP:-4g}" -Xmn512m -XX:+UseG1GC -XX:+UseTransparentHugePages -XX:+UseCompactObjectHeaders -cp "$path" "$main" "$@"

@@ -6,12 +6,11 @@ import { Icon } from '../parts/Icon.js';
 import { standingOf } from '../picture/Column.js';
 import { eventText } from '../picture/reasons.js';
 import { conditionOf } from '../picture/states.js';
-import { useRouteTroubles } from '../routes/Routes.js';
 import { Usage } from '../usage/Usage.js';
 import { say } from '../words.js';
-import { useVolumeTroubles } from '../volumes/troubles.js';
 import { Ago } from './formats.js';
 import { Missing, Page, Section } from './Page.js';
+import { problemCards, useProblems } from './Problems.js';
 import { byName } from './Table.js';
 import { ServiceTrouble, TroubleCard } from './Trouble.js';
 import { isMissed, isTroubled, troublesOf } from './troubles.js';
@@ -41,8 +40,9 @@ function cardOf(cluster, trouble, at) {
 function Troubles({ cluster }) {
     const isWhole = useSignal(false);
     const { picture, live } = cluster;
-    const others = [...useVolumeTroubles(cluster), ...useRouteTroubles(cluster)].map(({ text, ...card }) => html`<${TroubleCard} ...${card}><p>${text}</p><//>`);
-    const cards = [...troublesOf(picture).map((trouble, at) => cardOf(cluster, trouble, at)), ...others];
+    const { value, failure } = useProblems(cluster);
+    const own = () => troublesOf(picture).map((trouble, at) => cardOf(cluster, trouble, at));
+    const cards = value?.lists ? problemCards(cluster, value.problems, FIRST_TROUBLES) : value ? own() : [];
     if (cards.length) {
         const hidden = isWhole.value ? 0 : cards.length - FIRST_TROUBLES;
         return html`<${Section} title=${say('dashboard.needsYou')} note=${cards.length}>
@@ -51,8 +51,8 @@ function Troubles({ cluster }) {
         <//>`;
     }
     // Old data proves nothing about now.
-    if (live.freshness.value.state === 'stale' || !picture.reachable) return null;
-    const changing = [...picture.services.values()].filter((service) => conditionOf(service)[0] === 'busy').length;
+    if (live.freshness.value.state === 'stale' || !picture.reachable || !value || failure) return null;
+    const changing = [...picture.services.values()].filter((service) => conditionOf(service)[0] === 'busy' || isTroubled(service)).length;
     return html`<p class=${'verdict notice ' + (changing ? 'busy' : 'good')} role="status">
         <${Icon} name=${changing ? 'clock' : 'check'} />${changing ? say('dashboard.changing', { count: changing }) : say('dashboard.allWell')}
     </p>`;

@@ -1,4 +1,4 @@
-// What is wrong with a cluster, the worst first. It decides, and has no words.
+// What is wrong with a swarm of Docker, the worst first, and the marks of nodes and services. It decides, and has no words.
 
 /**
  * @typedef {{ key: string, kind: 'bad' | 'warn' } & (

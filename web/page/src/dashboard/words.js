@@ -26,6 +26,7 @@ addWords({
 
     'dashboard.needsYou': ['Needs attention', 'Requiere atención'],
     'dashboard.whatIsWrong': ['What is wrong', 'Qué va mal'],
+    'dashboard.askAdministrator': ['It has a problem. Only an administrator can read the cause.', 'Tiene un problema. Solo un administrador puede leer la causa.'],
     'dashboard.allWell': ['Nothing is wrong: all services run as they should.', 'Todo va bien: todos los servicios funcionan como deben.'],
     'dashboard.changing': ['Nothing is wrong so far. Services at work on a change or a job: {count}', 'De momento todo va bien. Servicios con un cambio o un job en curso: {count}'],
     'dashboard.failedOnce': ['A task has failed.', 'Una tarea ha fallado.'],

@@ -50,6 +50,8 @@ const REASONS = [
 
     ['task: non-zero exit ({})', 'terminó con el código $1', 'exited with status $1'],
     ['task: non-zero exit ({}): {*}', 'terminó con el código $1: $2', 'exited with status $1: $2'],
+    ['out of memory (task: non-zero exit ({}))', 'se quedó sin memoria', 'ran out of memory'],
+    ['killed after its grace period ({})', 'terminada a la fuerza tras su periodo de gracia ($1)'],
     ['dockerexec: unhealthy container', 'no superó su comprobación de salud', 'failed its health check'],
     ['unhealthy: {"} (dockerexec: unhealthy container)', 'no superó su comprobación de salud: $1', 'failed its health check: $1'],
     ['unhealthy: {"} (task: non-zero exit ({}): dockerexec: unhealthy container)', 'no superó su comprobación de salud: $1', 'failed its health check: $1'],

@@ -22,16 +22,6 @@ const nameOf = (route) => (route.name ? 'https://' + route.name : say('routes.re
 /** @param {Cluster} cluster @param {All['nodes']} nodes */
 const nodeTroubles = (cluster, nodes) => nodes.map((node) => ({ key: `proxy/${node.name}`, kind: 'bad', name: node.name, link: cluster.link('routes'), text: reasonOf(node.trouble) }));
 
-/** A service without tasks has its own card. @param {Cluster} cluster */
-export function useRouteTroubles(cluster) {
-    const { routes = [], nodes = [] } = useRoutes(cluster, 15_000).value ?? {};
-    const troubled = routes.filter((route) => route.trouble);
-    return [
-        ...nodeTroubles(cluster, nodes),
-        ...troubled.map((route) => ({ key: `route/${route.name}/${route.service}`, kind: 'bad', name: route.name || route.service, link: cluster.link('routes'), text: reasonOf(route.trouble) })),
-    ];
-}
-
 /** A service's routes with their states; false if it has none. @param {Cluster} cluster @param {string} service its name */
 export function useRoutesOf(cluster, service) {
     const own = useRoutes(cluster, 15_000).value?.routes.filter((route) => route.service === service) ?? [];

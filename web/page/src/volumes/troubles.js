@@ -23,8 +23,3 @@ export const toldTroubles = (cluster, volume) =>
         link: cluster.link('volumes', volume.name),
         text: `${say('volumes.trouble.' + what, { node: volume.hostname, name: volume.name })} ${reasonOf(reason)}`.trim(),
     }));
-
-/** @param {Cluster} cluster */
-export function useVolumeTroubles(cluster) {
-    return useVolumes(cluster, 15_000).value?.volumes.flatMap((volume) => toldTroubles(cluster, volume)) ?? [];
-}

@@ -43,7 +43,7 @@ describe('volumes', () => {
         await click('Back up now');
         await sees('no database');
         await follow('Overview');
-        await sees('The last backup of the volume failed.');
+        await sees('The last backup of volume volumes-data failed');
         await follow('volumes-data');
     });
 

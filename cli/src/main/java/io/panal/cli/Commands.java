@@ -1,5 +1,6 @@
 package io.panal.cli;
 
+import io.panal.cli.alert.AlertCommands;
 import io.panal.cli.command.CommandLine;
 import io.panal.cli.command.Subcommand;
 import io.panal.cli.doctor.DoctorCommand;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class Commands implements Subcommand.Lookup {
     static final List<String> TITLES = List.of("Swarm Commands", "Commands");
     static final List<List<String>> NAMES = List.of(
-            List.of("config", "node", "route", "secret", "service", "stack", "swarm", "volume"),
+            List.of("alert", "config", "node", "route", "secret", "service", "stack", "swarm", "volume"),
             List.of(
                     "completion",
                     "container",
@@ -63,6 +64,7 @@ final class Commands implements Subcommand.Lookup {
         Subcommand own = switch (name) {
             case "completion" -> new ShellCompletion(commandLine).group();
             case "__complete" -> new ShellCompletion(commandLine).answer();
+            case "alert" -> AlertCommands.group();
             case "node" -> NodeCommands.group();
             case "route" -> RouteCommands.group();
             case "stack" -> StackCommands.group();

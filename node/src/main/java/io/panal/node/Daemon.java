@@ -20,6 +20,7 @@ import io.panal.images.mirror.MadeImages;
 import io.panal.images.outside.Outside;
 import io.panal.images.transfer.Substitutes;
 import io.panal.kernel.crypto.OpenSsl;
+import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.system.NetworkNamespace;
 import io.panal.kernel.system.OpenDescriptor;
 import io.panal.kernel.system.Priority;
@@ -36,6 +37,8 @@ import io.panal.node.configuration.ReloadableSettings;
 import io.panal.node.engine.Engine;
 import io.panal.node.engine.system.BuildFacts;
 import io.panal.node.engine.system.EngineFacts;
+import io.panal.node.health.NodeHealth;
+import io.panal.node.health.WatchedHost;
 import io.panal.node.host.ContainerNetworks;
 import io.panal.node.host.ContainerServices;
 import io.panal.node.host.ContainerShutdown;
@@ -67,6 +70,7 @@ import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -128,6 +132,7 @@ public final class Daemon {
                         : "encryption uses Java's own ciphers: large images are slow without OpenSSL 3");
         try {
             Priority.raise();
+            Priority.protectFromOomKiller();
         } catch (IOException refused) {
             LOG.log(
                     INFO,
@@ -140,6 +145,7 @@ public final class Daemon {
         // A signal that arrives during the start takes effect afterwards, so that nothing is left half created.
         ProcessSignals.on("TERM", end::countDown);
         ProcessSignals.on("INT", end::countDown);
+        LastingThreads.endProcessBy(this::stopAfterFailure);
         Stopwatch begin = Stopwatch.started();
         DaemonDirectories.data(options.directories().data());
         DaemonDirectories.run(
@@ -233,6 +239,7 @@ public final class Daemon {
             var usage = new UsageRecorder(opened.containers());
             var proxy = new HttpsProxy(
                     options.directories().run(), options.directories().data(), opened.dataplane());
+            var health = new NodeHealth(this::stopAfterFailure);
             SwarmNode node = new SwarmNode(new SwarmNode.Host(
                     options.directories().data(),
                     options.directories().run(),
@@ -251,6 +258,7 @@ public final class Daemon {
                     shared,
                     opened.dataplane().listeners(),
                     events,
+                    health,
                     () -> {
                         shared.swarmLeft();
                         proxy.clear();
@@ -259,7 +267,9 @@ public final class Daemon {
                     },
                     this::stopAfterFailure));
             swarm.set(Optional.of(node));
+            health.start(new WatchedHost(options, opened.containers(), opened.dataplane(), proxy), node);
             try (usage;
+                    health;
                     proxy;
                     SwarmRegistry registry = new SwarmRegistry(
                             shared,
@@ -282,6 +292,7 @@ public final class Daemon {
                                     new SwarmEngines(node, tasksSocket()),
                                     new SwarmUsages(node, usage),
                                     new SwarmProxies(node, proxy),
+                                    health,
                                     events,
                                     registries),
                             new Engine.Host(containers, images, volumes, registry, restic));
@@ -375,10 +386,21 @@ public final class Daemon {
     }
 
     private void stopAfterFailure(String why) {
-        if (broken.compareAndSet(Optional.empty(), Optional.of(why))) {
+        if (end.getCount() > 0 && broken.compareAndSet(Optional.empty(), Optional.of(why))) {
             LOG.log(System.Logger.Level.ERROR, () -> "daemon cannot continue reason=" + why);
             end.countDown();
+            Thread.ofVirtual().name("last-resort").start(this::haltLater);
         }
+    }
+
+    /// An orderly stop may wait for the very thread that has failed.
+    private void haltLater() {
+        try {
+            Thread.sleep(Duration.ofSeconds(15));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        Runtime.getRuntime().halt(BROKEN);
     }
 
     /// The parts for this host alone: containers and networks.

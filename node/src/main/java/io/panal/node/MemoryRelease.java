@@ -1,5 +1,6 @@
 package io.panal.node;
 
+import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.system.LibcMemory;
 import java.time.Duration;
 
@@ -24,7 +25,7 @@ final class MemoryRelease {
 
     /// Checks repeatedly until the process ends.
     static void watch() {
-        Thread _ = Thread.ofVirtual().name("memory-release").start(() -> {
+        Thread _ = LastingThreads.virtual("memory-release").start(() -> {
             try {
                 new MemoryRelease().run();
             } catch (InterruptedException _) {

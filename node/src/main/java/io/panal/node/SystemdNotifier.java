@@ -1,6 +1,7 @@
 package io.panal.node;
 
 import io.panal.core.ProgressTimeout;
+import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.system.ProcessActivity;
 import io.panal.kernel.system.UnixDatagrams;
 import java.io.IOException;
@@ -108,7 +109,7 @@ record SystemdNotifier(Optional<String> socket, Optional<Duration> watchdog) {
 
     /// Sends signs of life as long as the daemon works; systemd restarts it when they stop.
     void watch(BooleanSupplier isAlive) {
-        watchdog.ifPresent(within -> Thread.ofVirtual().name("watchdog").start(() -> {
+        watchdog.ifPresent(within -> LastingThreads.virtual("watchdog").start(() -> {
             try {
                 while (true) {
                     if (isAlive.getAsBoolean()) {

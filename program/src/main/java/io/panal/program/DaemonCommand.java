@@ -96,6 +96,7 @@ final class DaemonCommand implements Subcommand.Action {
             -p, --pidfile string   File that the daemon writes its process id to
             --raw-logs   Ignored: the log has no colours
             --registry-mirror list   Mirrors of the public registry: http://HOST:PORT or https://HOST
+            --reserved-memory string   Panal's own: memory that all containers together leave to the daemon and the host; 0 for none (default 256m and 3 percent)
             --rootless   Not supported: the daemon needs root
             --seccomp-profile string   Not supported: say it for a container: docker run --security-opt seccomp=FILE
             --selinux-enabled   Not supported: containers have no SELinux labels here

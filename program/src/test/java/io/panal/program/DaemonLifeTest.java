@@ -267,4 +267,27 @@ class DaemonLifeTest {
                     .isEqualTo("site\n");
         }
     }
+
+    @Test
+    void aLastingThreadThatThrowsEndsTheDaemon(@TempDir Path own) throws Exception {
+        List<String> java = List.of(
+                ProcessHandle.current().info().command().orElseThrow(),
+                "-XX:TieredStopAtLevel=1",
+                "--enable-native-access=ALL-UNNAMED",
+                "-cp",
+                System.getProperty("java.class.path"),
+                ThrowingDaemon.class.getName());
+        try (var daemon = new DaemonProcess(own, Map.of(), java, List.of())) {
+            assertThat(DaemonProcess.holds(
+                            () -> daemon.ask(daemon.socket(), "ps").startsWith("CONTAINER")))
+                    .as(daemon.logged())
+                    .isTrue();
+
+            daemon.signal("WINCH");
+
+            assertThat(daemon.exitCode()).contains(70);
+            assertThat(daemon.logged())
+                    .contains("daemon cannot continue reason=thread doomed: java.lang.IllegalStateException: a bug");
+        }
+    }
 }

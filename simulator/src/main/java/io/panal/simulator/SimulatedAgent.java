@@ -156,7 +156,11 @@ final class SimulatedAgent {
             }
             case Downward.Orders whole -> ordered(whole.session(), by.heard().heard(whole));
             case Downward.Changes news -> ordered(news.session(), by.heard().heard(news));
-            case Downward.Released _, Downward.Hosted _, Downward.OfImages _, Downward.Taken _ -> {}
+            case Downward.Released _,
+                    Downward.Hosted _,
+                    Downward.OfImages _,
+                    Downward.Taken _,
+                    Downward.Surroundings _ -> {}
         }
     }
 

@@ -4,9 +4,12 @@ import io.panal.core.agent.Assignment;
 import io.panal.core.agent.Downward;
 import io.panal.core.agent.LastOrders;
 import io.panal.core.agent.Report;
+import io.panal.core.agent.VolumeOrder;
+import io.panal.core.agent.VolumeReports;
 import io.panal.core.manager.Manager;
 import io.panal.core.manager.ManagerEffect;
 import io.panal.core.manager.ManagerEvent;
+import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
@@ -15,6 +18,7 @@ import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
 import io.panal.core.model.TaskStatus;
+import io.panal.core.model.Volume;
 import io.panal.core.model.Voters;
 import io.panal.core.store.View;
 import java.lang.management.ManagementFactory;
@@ -108,11 +112,22 @@ final class Leader {
                 ? news.changes().tasks().put()
                 : order.assignments().tasks();
         events.add(new ManagerEvent.Connected(order.node(), order.session(), order.assignments().generation()));
+        confirmVolumes(order);
         if (!fresh.isEmpty()) {
             events.add(new ManagerEvent.Reported(
                     order.node(),
                     order.session(),
                     fresh.stream().map(this::obeyed).toList()));
+        }
+    }
+
+    private void confirmVolumes(ManagerEffect.Assign order) {
+        List<VolumeOrder> volumes = order.assignments().volumes();
+        if (volumes.stream().anyMatch(each -> each.role() instanceof VolumeOrder.Own own && own.state() == Volume.State.EXPECTED)) {
+            List<VolumeReports.Report> reports = volumes.stream()
+                    .map(each -> new VolumeReports.Report(each.volume(), each.epoch(), new VolumeReports.Kept(each.epoch(), 0, "")))
+                    .toList();
+            events.add(new ManagerEvent.VolumesReported(order.node(), order.session(), new VolumeReports(reports, Map.of())));
         }
     }
 
@@ -157,6 +172,8 @@ final class Leader {
             events.add(new ManagerEvent.Committed(number, view));
         } else if (effect instanceof ManagerEffect.Assign order) {
             obey(order);
+        } else if (effect instanceof ManagerEffect.Reply(long _, Answer answer) && !(answer instanceof Answer.Done)) {
+            throw new IllegalStateException("refused: " + answer);
         }
     }
 }

@@ -1,19 +1,19 @@
 package io.panal.bench;
 
-import java.util.Iterator;
-import java.util.ArrayList;
-import java.util.List;
-import io.panal.core.model.ServiceSpec;
-import io.panal.core.model.Service;
+import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Command;
 import io.panal.core.model.Id;
+import io.panal.core.model.Network;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;
 import io.panal.core.store.View;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Iterator;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import io.panal.core.codec.Codec;
-import io.panal.core.model.Network;
-import java.nio.charset.StandardCharsets;
 
 /// What the leader's turns cost in processor time, without log, links and nodes.
 ///
@@ -34,6 +34,7 @@ public final class Turns {
             case "more" -> more(numbers[0], numbers[1], numbers[2]);
             case "waiting" -> waiting(numbers[0], numbers[1], numbers[2]);
             case "network" -> network(numbers[0], numbers[1], numbers[2]);
+            case "features" -> Features.measure(numbers[0], numbers[1], numbers[2], System.getProperty("only", ".*"));
             case "steps" -> steps(numbers[0], numbers[1]);
             case "lists" ->
                 Lists.measure(

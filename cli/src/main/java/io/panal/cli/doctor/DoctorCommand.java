@@ -7,28 +7,37 @@ import io.panal.cli.command.Subcommand;
 import io.panal.client.engine.DaemonAddress;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RequestPath;
+import io.panal.client.health.ProblemList;
 import io.panal.client.json.Json;
 import io.panal.client.json.JsonObject;
-import io.panal.client.route.SwarmRoutes;
 import io.panal.client.session.CommandFailure;
+import io.panal.client.text.Text;
 import io.panal.core.host.FirewallPermission;
-import io.panal.core.manager.control.Answers;
+import io.panal.core.model.Condition.Kind;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
+import java.io.InterruptedIOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.time.OffsetDateTime;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/// `panal doctor`: checks this host and, through a manager, its swarm.
+/// `panal doctor`: checks this host's installation, and shows the daemon's list of problems.
 public final class DoctorCommand implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal doctor",
@@ -37,6 +46,9 @@ public final class DoctorCommand implements Subcommand.Action {
             "--fix   Let Panal's packets pass this host's firewall from now on, and repair its networks\n"
                     + "--json   Print all checks and problems as JSON\n",
             CommandUsage.Arity.NONE);
+
+    private static final String OWN_NETWORKS = "/panal/network?compare=false";
+    private static final Duration TIMEOUT = Duration.ofSeconds(25);
 
     private final InspectedHost host;
 
@@ -56,24 +68,21 @@ public final class DoctorCommand implements Subcommand.Action {
         if (arguments.isOn("fix")) {
             fix(session, isHere, arguments.isOn("json") ? session.err()::println : session.out()::println);
         }
-        String data = "/var/lib/panal";
+        if (isHere) {
+            look(checks);
+        }
+        boolean isPartial = false;
         try {
-            JsonObject info = session.engine().get("/info");
-            data = info.text("DockerRootDir");
-            if (isHere) {
-                look(data, checks);
-            }
-            daemon(session.engine(), checks);
-            swarm(session, info, checks);
+            isPartial = ask(session.engine(), isHere, checks);
         } catch (IOException silent) {
-            if (isHere && !checks.containsKey("disk")) {
-                look(data, checks);
+            if (isHere) {
+                checks.put("disk", HostChecks.disk(host, "/var/lib/panal"));
             }
             checks.put(
                     "daemon",
                     List.of(new Finding(
                             String.valueOf(silent.getMessage()),
-                            "systemctl start panal; to find out why it ended: journalctl -u panal")));
+                            "run `systemctl restart panal`; `journalctl -u panal` says what has happened")));
         }
         if (arguments.isOn("json")) {
             session.out().println(Json.indented(shown(checks), "    "));
@@ -82,10 +91,13 @@ public final class DoctorCommand implements Subcommand.Action {
         }
         if (!isHere) {
             session.err()
-                    .println(
-                            "The host's disk, programs and kernel were not checked: run panal doctor on the node itself.");
+                    .println("The host's programs and kernel were not checked: run panal doctor on the node itself.");
         }
-        return checks.values().stream().allMatch(List::isEmpty) ? 0 : 1;
+        if (isPartial) {
+            session.err()
+                    .println("The rest of the swarm was not checked: run panal doctor on a manager that has a leader.");
+        }
+        return checks.values().stream().flatMap(List::stream).allMatch(Finding::isNote) ? 0 : 1;
     }
 
     /// Permits the daemon to open the firewall, and has it do so at once.
@@ -115,9 +127,9 @@ public final class DoctorCommand implements Subcommand.Action {
         }
     }
 
-    private void look(String data, Map<String, List<Finding>> checks) {
+    private void look(Map<String, List<Finding>> checks) {
         checks.put("clock", HostChecks.clock(host));
-        checks.put("disk", HostChecks.disk(host, data));
+
         checks.put("programs", HostChecks.programs(host));
         checks.put("kernel", KernelChecks.version(host));
         checks.put("modules", KernelChecks.modules(host));
@@ -126,118 +138,71 @@ public final class DoctorCommand implements Subcommand.Action {
         checks.put("ports", PortChecks.taken(host));
     }
 
-    private static void daemon(EngineClient engine, Map<String, List<Finding>> checks) throws IOException {
-        List<Finding> networks = new ArrayList<>();
-        JsonObject health = engine.get("/panal/network");
-        if (health.isTrue("OpenRouter")) {
-            networks.add(new Finding(
-                    "the daemon has switched forwarding on, and no firewall keeps this node from routing for strangers",
-                    "panal doctor --fix; if it is meant to be a router, set ip-forward-no-drop in daemon.json"));
+    /// A daemon that hangs is what this command must report, not share.
+    private static <T> T inTime(Callable<T> question) throws IOException {
+        var answer = new FutureTask<>(question);
+        Thread.ofPlatform().daemon().start(answer);
+        try {
+            return answer.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+        } catch (ExecutionException failed) {
+            throw failed.getCause() instanceof IOException refused ? refused : new IOException(failed.getCause());
+        } catch (TimeoutException _) {
+            throw new IOException("the daemon has not answered for %d s".formatted(TIMEOUT.toSeconds()));
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            throw new InterruptedIOException("interrupted");
         }
-        for (JsonObject node : health.trees("Nodes")) {
-            String name = node.text("Hostname").isEmpty() ? "this node" : "node " + node.text("Hostname");
-            for (String problem : node.texts("Problems")) {
-                networks.add(
-                        new Finding(name + ": " + problem, "remove that cause; `panal network doctor` checks again"));
-            }
-            if (!node.trees("Differences").isEmpty()) {
-                networks.add(new Finding(
-                        "%s: %d differences from the wanted state"
-                                .formatted(name, node.trees("Differences").size()),
-                        "panal network doctor --fix"));
-            }
-        }
-        checks.put("daemon", List.of());
-        checks.put("networks", networks);
     }
 
-    private void swarm(Session session, JsonObject info, Map<String, List<Finding>> checks)
-            throws CommandFailure, IOException {
-        if (info.text("Swarm.LocalNodeState").equals("active")) {
-            checks.put("ports", PortChecks.reported(info));
+    /// Only what was observed gets a line, because a line without a problem says ok.
+    ///
+    /// @return whether the node is in a swarm of which it knows only itself
+    private boolean ask(EngineClient engine, boolean isHere, Map<String, List<Finding>> checks) throws IOException {
+        ProblemList list = inTime(() -> ProblemList.read(engine, true))
+                .orElseThrow(() -> new IOException("this daemon lists no problems: it is Docker, or an older Panal"));
+        boolean isInSwarm = !list.node().isEmpty();
+        if (isInSwarm) {
+            // It may have other ports than the default ones.
+            checks.remove("ports");
         }
-        if (info.has("Swarm.WaitsFor")) {
-            checks.put(
-                    "membership",
-                    List.of(new Finding(
-                            info.text("Swarm.WaitsFor"),
-                            "the node keeps trying; docs/operations.md has more under \"Membership\"")));
+        Kind last = list.isOfSwarm() ? Kind.SERVICES : isInSwarm ? Kind.PEERS : Kind.NETWORKS;
+        EnumSet.range(Kind.DAEMON, last).stream()
+                .filter(kind -> isInSwarm || (kind != Kind.CLOCK && kind != Kind.PORTS))
+                .forEach(kind -> checks.putIfAbsent(kind.word(), List.of()));
+        list.entries()
+                .forEach(entry ->
+                        add(checks, entry.text("Kind"), new Finding(entry.text("Cause"), entry.text("Cure"), entry)));
+        if (isHere
+                && checks.getOrDefault("daemon", List.of()).isEmpty()
+                && inTime(() -> engine.get(OWN_NETWORKS)).isTrue("OpenRouter")) {
+            add(
+                    checks,
+                    "networks",
+                    new Finding(
+                            "the daemon has switched forwarding on, and no firewall keeps this node from routing for strangers",
+                            "panal doctor --fix; if it is meant to be a router, set ip-forward-no-drop in daemon.json"));
         }
-        String error = info.text("Swarm.Error");
-        if (!error.isEmpty()) {
-            String cure = switch (info.text("Swarm.LocalNodeState")) {
-                case "locked" -> "docker swarm unlock";
-                case "error" ->
-                    "do as described above; docs/operations.md has each step under \"Membership\" and \"Damaged files\"";
-                default ->
-                    error.equals(Answers.NO_LEADER.why())
-                            ? "start the other managers; if most of them are lost for good: docker swarm init --force-new-cluster"
-                            : "remove that cause; this manager has no vote until then";
-            };
-            checks.put("swarm", List.of(new Finding(error, cure)));
-            return;
+        if (isHere
+                && list.isOfSwarm()
+                && checks.getOrDefault("leader", List.of()).isEmpty()) {
+            // A node with a known problem must not be blamed on a firewall too.
+            Set<String> explained = list.problems().stream()
+                    .map(problem -> problem.text("Object.ID"))
+                    .collect(Collectors.toSet());
+            List<JsonObject> others = inTime(() -> engine.list("/nodes")).stream()
+                    .filter(node -> !explained.contains(node.text("ID"))
+                            && !node.text("ID").equals(list.node()))
+                    .toList();
+            checks.put("connections to other nodes", ConnectionChecks.ways(host, others));
         }
-        if (!info.isTrue("Swarm.ControlAvailable")) {
-            return;
-        }
-        EngineClient engine = session.engine();
-        List<JsonObject> nodes = engine.list("/nodes");
-        checks.put("quorum", SwarmChecks.quorum(nodes));
+        return isInSwarm && !list.isOfSwarm();
+    }
+
+    private static void add(Map<String, List<Finding>> checks, String name, Finding found) {
         checks.put(
-                "nodes",
-                SwarmChecks.nodes(
-                        nodes,
-                        info.has("SystemTime")
-                                ? OffsetDateTime.parse(info.text("SystemTime")).toInstant()
-                                : session.now()));
-        checks.put("volumes", VolumeChecks.of(engine.list("/panal/volumes"), nodes, session.now()));
-        checks.put(
-                "certificates",
-                SwarmChecks.certificates(
-                        engine.get("/swarm"), measure(engine, "panal_node_certificate_end_seconds"), session.now()));
-        SwarmRoutes.Survey survey = SwarmRoutes.survey(engine);
-        if (!survey.routes().isEmpty()) {
-            checks.put("routes", routes(survey, session.now()));
-        }
-        Map<String, String> labels = engine.get("/swarm").strings("Spec.Labels");
-        if (labels.containsKey("io.panal.backup.schedule")) {
-            checks.put("backup of the swarm", SwarmChecks.backup(labels));
-        }
-        if (session.endpoint().place() instanceof DaemonAddress.Place.Unix) {
-            checks.put("connections to other nodes", SwarmChecks.ways(host, nodes, info.text("Swarm.NodeAddr")));
-        }
-    }
-
-    private static List<Finding> routes(SwarmRoutes.Survey survey, Instant now) {
-        List<Finding> findings = new ArrayList<>();
-        survey.nodeProblems()
-                .forEach(problem ->
-                        findings.add(new Finding(problem, "remove that cause; the node tries again by itself")));
-        for (JsonObject route : survey.routes()) {
-            String name = route.text("Name").isEmpty() ? "no route" : route.text("Name");
-            SwarmRoutes.certificateTrouble(route, now)
-                    .ifPresent(why -> findings.add(new Finding(
-                            "%s (service %s): %s".formatted(name, route.text("Service"), why),
-                            "docs/https.md has a cure for each reason"
-                                    + (route.text("Name").isEmpty() || route.isTrue("Own")
-                                            ? ""
-                                            : "; afterwards `panal route renew HOST` skips the wait"))));
-            SwarmRoutes.closedPort(route)
-                    .ifPresent(why -> findings.add(new Finding(
-                            "%s: %s".formatted(name, why),
-                            "write the container's own port into the label, and let the program listen on 0.0.0.0")));
-        }
-        return findings;
-    }
-
-    private static double measure(EngineClient engine, String name) throws IOException {
-        try (InputStream metrics = engine.stream("/metrics")) {
-            return new String(metrics.readAllBytes(), StandardCharsets.UTF_8)
-                    .lines()
-                    .filter(line -> line.startsWith(name + " "))
-                    .mapToDouble(line -> Double.parseDouble(line.substring(name.length() + 1)))
-                    .sum();
-        }
+                name,
+                Stream.concat(checks.getOrDefault(name, List.of()).stream(), Stream.of(found))
+                        .toList());
     }
 
     private static void print(Session session, Map<String, List<Finding>> checks) {
@@ -246,7 +211,14 @@ public final class DoctorCommand implements Subcommand.Action {
                 session.out().println("ok     " + name);
             }
             for (Finding finding : findings) {
-                session.out().println("WRONG  %s: %s".formatted(name, finding.what()));
+                String since = finding.listed().has("Since") && !finding.isNote()
+                        ? " (since %s)"
+                                .formatted(Text.ago(finding.listed().text("Since"), session.now())
+                                        .toLowerCase(Locale.ROOT))
+                        : "";
+                session.out()
+                        .println("%-6s %s: %s%s"
+                                .formatted(finding.isNote() ? "note" : "WRONG", name, finding.what(), since));
                 session.out().println("       > " + finding.cure());
             }
         });
@@ -260,11 +232,13 @@ public final class DoctorCommand implements Subcommand.Action {
                 Map<String, @Nullable Object> one = new LinkedHashMap<>();
                 one.put("What", finding.what());
                 one.put("Cure", finding.cure());
+                finding.listed().map().forEach(one::putIfAbsent);
+                one.remove("Cause");
                 found.add(one);
             }
             Map<String, @Nullable Object> check = new LinkedHashMap<>();
             check.put("Check", name);
-            check.put("OK", findings.isEmpty());
+            check.put("OK", findings.stream().allMatch(Finding::isNote));
             check.put("Found", found);
             shown.add(check);
         });

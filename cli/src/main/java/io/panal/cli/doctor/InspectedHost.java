@@ -1,5 +1,6 @@
 package io.panal.cli.doctor;
 
+import io.panal.kernel.system.SocketFailure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetSocketAddress;
@@ -13,7 +14,7 @@ import java.util.List;
 ///
 /// @param root its file system
 /// @param programs runs programs
-/// @param reach tests whether another host accepts connections on a port
+/// @param reach tests whether another host answers on a port
 record InspectedHost(Path root, Programs programs, Reach reach) {
     private static final int TIMEOUT_MILLIS = 2000;
 
@@ -69,8 +70,9 @@ record InspectedHost(Path root, Programs programs, Reach reach) {
         try (Socket socket = new Socket()) {
             socket.connect(new InetSocketAddress(address, port), TIMEOUT_MILLIS);
             return true;
-        } catch (IOException _) {
-            return false;
+        } catch (IOException failed) {
+            // A daemon that restarts refuses too, and that is no firewall's fault.
+            return SocketFailure.of(failed) == SocketFailure.REFUSED;
         }
     }
 

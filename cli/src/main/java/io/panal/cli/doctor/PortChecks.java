@@ -1,6 +1,5 @@
 package io.panal.cli.doctor;
 
-import io.panal.client.json.JsonObject;
 import io.panal.kernel.system.PortOwners;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,15 +18,6 @@ final class PortChecks {
             new Port("udp", 4789, "overlays", "--data-path-port of swarm init"));
 
     private PortChecks() {}
-
-    /// For a node in a swarm, which may have other ports than the default ones.
-    ///
-    /// @param info the answer to `GET /info`
-    static List<Finding> reported(JsonObject info) {
-        return info.texts("Swarm.Warnings").stream()
-                .map(warning -> new Finding(warning, "systemctl restart panal"))
-                .toList();
-    }
 
     /// Checks the default ports. A socket without a visible process may be one of Panal's overlays.
     static List<Finding> taken(InspectedHost host) {

@@ -7,6 +7,7 @@ import io.panal.cli.command.Subcommand;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.engine.RequestPath;
+import io.panal.client.health.ProblemList;
 import io.panal.client.json.JsonObject;
 import io.panal.client.progress.ProgressState;
 import io.panal.client.progress.Reasons;
@@ -49,6 +50,9 @@ final class ServiceWhy implements Subcommand.Action {
         reasons.forEach(session.out()::println);
         volumes(engine, service.text("Spec.Name"), String.join("\n", reasons)).forEach(session.out()::println);
         new CrashLoops(engine, session.now()).of(service, tasks).forEach(session.out()::println);
+        ProblemList.concerning(Set.of(service.text("ID")), engine).stream()
+                .filter(line -> !line.contains("`panal service why "))
+                .forEach(session.out()::println);
         return 0;
     }
 

@@ -2,6 +2,7 @@ package io.panal.client.deploy;
 
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RequestPath;
+import io.panal.client.health.ProblemList;
 import io.panal.client.json.JsonObject;
 import io.panal.client.progress.Display;
 import io.panal.client.progress.ProgressState;
@@ -21,6 +22,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// Waits until all tasks of a stack run, and watches changed services for their monitoring period.
 public final class Rollout {
@@ -153,6 +155,7 @@ public final class Rollout {
                                     stack,
                                     counted(seen.services().size(), "service"),
                                     counted(seen.running(), "task")));
+            problems(seen).forEach(session.err()::println);
             return true;
         }
         if (isOver || session.elapsed().compareTo(deadline) > 0) {
@@ -208,9 +211,22 @@ public final class Rollout {
         }
         Set<String> active = ProgressState.activeNodes(engine);
         Map<String, ProgressState> standings = new TreeMap<>(Text.NATURAL);
-        services.forEach((name, service) ->
-                standings.put(name, standing(service, tasks.getOrDefault(service.text("ID"), List.of()), active)));
+        for (JsonObject service : services.values()) {
+            ProgressState standing = standing(service, tasks.getOrDefault(service.text("ID"), List.of()), active);
+            boolean isNowhere = standing.isDone() && standing.isNowhere(service) && hasProblem(service);
+            standings.put(
+                    service.text("Spec.Name"),
+                    isNowhere ? new ProgressState(0, 0, List.of(), "it runs on no node") : standing);
+        }
         return new Seen(services, standings);
+    }
+
+    /// A global service also wants no task before its first one exists, and after all have completed.
+    private boolean hasProblem(JsonObject service) throws IOException {
+        return ProblemList.read(engine, false).stream()
+                .flatMap(list -> list.problems().stream())
+                .anyMatch(problem -> problem.text("Object.Type").equals("service")
+                        && problem.text("Object.ID").equals(service.text("ID")));
     }
 
     /// A service that was rolled back runs, but not as the file describes it.
@@ -269,8 +285,8 @@ public final class Rollout {
         String error = standing.lacking().stream()
                 // A failed task is replaced at once, so its error is seldom that of the newest task.
                 .flatMap(List::stream)
+                .filter(Reasons::hasFailed)
                 .map(task -> task.text("Status.Err"))
-                .filter(text -> !text.isEmpty())
                 .findFirst()
                 .map(text -> ": " + shortened(text.replace('\n', ' ')))
                 .orElse("");
@@ -307,6 +323,15 @@ public final class Rollout {
                 lines.add(entry.getKey() + ": its tasks run, but their monitoring period has not ended");
             }
         }
+        lines.addAll(problems(seen));
         return String.join("\n", lines);
+    }
+
+    private List<String> problems(Seen seen) throws IOException {
+        return ProblemList.concerning(
+                seen.services().values().stream()
+                        .map(service -> service.text("ID"))
+                        .collect(Collectors.toSet()),
+                engine);
     }
 }

@@ -72,6 +72,14 @@ public record ProgressState(long running, long wanted, List<List<JsonObject>> la
         return active;
     }
 
+    /// Whether the service is global, and wants no task.
+    public boolean isNowhere(JsonObject service) {
+        return wanted == 0
+                && (service.has("Spec.Mode.Global")
+                        || (service.has("Spec.Mode.GlobalJob")
+                                && !service.strings("Spec.Labels").containsKey(SCHEDULE)));
+    }
+
     /// Whether all wanted tasks run.
     public boolean isDone() {
         return running >= wanted && failure.isEmpty();

@@ -40,7 +40,9 @@ public final class Reasons {
         if (isUpdating) {
             lines.add(name + ": " + service.text("UpdateStatus.Message"));
         }
-        boolean homeless = !isUpdating && standing.lacking().isEmpty() && standing.running() < standing.wanted();
+        boolean homeless = !isUpdating
+                && standing.lacking().isEmpty()
+                && (standing.running() < standing.wanted() || standing.isNowhere(service));
         for (List<JsonObject> place : standing.lacking()
                 .subList(0, Math.min(LONGEST, standing.lacking().size()))) {
             lines.add(name + placeOf(place.getFirst()) + ": " + reason(place));
@@ -60,10 +62,14 @@ public final class Reasons {
     public Optional<String> ofRollback(JsonObject service) throws IOException {
         RequestPath all = RequestPath.of("/tasks").filters(Map.of("service", List.of(service.text("ID"))));
         return engine.list(all.toString()).stream()
-                .filter(task -> States.actual(task) > States.COMPLETE
-                        && !task.text("Status.Err").isEmpty())
+                .filter(task -> States.actual(task) > States.COMPLETE && hasFailed(task))
                 .max(Comparator.comparing(task -> Instant.parse(task.text("Status.Timestamp"))))
                 .map(task -> service.text("Spec.Name") + placeOf(task) + ": " + reason(List.of(task)));
+    }
+
+    /// A task that was killed after its grace period has an error too, but explains nothing.
+    public static boolean hasFailed(JsonObject task) {
+        return !task.text("Status.Err").isEmpty() && !task.text("Status.State").equals("shutdown");
     }
 
     /// The end of a task's name; empty for a job's first task while it has no node.
@@ -88,9 +94,7 @@ public final class Reasons {
         if (!error.isEmpty()) {
             return "%s, %s (%s)".formatted(state, error.replace('\n', ' '), since);
         }
-        List<JsonObject> failed = place.stream()
-                .filter(former -> !former.text("Status.Err").isEmpty())
-                .toList();
+        List<JsonObject> failed = place.stream().filter(Reasons::hasFailed).toList();
         if (!failed.isEmpty()) {
             JsonObject last = failed.getFirst();
             return "%s; the task before %s: %s (%s)%s"

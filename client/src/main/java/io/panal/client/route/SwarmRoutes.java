@@ -5,8 +5,8 @@ import io.panal.client.engine.RefusedException;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.ClientSession;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.route.RouteStatus;
 import java.io.IOException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -16,8 +16,6 @@ import java.util.function.Predicate;
 
 /// The swarm's routes, as commands and the dashboard see them.
 public final class SwarmRoutes {
-    /// No authority sends reminders any more.
-    private static final Duration LEAST_LIFE_OF_OWN = Duration.ofDays(14);
 
     private SwarmRoutes() {}
 
@@ -75,22 +73,18 @@ public final class SwarmRoutes {
         return Optional.of(route.text("ClosedPort")).filter(text -> !text.isEmpty());
     }
 
-    /// Why the route has no certificate, or needs another one.
-    public static Optional<String> certificateTrouble(JsonObject route, Instant now) {
-        if (!route.text("Problem").isEmpty()) {
-            return Optional.of(route.text("Problem"));
-        }
-        if (route.has("End")) {
-            Instant end = Instant.parse(route.text("End"));
-            if (end.isBefore(now)) {
-                return Optional.of("the certificate has expired");
-            }
-            if (route.isTrue("Own") && end.isBefore(now.plus(LEAST_LIFE_OF_OWN))) {
-                return Optional.of(
-                        "your certificate expires soon: create a new secret, and name it in the service's label");
-            }
-        }
-        return Optional.empty();
+    private static Optional<String> certificateTrouble(JsonObject route, Instant now) {
+        Optional<Instant> end = route.has("End") ? Optional.of(Instant.parse(route.text("End"))) : Optional.empty();
+        return new RouteStatus(
+                        route.text("Name"),
+                        route.text("Service"),
+                        0,
+                        0,
+                        "",
+                        end,
+                        route.isTrue("Own"),
+                        route.text("Problem"))
+                .trouble(now);
     }
 
     /// Prints the addresses of some services, each with the reason if it does not answer.

@@ -6,13 +6,17 @@ import static java.lang.System.Logger.Level.INFO;
 import io.panal.core.Actor;
 import io.panal.kernel.system.SingleUseThread;
 import io.panal.kernel.time.HostClock;
+import io.panal.kernel.time.Stopwatch;
+import io.panal.kernel.time.Waits;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -33,6 +37,8 @@ import org.jspecify.annotations.Nullable;
 public final class ActorLoop<E, F> implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ActorLoop.class.getName());
     private static final Duration IDLE = Duration.ofHours(1);
+    /// An event that takes longer, with its time in the mailbox, is a problem of the node.
+    private static final Duration TURN = Duration.ofSeconds(3);
 
     /// The smallest daemon has 128 MB.
     static final int OFFERED_BYTES_MAX = 8 << 20;
@@ -52,9 +58,15 @@ public final class ActorLoop<E, F> implements AutoCloseable {
     private final Semaphore room = new Semaphore(OFFERED_BYTES_MAX, true);
     private final AtomicBoolean hasEnded = new AtomicBoolean();
     private final Thread thread;
+    /// From an event's arrival until the thread takes one, because it may also stand still between two.
+    private final AtomicReference<Optional<Waits.Work>> unread = new AtomicReference<>(Optional.empty());
 
     /// @param bytes of the room for offered events
-    private record Letter<E>(E event, int bytes) {}
+    private record Letter<E>(E event, int bytes, Stopwatch waiting) {
+        Letter(E event, int bytes) {
+            this(event, bytes, Stopwatch.started());
+        }
+    }
 
     /// Events that the clock causes.
     ///
@@ -121,7 +133,18 @@ public final class ActorLoop<E, F> implements AutoCloseable {
         return true;
     }
 
+    private void endWait() {
+        unread.getAndSet(Optional.empty()).ifPresent(Waits.Work::close);
+    }
+
     private void add(Letter<E> letter) {
+        if (thread.isAlive() && unread.get().isEmpty()) {
+            unread.getAndSet(Optional.of(Waits.beginFor(thread, "a turn", TURN)))
+                    .ifPresent(Waits.Work::close);
+            if (hasEnded.get()) {
+                endWait();
+            }
+        }
         if (!hasEnded.get() && !mailbox.offer(letter) && hasEnded.compareAndSet(false, true)) {
             // The actor must not go on with a gap in its events.
             thread.interrupt();
@@ -133,12 +156,19 @@ public final class ActorLoop<E, F> implements AutoCloseable {
         try {
             while (!Thread.currentThread().isInterrupted()) {
                 Letter<E> letter = next();
+                endWait();
                 HostClock.Reading look = clock.read();
                 if (look.isJump()) {
                     LOG.log(INFO, () -> "clock was set actor=%s by=%s".formatted(name, look.jump()));
                     handle(timekeeping.clockJumped().apply(look.jump()), look.now());
                 }
-                handle(letter == null ? timekeeping.woken().get() : letter.event(), look.now());
+                try (var _ = Waits.begin(
+                        name,
+                        "a turn",
+                        TURN,
+                        letter == null ? Duration.ZERO : letter.waiting().elapsed())) {
+                    handle(letter == null ? timekeeping.woken().get() : letter.event(), look.now());
+                }
                 if (letter != null && letter.bytes() > 0) {
                     room.release(letter.bytes());
                 }
@@ -169,6 +199,7 @@ public final class ActorLoop<E, F> implements AutoCloseable {
     @Override
     public void close() {
         hasEnded.set(true);
+        endWait();
         thread.interrupt();
         if (Thread.currentThread() != thread) {
             SingleUseThread.awaitEnd(thread);

@@ -3,6 +3,7 @@ package io.panal.consensus.link;
 import io.grpc.ManagedChannel;
 import io.grpc.Status;
 import io.panal.consensus.identity.Identity;
+import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Stopwatch;
 import java.io.IOException;
@@ -65,7 +66,7 @@ public final class NodeLink implements AutoCloseable {
         this.managers = managers;
         this.dialAddress = dialAddress;
         this.services = services;
-        thread = Thread.ofVirtual().name("node-link").unstarted(this::run);
+        thread = LastingThreads.virtual("node-link").unstarted(this::run);
     }
 
     /// Begins to connect.

@@ -1,5 +1,6 @@
 package io.panal.consensus.log;
 
+import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Stopwatch;
 import java.io.IOException;
@@ -52,7 +53,7 @@ final class MemberWatch implements MemberEvents {
         this.listener = listener;
         this.room = new DiskRoom(settings.directory());
         extent = new LogExtent(settings.extent());
-        watch = Thread.ofPlatform().daemon().name("consensus-watch").unstarted(this::check);
+        watch = LastingThreads.platform("consensus-watch").unstarted(this::check);
     }
 
     void begin() throws IOException {

@@ -12,10 +12,13 @@ import io.panal.containerd.tasks.PauseTaskRequest;
 import io.panal.containerd.tasks.ResumeTaskRequest;
 import io.panal.containerd.tasks.StartRequest;
 import io.panal.containerd.types.Mount;
+import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.ContainersException.Reason;
 import io.panal.containers.plan.ContainersSettings;
 import io.panal.containers.store.Containerd;
+import io.panal.kernel.system.CgroupShares;
+import io.panal.kernel.system.ProcessStatus;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.Files;
@@ -23,6 +26,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.locks.LockSupport;
 
 /// The calls to containerd about a container's task, which holds its first process, and the task's streams.
@@ -197,19 +201,38 @@ final class ContainerTasks {
 
     /// Adds whether memory ran out. containerd's event about that may come after the one about the end.
     LifeEvent.End end(TrackedContainer container, int code, Instant at) {
-        boolean outOfMemory = container.wasOutOfMemory();
-        try {
-            outOfMemory |=
-                    code == 128 + Signals.KILL && ControlGroups.killedForMemory(settings.cgroup(container.plan()));
-        } catch (IOException gone) {
-            LOG.log(Level.DEBUG, "cannot read whether memory ran out id=" + container.id(), gone);
-        }
-        return new LifeEvent.End(code, at, outOfMemory);
+        boolean isTold = container.wasOutOfMemory();
+        return new LifeEvent.End(
+                code, at, (isTold || code != 0) && wasKilledForMemory(container).orElse(isTold));
     }
 
+    /// Asks the kernel, because version 1 sends a group's event to all groups in it.
+    ///
+    /// @return empty if its control group is gone
+    Optional<Boolean> wasKilledForMemory(TrackedContainer container) {
+        try {
+            return Optional.of(new CgroupShares().killed(settings.cgroup(container.plan())) > 0);
+        } catch (IOException gone) {
+            return Optional.empty();
+        }
+    }
+
+    /// The shim starts runc for each signal. If it cannot, as on a host without free processes, the daemon sends the
+    /// signal itself: nothing else would free them.
+    ///
     /// @throws ContainersException MISSING if there is no process
-    void signal(String id, int signal) throws ContainersException {
-        var _ = Containerd.call(() -> containerd.tasks().kill(killRequest(id, signal)));
+    void signal(TrackedContainer container, int signal) throws IOException {
+        try {
+            var _ = Containerd.call(() -> containerd.tasks().kill(killRequest(container.id(), signal)));
+        } catch (ContainersException refused) {
+            if (refused.reason() != Reason.FAILED || !(container.state() instanceof ContainerState.Running running)) {
+                throw refused;
+            }
+            ProcessStatus.of(running.pid())
+                    .filter(process -> process.isInGroup(container.id()))
+                    .orElseThrow(() -> refused)
+                    .signal(signal);
+        }
     }
 
     private static KillRequest killRequest(String id, int signal) {

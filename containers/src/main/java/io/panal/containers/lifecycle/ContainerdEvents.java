@@ -10,6 +10,7 @@ import io.panal.containerd.events.task.TaskExit;
 import io.panal.containerd.events.task.TaskOOM;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.store.Containerd;
+import io.panal.kernel.system.LastingThreads;
 import java.lang.System.Logger.Level;
 import java.time.Instant;
 import java.util.UUID;
@@ -41,7 +42,7 @@ final class ContainerdEvents implements AutoCloseable {
     ContainerdEvents(Containerd containerd, Heard heard) {
         this.containerd = containerd;
         this.heard = heard;
-        this.thread = Thread.ofVirtual().name("container-events").start(this::run);
+        this.thread = LastingThreads.virtual("container-events").start(this::run);
     }
 
     private void run() {

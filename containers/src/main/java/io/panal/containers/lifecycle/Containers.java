@@ -146,9 +146,9 @@ public final class Containers implements AutoCloseable {
         return health.failed();
     }
 
-    /// Whether containerd responds.
-    public boolean isAnswering() {
-        return containerd.isAnswering();
+    /// For the one thread that checks this host.
+    public RuntimeWatch runtimeWatch() {
+        return new RuntimeWatch(containerd, tracked);
     }
 
     /// Where containerd listens; monitoring agents ask it directly.

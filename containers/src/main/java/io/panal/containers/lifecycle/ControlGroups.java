@@ -121,20 +121,4 @@ public final class ControlGroups {
         }
         return numbers;
     }
-
-    /// Whether the kernel has killed a process of the group because memory ran out.
-    ///
-    /// @param group absolute path below the root, for both versions
-    static boolean killedForMemory(String group) throws IOException {
-        var relative = group.substring(1);
-        var unified = ROOT.resolve(relative).resolve("memory.events");
-        var old = ROOT.resolve("memory").resolve(relative).resolve("memory.oom_control");
-        var file = Files.exists(unified) ? unified : old;
-        if (!Files.exists(file)) {
-            return false;
-        }
-        try (var lines = Files.lines(file)) {
-            return lines.anyMatch(line -> line.startsWith("oom_kill ") && !line.equals("oom_kill 0"));
-        }
-    }
 }

@@ -1,6 +1,8 @@
 package io.panal.containers.lifecycle;
 
+import io.panal.kernel.time.Waits;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
@@ -21,7 +23,7 @@ final class EventQueue implements AutoCloseable {
         room.acquireUninterruptibly();
         try {
             thread.execute(() -> {
-                try {
+                try (var _ = Waits.begin("container-listener", "an event of a container", Duration.ofSeconds(20))) {
                     work.run();
                 } finally {
                     room.release();

@@ -153,6 +153,11 @@ final class LifeLoop {
         return Instant.EPOCH.plus(STEADY_CLOCK.elapsed());
     }
 
+    /// While the daemon runs, only a bug closes it.
+    synchronized boolean isClosed() {
+        return isClosed;
+    }
+
     /// Refuses all open and later requests. The container stays as it is.
     synchronized void close() {
         isClosed = true;

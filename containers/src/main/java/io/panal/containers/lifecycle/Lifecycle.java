@@ -123,7 +123,7 @@ final class Lifecycle {
                 return tasks.inspect(container);
             }
             case LifeEffect.StartTask(LifeRecord record) -> tasks.start(container, record);
-            case LifeEffect.Signal(int signal, boolean _) -> tasks.signal(container.id(), signal);
+            case LifeEffect.Signal(int signal, boolean _) -> tasks.signal(container, signal);
             case LifeEffect.Freeze _ -> container.freezing(tasks);
             case LifeEffect.Thaw _ -> tasks.resume(container.id());
             case LifeEffect.DeleteTask(boolean kills) -> tasks.delete(container, kills);

@@ -107,10 +107,13 @@ final class Reconciliation implements ContainerdEvents.Heard {
 
     @Override
     public void outOfMemory(String id, Instant at) {
-        tracked.find(id).ifPresent(container -> {
-            container.ranOutOfMemory();
-            tell.accept(new ContainerEvent.OutOfMemory(id, at));
-        });
+        tracked.find(id)
+                .filter(container -> container.plan().host().limits().memoryBytes() > 0
+                        || tasks.wasKilledForMemory(container).orElse(true))
+                .ifPresent(container -> {
+                    container.ranOutOfMemory();
+                    tell.accept(new ContainerEvent.OutOfMemory(id, at));
+                });
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.panal.containers.lifecycle;
 import io.panal.containers.logs.LogLines;
 import io.panal.kernel.system.Epoll;
 import io.panal.kernel.system.KernelException;
+import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.system.NamedPipes;
 import io.panal.kernel.time.Pace;
 import java.io.IOException;
@@ -117,7 +118,7 @@ final class StreamPump implements AutoCloseable {
     private boolean isBehind;
 
     StreamPump() throws KernelException {
-        thread = Thread.ofPlatform().daemon().name("container-output").start(this::run);
+        thread = LastingThreads.platform("container-output").start(this::run);
     }
 
     /// A buffer for sinks. Only the pump's thread may use it.

@@ -4,10 +4,15 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
 import java.util.Objects;
+import java.util.regex.Pattern;
 
 /// A request about a container or image that failed. The message is for users.
 public final class ContainersException extends IOException {
     private static final long serialVersionUID = 1L;
+
+    /// How runc and the shim say that `clone` has failed; a dump of Go's stacks may follow.
+    private static final Pattern NO_PROCESS = Pattern.compile(
+            "(?i)pthread_create failed|failed to create new OS thread|(fork|spawn)[^\\n]{0,200}resource temporarily unavailable");
 
     /// The kind of failure.
     public enum Reason {
@@ -67,6 +72,12 @@ public final class ContainersException extends IOException {
 
     private static String messageOf(Status status) {
         String description = status.getDescription();
+        if (description != null && NO_PROCESS.matcher(description).find()) {
+            return "no process can be started: the container or this host has reached its limit of processes; see `panal doctor`";
+        }
+        if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
+            return "containerd has not answered in time; see `panal doctor`";
+        }
         // containerd adds an internal path at the beginning and the kind of error at the end, which do not help
         // users.
         return description == null

@@ -9,6 +9,7 @@ import io.panal.containers.plan.IsolationPlan;
 import io.panal.containers.plan.MountPlan;
 import io.panal.containers.plan.NetworkPlan;
 import io.panal.containers.plan.SecurityPlan;
+import io.panal.kernel.system.Priority;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -77,9 +78,11 @@ public record RuntimeSpecification(
         }
     }
 
-    private ObjectNode firstProcess() {
+    private ObjectNode firstProcess() throws IOException {
         var json = process.json();
-        if (isolation().killScore() != 0) {
+        // A container must not inherit the daemon's protection. A daemon without it may lack the right to lower a
+        // score.
+        if (isolation().killScore() != 0 || Priority.oomScoreAdjustment() < 0) {
             json.put("oomScoreAdj", isolation().killScore());
         }
         appArmor(plan.host(), host).ifPresent(profile -> json.put("apparmorProfile", profile));

@@ -141,6 +141,20 @@ public final class Containerd implements AutoCloseable {
         }
     }
 
+    /// As [#isAnswering], but waits longer, because a busy host is no failure.
+    public boolean isWorking() {
+        try {
+            var _ = VersionGrpc.newBlockingStub(channel)
+                    .withWaitForReady()
+                    .withDeadlineAfter(4, TimeUnit.SECONDS)
+                    .version(Empty.getDefaultInstance());
+            return true;
+        } catch (StatusRuntimeException | RejectedExecutionException _) {
+            channel.resetConnectBackoff();
+            return false;
+        }
+    }
+
     public ContainersBlockingStub containers() {
         return patient(ContainersGrpc.newBlockingStub(namespaced));
     }

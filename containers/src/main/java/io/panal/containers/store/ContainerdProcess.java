@@ -4,6 +4,7 @@ import io.grpc.Status;
 import io.panal.containers.plan.ContainersException;
 import io.panal.core.ProgressTimeout;
 import io.panal.kernel.system.CommandLines;
+import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.system.Priority;
 import io.panal.kernel.system.ProcessActivity;
 import java.io.IOException;
@@ -62,7 +63,7 @@ public final class ContainerdProcess implements AutoCloseable {
             awaitReady();
             LOG.log(Level.INFO, () -> "containerd started pid=" + process.pid());
         }
-        Thread.ofPlatform().daemon().name("containerd-watch").start(this::watch);
+        LastingThreads.platform("containerd-watch").start(this::watch);
     }
 
     /// Starts or adopts the containerd of these directories, and returns when it responds. Waits as long as it

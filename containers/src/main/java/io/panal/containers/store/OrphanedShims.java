@@ -31,7 +31,8 @@ public final class OrphanedShims {
         });
     }
 
-    private static Optional<String> container(ProcessHandle process, Path socket) {
+    /// The id of the container whose shim a process is; empty if it is no shim of this containerd.
+    public static Optional<String> container(ProcessHandle process, Path socket) {
         var words = List.of(CommandLines.of(process).split("\0"));
         boolean ours = words.stream().anyMatch(word -> word.endsWith(PROGRAM))
                 && after(words, "-address").equals(Optional.of(socket.toString()))

@@ -8,6 +8,7 @@ import io.panal.core.model.PortConfig;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
 import io.panal.core.model.TaskStatus;
+import io.panal.core.text.Durations;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -22,6 +23,9 @@ import java.util.TreeSet;
 /// Until the first orders arrive, it changes nothing, so containers survive a restart of the daemon. Afterwards it
 /// stops and removes tasks that the orders do not contain.
 public final class Agent implements Actor<AgentEvent, AgentEffect> {
+    /// The exit code after SIGKILL.
+    private static final int KILLED = 137;
+
     private final TreeMap<Id<Task>, LocalTask> tasks = new TreeMap<>();
     private final SteadyTime time = new SteadyTime();
     private final News news = new News();
@@ -64,7 +68,8 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
             case AgentEvent.Healthy(Id<Task> id) ->
                 arrive(id, LocalTask.Phase.WARMING, local(id).in(LocalTask.Phase.RUNNING), now);
             case AgentEvent.Unhealthy(Id<Task> id, String output) -> condemn(id, output, now);
-            case AgentEvent.Exited(Id<Task> id, int exitCode) -> end(id, exitCode, now);
+            case AgentEvent.Exited(Id<Task> id, int exitCode, boolean outOfMemory) ->
+                end(id, exitCode, outOfMemory, now);
             case AgentEvent.Failed(Id<Task> id, String why) -> fail(id, why, now);
             case AgentEvent.Removed(Id<Task> id) -> forget(id, now);
             case AgentEvent.ClockJumped _, AgentEvent.Woken _ -> {}
@@ -98,8 +103,9 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
     private void adopt(List<AgentEvent.FoundTask> found, Instant now) {
         for (AgentEvent.FoundTask each : found) {
             LocalTask task = LocalTask.found(each);
-            if (each.condition() == AgentEvent.FoundTask.Condition.EXITED) {
-                task = ended(task, each.exitCode(), now);
+            if (task.phase() == LocalTask.Phase.ENDED) {
+                task = ended(
+                        task, each.exitCode(), each.condition() == AgentEvent.FoundTask.Condition.OUT_OF_MEMORY, now);
             }
             tasks.put(each.task(), task);
         }
@@ -163,10 +169,10 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         }
     }
 
-    private void end(Id<Task> id, int exitCode, Instant now) {
+    private void end(Id<Task> id, int exitCode, boolean outOfMemory, Instant now) {
         LocalTask task = local(id);
         if (task.phase() != LocalTask.Phase.REMOVING && tasks.containsKey(id)) {
-            update(id, ended(task, exitCode, now), now);
+            update(id, ended(task, exitCode, outOfMemory, now), now);
         }
     }
 
@@ -179,20 +185,36 @@ public final class Agent implements Actor<AgentEvent, AgentEffect> {
         }
     }
 
-    private static LocalTask ended(LocalTask task, int exitCode, Instant now) {
+    private static LocalTask ended(LocalTask task, int exitCode, boolean outOfMemory, Instant now) {
         boolean asked = task.phase() == LocalTask.Phase.STOPPING;
         LocalTask over = task.in(LocalTask.Phase.ENDED, task.containerId(), 0);
         if (asked) {
-            return over.told(now, TaskState.SHUTDOWN, "shutdown", "", exitCode);
+            return over.told(now, TaskState.SHUTDOWN, "shutdown", exitCode == KILLED ? whyKilled(task) : "", exitCode);
         }
         if (task.phase() == LocalTask.Phase.CONDEMNED) {
             // Swarm reports success if an unhealthy container exits with 0, and then does not restart services
             // that restart on failure. Panal reports a failure.
             return over.told(now, TaskState.FAILED, "started", unhealthy(task.checkOutput(), exitCode), exitCode);
         }
+        String exit = "task: non-zero exit (%d)".formatted(exitCode);
         return exitCode == 0
                 ? over.told(now, TaskState.COMPLETE, "finished", "", 0)
-                : over.told(now, TaskState.FAILED, "started", "task: non-zero exit (%d)".formatted(exitCode), exitCode);
+                : over.told(
+                        now,
+                        TaskState.FAILED,
+                        "started",
+                        outOfMemory ? "%s (%s)".formatted(TaskStatus.OUT_OF_MEMORY, exit) : exit,
+                        exitCode);
+    }
+
+    /// Empty if its spec wants it to be killed at once.
+    private static String whyKilled(LocalTask stopped) {
+        return stopped.order()
+                .map(TaskRequests::container)
+                .filter(spec -> spec.grace().isPositive() && !spec.stopSignal().matches("(?i)(SIG)?KILL|9"))
+                .map(spec -> "killed after its grace period (%s)"
+                        .formatted(Durations.format(spec.grace().toNanos())))
+                .orElse("");
     }
 
     /// The check's output comes before Docker's words, because tables show only the beginning of an error.

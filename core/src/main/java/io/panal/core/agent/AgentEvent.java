@@ -58,7 +58,11 @@ public sealed interface AgentEvent {
     record Failed(Id<Task> task, String why) implements AgentEvent {}
 
     /// The container has ended, by itself or after a stop. Its addresses are free again.
-    record Exited(Id<Task> task, int exitCode) implements AgentEvent {}
+    record Exited(Id<Task> task, int exitCode, boolean outOfMemory) implements AgentEvent {
+        public Exited(Id<Task> task, int exitCode) {
+            this(task, exitCode, false);
+        }
+    }
 
     /// Nothing of the task is left on the host.
     record Removed(Id<Task> task) implements AgentEvent {}
@@ -89,7 +93,9 @@ public sealed interface AgentEvent {
             WARMING,
             RUNNING,
             UNHEALTHY,
-            EXITED
+            EXITED,
+            /// It has ended after the kernel killed one of its processes.
+            OUT_OF_MEMORY
         }
     }
 }

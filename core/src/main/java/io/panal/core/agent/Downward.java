@@ -3,7 +3,9 @@ package io.panal.core.agent;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
+import io.panal.core.model.Node;
 import io.panal.core.sharing.LeaderWord;
+import java.time.Duration;
 import java.util.List;
 
 /// A message from the leader to a node.
@@ -39,4 +41,21 @@ public sealed interface Downward {
     /// @param address of that host
     /// @param isAlive whether it has been heard since this host first asked; if not, this host asks again
     record Taken(String address, boolean isAlive) implements Downward {}
+
+    /// What a node cannot find out by itself about its place in the swarm. It follows a heartbeat with a clock,
+    /// if it has changed.
+    ///
+    /// @param clockAhead of the leader's clock; zero if the difference is small
+    /// @param source the address from which its session comes, if that is none of its own; else empty
+    /// @param peers the nodes to which it tries the data path
+    record Surroundings(Duration clockAhead, String source, int dataPathPort, Peer self, List<Peer> peers)
+            implements Downward {
+        public static final Surroundings NONE =
+                new Surroundings(Duration.ZERO, "", 0, new Peer(new Id<>("none"), "", "", 0, ""), List.of());
+
+        /// @param address of the data path
+        /// @param port for images and volumes, TCP
+        /// @param tunnelled its address in the ingress network; empty if it has none
+        public record Peer(Id<Node> id, String hostname, String address, int port, String tunnelled) {}
+    }
 }

@@ -6,6 +6,7 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Membership;
 import io.panal.core.model.Node;
 import io.panal.core.sharing.NodeWord;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -49,7 +50,12 @@ public sealed interface Upward {
         }
     }
 
-    record Heartbeat() implements Upward {}
+    /// @param clock of the node; empty from 0.1.0
+    record Heartbeat(Optional<Instant> clock) implements Upward {
+        public Heartbeat() {
+            this(Optional.empty());
+        }
+    }
 
     record Reports(List<Report> reports) implements Upward {
         public Reports {

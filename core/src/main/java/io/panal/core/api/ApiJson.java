@@ -270,9 +270,14 @@ public final class ApiJson {
         return node;
     }
 
-    /// Docker has no `Membership`, so it appears only on a node that needs attention. `node inspect --pretty`
-    /// prints the status's message.
+    /// Docker has no `Membership` and `Conditions`, so they appear only on a node that needs attention.
+    /// `node inspect --pretty` prints the status's message.
     private static void addMembership(ObjectNode node, Node own) {
+        if (!own.conditions().isEmpty()) {
+            node.set("Conditions", Codec.JSON.tree(own.conditions()));
+            node.withObjectProperty("Status")
+                    .put("Message", own.conditions().getFirst().cause());
+        }
         String waitsFor = own.waitsFor();
         Optional<Instant> end = own.membership().report().flatMap(Membership.Report::certificateEnd);
         if (waitsFor.isEmpty() && !(own.isDown() && end.isPresent())) {

@@ -8,6 +8,7 @@ import io.panal.core.model.Node;
 import io.panal.core.model.Service;
 import io.panal.core.model.Task;
 import io.panal.core.model.Volume;
+import io.panal.core.store.Mounts;
 import io.panal.core.store.View;
 import io.panal.core.volume.VolumeClaims;
 import io.panal.core.volume.VolumeSettings;
@@ -131,22 +132,16 @@ final class PinnedVolumeCalls {
                 .settledUntil()
                 .flatMap(until -> VolumeSettings.of(volume).schedule().flatMap(cron -> cron.next(until)))
                 .ifPresent(next -> node.set("NextBackupAt", Codec.JSON.tree(next)));
-        // The first scheduled time that no good backup has followed.
-        volume.backups()
-                .lastGood()
-                .or(volume.backups()::last)
-                .map(Volume.Outcome::at)
-                .or(volume.backups()::settledUntil)
-                .flatMap(since -> VolumeSettings.of(volume).schedule().flatMap(cron -> cron.next(since)))
-                .ifPresent(due -> node.set("BackupDueAt", Codec.JSON.tree(due)));
+        VolumeSettings.backupDueAt(volume).ifPresent(due -> node.set("BackupDueAt", Codec.JSON.tree(due)));
         return node;
     }
 
     /// The tasks that should run with the volume. One `IsBlocked` if another of its volumes is not on the same
     /// node.
     private static void addTasks(ArrayNode list, Volume volume, View view) {
-        for (Service service : VolumeClaims.users(volume.name(), view)) {
-            for (Task task : view.tasksOf(service.id())) {
+        for (Mounts.User user : view.mounts().usersOf(volume.name())) {
+            Service service = view.services().require(user.service());
+            for (Task task : VolumeClaims.pinnedTo(volume.name(), user, view)) {
                 List<Volume> own = task.isWanted() ? VolumeClaims.of(task, view) : List.of();
                 if (own.contains(volume)) {
                     list.addObject()

@@ -17,7 +17,6 @@ import io.panal.core.model.Service;
 import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
 import io.panal.core.model.Volume;
-import io.panal.core.model.VolumeUse;
 import io.panal.core.store.Batch;
 import io.panal.core.store.Change;
 import io.panal.core.store.Kind;
@@ -38,13 +37,14 @@ final class Changed {
 
     static Dispatcher.Concern by(Batch batch, View before, View after) {
         Collector collector = new Collector();
+        List<Volume> cameOrWent = new ArrayList<>();
         for (Change change : batch.changes()) {
             switch (change) {
                 case Change.Put(Task task) -> collector.moved(before.tasks().find(task.id()), task, after);
                 case Change.Put(Stored<?> object) -> {
                     if (object instanceof Volume volume
                             && before.volumes().find(volume.id()).isEmpty()) {
-                        VolumeClaims.mounting(volume, after).forEach(task -> collector.add(task, after));
+                        cameOrWent.add(volume);
                     }
                     collector.everyNode |= object instanceof Node node
                             && before.nodes().find(node.id()).isEmpty();
@@ -56,11 +56,12 @@ final class Changed {
                         collector.add(former, before);
                         collector.everyNode |= former instanceof Node;
                         if (former instanceof Volume volume) {
-                            VolumeClaims.mounting(volume, before).forEach(task -> collector.add(task, before));
+                            cameOrWent.add(volume);
                         }
                     });
             }
         }
+        VolumeClaims.mounting(cameOrWent, after).forEach(task -> collector.add(task, after));
         // The end of a backup lets the next one to its repository begin.
         collector.repositories.stream()
                 .flatMap(repository -> Stream.concat(
@@ -104,8 +105,9 @@ final class Changed {
                     volume.backups().current().ifPresent(run -> repositories.add(run.repository()));
                 }
                 case Service service -> {
-                    VolumeUse.all(service)
-                            .flatMap(use -> view.volumeNamed(use.name()).stream())
+                    view.mounts()
+                            .namesOf(service.id())
+                            .flatMap(name -> view.volumeNamed(name).stream())
                             .forEach(volume -> add(volume, view));
                     service.endpoint()
                             .virtualIps()

@@ -3,6 +3,8 @@ package io.panal.core.model;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import io.panal.core.text.Printable;
 import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 
 /// A node's place among the managers, as the leader has observed it. Only the leader writes it.
@@ -49,10 +51,33 @@ public record Membership(
     /// @param log the one on its disk
     /// @param managerAddress host:port; empty without a log
     /// @param problem what keeps it from its role, for a user; empty if nothing does
+    /// @param conditions what it finds wrong with its host
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     public record Report(
-            String host, Optional<Instant> certificateEnd, Optional<LogId> log, String managerAddress, String problem) {
+            String host,
+            Optional<Instant> certificateEnd,
+            Optional<LogId> log,
+            String managerAddress,
+            String problem,
+            List<Condition> conditions) {
+        public Report(
+                String host,
+                Optional<Instant> certificateEnd,
+                Optional<LogId> log,
+                String managerAddress,
+                String problem) {
+            this(host, certificateEnd, log, managerAddress, problem, List.of());
+        }
+
+        public Report withConditions(List<Condition> next) {
+            return new Report(host, certificateEnd, log, managerAddress, problem, next);
+        }
+
         public Report {
+            conditions = List.copyOf(conditions).stream()
+                    .sorted(Comparator.comparing(Condition::severity))
+                    .limit(Condition.OF_NODE_MAX)
+                    .toList();
             host = Printable.line(host, NAME_CHARACTERS_MAX);
             managerAddress = Printable.line(managerAddress, NAME_CHARACTERS_MAX);
             problem = Printable.line(problem, PROBLEM_CHARACTERS_MAX);

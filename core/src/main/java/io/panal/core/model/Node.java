@@ -33,6 +33,8 @@ public record Node(
         implements Stored<Node> {
     /// The default port for images and volumes. Docker's documentation asks for it to be open between nodes.
     public static final int TRANSFER_PORT = 7946;
+    /// The status's message after `docker swarm leave`.
+    public static final String LEFT = "the node left the swarm";
 
     /// Managers copy a node's names into events, volumes and the host names of its tasks. Linux allows 64
     /// characters.
@@ -161,6 +163,20 @@ public record Node(
                         : "the promotion waits: " + problem;
             }
         };
+    }
+
+    /// What the node finds wrong with its host; empty while it is not ready, because its last report may be old.
+    public List<Condition> conditions() {
+        return observed.filter(_ -> status.state() == State.READY)
+                .flatMap(Membership::report)
+                .map(Membership.Report::conditions)
+                .orElse(List.of());
+    }
+
+    /// Whether it gets new tasks only if no other node accepts them.
+    public boolean isImpaired() {
+        List<Condition> own = conditions();
+        return !own.isEmpty() && own.stream().anyMatch(Condition::hindersTasks);
     }
 
     public Node attached(List<Task.Attachment> given) {

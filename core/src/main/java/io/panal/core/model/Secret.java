@@ -6,6 +6,9 @@ import java.util.Optional;
 
 /// A file for tasks whose content users cannot read.
 public record Secret(Id<Secret> id, Meta meta, SecretSpec spec) implements Stored<Secret> {
+    /// The label of a secret that contains the address of a receiver of alerts.
+    public static final String ALERT_FORMAT = "io.panal.alert.format";
+
     /// @param data base 64; never shown by the API
     @JsonInclude(JsonInclude.Include.NON_EMPTY)
     public record SecretSpec(

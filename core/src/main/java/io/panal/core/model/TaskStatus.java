@@ -19,6 +19,8 @@ public record TaskStatus(
         @JsonInclude(JsonInclude.Include.ALWAYS) PortStatus portStatus) {
     /// How `err` begins if the scheduler has found no node; Docker's words.
     public static final String NO_SUITABLE_NODE = "no suitable node";
+    /// How `err` begins if the kernel has killed a process of a task that then failed.
+    public static final String OUT_OF_MEMORY = "out of memory";
 
     /// @param exitCode 0 while the container is running
     /// @param imageDigest of the container's image; empty if the task's spec has it. Clients do not see it

@@ -8,6 +8,7 @@ import io.panal.core.model.RouteClaim;
 import io.panal.core.model.Service;
 import io.panal.core.model.TaskState;
 import io.panal.core.store.View;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
@@ -33,6 +34,21 @@ public record RouteStatus(
         Optional<Instant> end,
         boolean own,
         String problem) {
+
+    /// No authority sends reminders any more.
+    private static final Duration LEAST_LIFE_OF_OWN = Duration.ofDays(14);
+
+    /// Why the route has no certificate, or needs another one. One that is on its way is no trouble.
+    public Optional<String> trouble(Instant now) {
+        if (!problem.isEmpty()) {
+            return Optional.of(problem);
+        }
+        if (end.filter(now::isAfter).isPresent()) {
+            return Optional.of("the certificate has expired");
+        }
+        return end.filter(at -> own && at.isBefore(now.plus(LEAST_LIFE_OF_OWN)))
+                .map(_ -> "your certificate expires soon: create a new secret, and name it in the service's label");
+    }
 
     /// In the order of their names.
     public static List<RouteStatus> all(View view) {

@@ -9,7 +9,7 @@ import java.util.List;
 /// The cost of an update does not depend on the number of objects. The result is the same as that of a search.
 ///
 /// @param <D> the implementing class
-sealed interface Derived<D extends Derived<D>> permits Leases, Loads, Slots {
+sealed interface Derived<D extends Derived<D>> permits Leases, Loads, Mounts, Slots {
     /// Returns the values after changes of objects of one kind; each object changes once.
     <T extends Stored<T>> D after(List<Move<T>> moves);
 }

@@ -19,13 +19,10 @@ import io.panal.core.model.TaskSpec;
 import io.panal.core.model.TaskState;
 import io.panal.core.model.TaskStatus;
 import io.panal.core.model.Volume;
-import io.panal.core.model.VolumeUse;
 import io.panal.core.store.Table.Index;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /// The indexes of each kind of object, besides the index by id.
@@ -36,7 +33,6 @@ final class Indexes {
     static final String BY_NETWORK = "network";
     static final String BY_PORT = "port";
     static final String BY_FILE = "file";
-    static final String BY_VOLUME = "volume";
     static final String BY_TRANSFER = "transfer";
 
     /// The host names of a service's routes, and [#ANY_HOST] if it asks for any.
@@ -59,6 +55,8 @@ final class Indexes {
     static final String INGRESS = "ingress";
     static final String MANAGER = "manager";
     static final String WITH_LOG = "with log";
+    static final String IMPAIRED = "impaired";
+    static final String RECEIVER = "receiver";
     static final String ENLISTED = "enlisted";
 
     /// Keeps the tasks of a slot next to each other.
@@ -91,11 +89,6 @@ final class Indexes {
                         new Index<>(BY_NETWORK, Indexes::networks),
                         new Index<>(BY_PORT, Indexes::ports),
                         new Index<>(BY_FILE, Indexes::files),
-                        new Index<>(
-                                BY_VOLUME,
-                                service -> VolumeUse.all(service)
-                                        .map(VolumeUse::name)
-                                        .collect(Collectors.toCollection(TreeSet::new))),
                         new Index<>(BY_FOLLOWED, Indexes::followed),
                         new Index<>(BY_HOST, Indexes::hosts),
                         new Index<>(BY_STANDING, Indexes::standing))));
@@ -121,7 +114,12 @@ final class Indexes {
         tables.put(
                 Kind.SECRET.name(),
                 Table.<Secret>empty(List.of(
-                        new Index<>(BY_NAME, secret -> List.of(secret.spec().name())))));
+                        new Index<>(BY_NAME, secret -> List.of(secret.spec().name())),
+                        new Index<>(
+                                BY_STANDING,
+                                secret -> secret.spec().labels().containsKey(Secret.ALERT_FORMAT)
+                                        ? List.of(RECEIVER)
+                                        : List.of()))));
         tables.put(
                 Kind.CONFIG.name(),
                 Table.<Config>empty(List.of(
@@ -280,6 +278,7 @@ final class Indexes {
     private static List<String> standing(Node node) {
         return Stream.of(
                         Stream.of(MANAGER).filter(_ -> node.isManager()),
+                        Stream.of(IMPAIRED).filter(_ -> node.isImpaired()),
                         Stream.of(WITH_LOG)
                                 .filter(_ -> node.actsAsManager()
                                         || node.membership()

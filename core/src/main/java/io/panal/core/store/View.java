@@ -47,11 +47,11 @@ public final class View {
     }
 
     /// All [Derived] values, except the tables' indexes.
-    private record Tallies(Leases leases, Slots slots, Loads loads) {
-        static final Tallies NONE = new Tallies(Leases.NONE, Slots.NONE, Loads.NONE);
+    private record Tallies(Leases leases, Slots slots, Loads loads, Mounts mounts) {
+        static final Tallies NONE = new Tallies(Leases.NONE, Slots.NONE, Loads.NONE, Mounts.NONE);
 
         <T extends Stored<T>> Tallies after(List<Move<T>> moves) {
-            return new Tallies(leases.after(moves), slots.after(moves), loads.after(moves));
+            return new Tallies(leases.after(moves), slots.after(moves), loads.after(moves), mounts.after(moves));
         }
     }
 
@@ -167,12 +167,28 @@ public final class View {
 
     /// The services that mount a named local volume, pinned or not.
     public Collection<Service> servicesMounting(String volume) {
-        return services().under(Indexes.BY_VOLUME, volume);
+        List<Service> found = new ArrayList<>();
+        mounts().usersOf(volume).forEach(user -> found.add(services().require(user.service())));
+        return found;
+    }
+
+    /// See [Node#isImpaired].
+    public Collection<Node> impairedNodes() {
+        return nodes().under(Indexes.BY_STANDING, Indexes.IMPAIRED);
+    }
+
+    /// Those with the label [Secret#ALERT_FORMAT].
+    public Collection<Secret> alertSecrets() {
+        return secrets().under(Indexes.BY_STANDING, Indexes.RECEIVER);
+    }
+
+    public Mounts mounts() {
+        return tallies.mounts();
     }
 
     /// The names of all named local volumes that services mount.
     public Stream<String> volumesMounted() {
-        return services().keys(Indexes.BY_VOLUME);
+        return mounts().names();
     }
 
     /// The addresses in use.
@@ -460,7 +476,7 @@ public final class View {
         return new View(
                 version,
                 tables,
-                new Tallies(tallies.leases().remembering(latest), tallies.slots(), tallies.loads()),
+                new Tallies(tallies.leases().remembering(latest), tallies.slots(), tallies.loads(), tallies.mounts()),
                 removed);
     }
 

@@ -5,17 +5,27 @@ import io.panal.core.model.Node;
 import io.panal.core.model.Volume;
 import io.panal.core.store.View;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// The named volumes that nodes have apart from the swarm's: made by `docker volume create`, by `docker run`, or in a
 /// former swarm. The leader keeps this in memory, and each node reports its own when it connects.
 public final class UnclaimedVolumes {
     private final Map<Id<Node>, Map<String, Volume.Content>> byNode = new TreeMap<>();
+    private final Map<String, Set<Id<Node>>> byName = new LinkedHashMap<>();
 
     /// Replaces what is known about a node. It stays known while the node is down.
     public void reported(Id<Node> node, Map<String, Volume.Content> volumes) {
+        for (String former : byNode.getOrDefault(node, Map.of()).keySet()) {
+            byName.computeIfPresent(former, (_, nodes) -> nodes.remove(node) && nodes.isEmpty() ? null : nodes);
+        }
+        volumes.keySet()
+                .forEach(name ->
+                        byName.computeIfAbsent(name, _ -> new TreeSet<>()).add(node));
         if (volumes.isEmpty()) {
             byNode.remove(node);
         } else {
@@ -25,14 +35,23 @@ public final class UnclaimedVolumes {
 
     /// The nodes of the swarm that have such a volume of one of these names.
     public List<Node> holders(Collection<String> names, Volume.Content content, View view) {
-        return byNode.entrySet().stream()
-                .filter(node -> names.stream().anyMatch(name -> node.getValue().get(name) == content))
-                .flatMap(node -> view.nodes().find(node.getKey()).stream())
+        return names.stream()
+                .flatMap(name -> byName.getOrDefault(name, Set.of()).stream()
+                        .filter(node -> byNode.getOrDefault(node, Map.of()).get(name) == content))
+                .distinct()
+                .sorted()
+                .flatMap(node -> view.nodes().find(node).stream())
                 .toList();
     }
 
     /// Whether the name stands for a volume that is not to be pinned, such as one on NFS.
     public boolean isShared(String name, View view) {
-        return !holders(List.of(name), Volume.Content.SHARED, view).isEmpty();
+        return isKnown(name)
+                && !holders(List.of(name), Volume.Content.SHARED, view).isEmpty();
+    }
+
+    /// Whether any node has reported a volume of this name.
+    public boolean isKnown(String name) {
+        return byName.containsKey(name);
     }
 }

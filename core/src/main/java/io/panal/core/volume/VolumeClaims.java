@@ -1,17 +1,27 @@
 package io.panal.core.volume;
 
+import io.panal.core.model.ContainerSpec;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
 import io.panal.core.model.Service;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskSpec;
 import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeUse;
+import io.panal.core.store.Mounts;
 import io.panal.core.store.View;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
@@ -21,48 +31,84 @@ public final class VolumeClaims {
 
     /// The volumes of a task that have a place in the state, and so decide its node; empty if it may run anywhere.
     public static List<Volume> of(Task task, View view) {
-        return view.volumes().size() == 0
-                ? List.of()
-                : wanted(task, view).stream()
-                        .flatMap(use -> view.volumeNamed(use.name()).stream())
-                        .distinct()
-                        .toList();
+        if (view.volumes().size() == 0) {
+            return List.of();
+        }
+        List<Volume> found = new ArrayList<>();
+        for (VolumeUse use : wanted(task, view)) {
+            view.volumeNamed(use.name())
+                    .filter(volume -> !found.contains(volume))
+                    .ifPresent(found::add);
+        }
+        return found;
     }
 
     /// The mounts of a task whose volumes are pinned, or will be when it gets a node.
     public static List<VolumeUse> wanted(Task task, View view) {
-        TaskSpec spec = view.revisionOf(task).spec();
-        return spec.containerSpec()
-                        .filter(container -> !container.mounts().isEmpty())
-                        .isEmpty()
-                ? List.of()
-                : uses(task, view).stream().filter(VolumeUse::isPinned).toList();
+        List<VolumeUse> uses = uses(task, view);
+        return uses.isEmpty() || (uses.size() == 1 && uses.getFirst().isPinned())
+                ? uses
+                : uses.stream().filter(VolumeUse::isPinned).toList();
     }
 
     /// All mounts of named local volumes of a task; none if its service was removed.
     public static List<VolumeUse> uses(Task task, View view) {
-        return view.services()
-                .find(task.serviceId())
-                .map(service -> VolumeUse.of(
-                        service, view.revisionOf(task).spec(), task.origin().slot()))
-                .orElse(List.of());
+        TaskSpec spec = view.revisionOf(task).spec();
+        Optional<Service> service =
+                mountsOf(spec).isEmpty() ? Optional.empty() : view.services().find(task.serviceId());
+        if (service.isEmpty()) {
+            return List.of();
+        }
+        List<List<VolumeUse>> known = view.mounts().bySlot(task.serviceId());
+        int slot = task.origin().slot();
+        return slot >= 1
+                        && slot <= known.size()
+                        && mountsOf(spec).equals(mountsOf(service.get().spec().taskTemplate()))
+                ? known.get(slot - 1)
+                : VolumeUse.of(service.get(), spec, slot);
+    }
+
+    private static List<ContainerSpec.Mount> mountsOf(TaskSpec spec) {
+        return spec.containerSpec().map(ContainerSpec::mounts).orElse(List.of());
     }
 
     /// The services whose tasks run where the volume is.
     public static List<Service> users(String volume, View view) {
-        return view.servicesMounting(volume).stream()
-                .filter(service -> VolumeUse.all(service)
-                        .anyMatch(use -> use.isPinned() && use.name().equals(volume)))
+        return view.mounts().usersOf(volume).stream()
+                .filter(user -> usesOf(volume, user, view).stream().anyMatch(VolumeUse::isPinned))
+                .map(user -> view.services().require(user.service()))
                 .toList();
+    }
+
+    private static List<VolumeUse> usesOf(String volume, Mounts.User user, View view) {
+        List<List<VolumeUse>> bySlot = view.mounts().bySlot(user.service());
+        List<VolumeUse> found = new ArrayList<>();
+        user.slots().forEach(slot -> found.addAll(bySlot.get(slot - 1)));
+        found.removeIf(use -> !use.name().equals(volume));
+        return found;
+    }
+
+    /// The tasks of a service that must run where the volume is, including ended ones.
+    public static List<Task> pinnedTo(String volume, Mounts.User user, View view) {
+        List<VolumeUse> uses = usesOf(volume, user, view);
+        uses.removeIf(use -> !use.isPinned());
+        List<Task> tasks = new ArrayList<>();
+        if (uses.stream().anyMatch(use -> !use.isOfSlot())) {
+            tasks.addAll(view.tasksOf(user.service()));
+        } else if (!uses.isEmpty()) {
+            user.slots().forEach(slot -> tasks.addAll(view.tasksIn(user.service(), slot, "")));
+        }
+        tasks.removeIf(
+                task -> wanted(task, view).stream().noneMatch(use -> use.name().equals(volume)));
+        return tasks;
     }
 
     /// The labels that the mounts of all services give a volume.
     public static Map<String, String> labels(String volume, View view) {
         Map<String, String> labels = new TreeMap<>();
-        view.servicesMounting(volume).stream()
-                .flatMap(VolumeUse::all)
-                .filter(use -> use.name().equals(volume))
-                .forEach(use -> labels.putAll(use.labels()));
+        for (Mounts.User user : view.mounts().usersOf(volume)) {
+            usesOf(volume, user, view).forEach(use -> labels.putAll(use.labels()));
+        }
         // The label concerns one service's tasks, and the volume is pinned for those of others.
         labels.remove(VolumeUse.PIN);
         return labels;
@@ -87,9 +133,10 @@ public final class VolumeClaims {
         Deque<String> open = new ArrayDeque<>(names);
         while (!open.isEmpty()) {
             String next = open.remove();
-            for (Service service : view.servicesMounting(next)) {
-                for (List<VolumeUse> slot : VolumeUse.bySlot(service)) {
-                    List<String> own = slot.stream()
+            for (Mounts.User user : view.mounts().usersOf(next)) {
+                Service service = view.services().require(user.service());
+                for (int slot : user.slots()) {
+                    List<String> own = view.mounts().bySlot(service.id()).get(slot - 1).stream()
                             .filter(VolumeUse::isPinned)
                             .map(VolumeUse::name)
                             .toList();
@@ -105,11 +152,27 @@ public final class VolumeClaims {
 
     /// The tasks on a volume's node that mount it and have not ended.
     public static List<Task> mounting(Volume volume, View view) {
-        return volume.owner().stream()
-                .flatMap(node -> view.tasksOn(node).stream())
-                .filter(task -> task.isAssigned() && !task.isEnded())
-                .filter(task ->
-                        uses(task, view).stream().anyMatch(use -> use.name().equals(volume.name())))
-                .toList();
+        return mounting(List.of(volume), view);
+    }
+
+    /// The same for several volumes. It reads each node's tasks once.
+    public static List<Task> mounting(Collection<Volume> volumes, View view) {
+        Map<Id<Node>, Set<String>> byOwner = new LinkedHashMap<>();
+        for (Volume volume : volumes) {
+            volume.owner()
+                    .ifPresent(node -> byOwner.computeIfAbsent(node, _ -> new LinkedHashSet<>())
+                            .add(volume.name()));
+        }
+        List<Task> found = new ArrayList<>();
+        byOwner.forEach((node, names) -> {
+            for (Task task : view.tasksOn(node)) {
+                if (task.isAssigned()
+                        && !task.isEnded()
+                        && uses(task, view).stream().anyMatch(use -> names.contains(use.name()))) {
+                    found.add(task);
+                }
+            }
+        });
+        return found;
     }
 }

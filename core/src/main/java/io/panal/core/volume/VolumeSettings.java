@@ -7,6 +7,7 @@ import io.panal.core.model.VolumeUse;
 import io.panal.core.schedule.Cron;
 import io.panal.core.store.View;
 import io.panal.core.text.Booleans;
+import java.time.Instant;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -94,6 +95,16 @@ public record VolumeSettings(
     /// Labels that cannot be read say nothing: the leader that accepted them may have known newer time zones.
     public static VolumeSettings of(Volume volume) {
         return orNone(volume.labels());
+    }
+
+    /// The first scheduled time that no good backup has followed; empty without a schedule.
+    public static Optional<Instant> backupDueAt(Volume volume) {
+        return volume.backups()
+                .lastGood()
+                .or(volume.backups()::last)
+                .map(Volume.Outcome::at)
+                .or(volume.backups()::settledUntil)
+                .flatMap(since -> of(volume).schedule().flatMap(cron -> cron.next(since)));
     }
 
     /// As [#of(Volume)], for the labels in an order.

@@ -341,4 +341,21 @@ class AgentTest {
         assertThat(on(new AgentEvent.Failed(TASK, "the task is no longer wanted")))
                 .doesNotContain("start c1");
     }
+
+    @Test
+    void aTaskThatIgnoresItsStopSignalSaysThatItWasKilled() {
+        running();
+        on(ordered(TaskState.SHUTDOWN));
+
+        assertThat(on(new AgentEvent.Exited(TASK, 137)))
+                .containsExactly("tell shutdown killed after its grace period (3s)");
+    }
+
+    @Test
+    void aTaskThatTheKernelHasKilledNamesMemory() {
+        running();
+
+        assertThat(on(new AgentEvent.Exited(TASK, 137, true)))
+                .containsExactly("tell failed out of memory (task: non-zero exit (137))");
+    }
 }

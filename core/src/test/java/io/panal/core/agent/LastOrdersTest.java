@@ -62,8 +62,12 @@ class LastOrdersTest {
         return switch (carried(word)) {
             case Downward.Orders whole -> node.heard(whole);
             case Downward.Changes news -> node.heard(news);
-            case Downward.Hosted _, Downward.Welcome _, Downward.Released _, Downward.Taken _, Downward.OfImages _ ->
-                throw new AssertionError("no orders: " + word);
+            case Downward.Hosted _,
+                    Downward.Welcome _,
+                    Downward.Released _,
+                    Downward.Taken _,
+                    Downward.Surroundings _,
+                    Downward.OfImages _ -> throw new AssertionError("no orders: " + word);
         };
     }
 

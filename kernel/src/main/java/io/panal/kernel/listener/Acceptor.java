@@ -1,5 +1,6 @@
 package io.panal.kernel.listener;
 
+import io.panal.kernel.system.LastingThreads;
 import java.io.Closeable;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -25,7 +26,7 @@ public final class Acceptor implements Closeable {
     private final ServerSocketChannel listening;
     private final Budget budget;
     private final Handler handler;
-    private final Thread server = Thread.ofVirtual().name("accept").unstarted(this::accept);
+    private final Thread server = LastingThreads.virtual("accept").unstarted(this::accept);
     private final Map<SocketChannel, Thread> clients = new ConcurrentHashMap<>();
 
     /// Serves one connection, which is closed afterwards. The thread is interrupted if the client is displaced.

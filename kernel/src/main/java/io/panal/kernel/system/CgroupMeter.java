@@ -14,7 +14,7 @@ public final class CgroupMeter {
     private final String mount;
     private final String proc;
     private final boolean isUnified;
-    private final byte[] text = new byte[4096];
+    private final byte[] text = new byte[8192];
     private int length;
 
     /// @param cpuNanos on all cores, since the group was made
@@ -72,7 +72,7 @@ public final class CgroupMeter {
         return new Reading(ticks * NANOS_PER_TICK, kibibytes << 10);
     }
 
-    private long number(String file, String name) throws IOException {
+    long number(String file, String name) throws IOException {
         read(file);
         return numberAfter(name, 0);
     }
@@ -84,7 +84,7 @@ public final class CgroupMeter {
     }
 
     /// A number of the line that begins with the name; zero if there is no such line.
-    private long numberAfter(String name, int column) {
+    long numberAfter(String name, int column) {
         int at = 0;
         while (at < length && !beginsLine(name, at)) {
             at++;

@@ -15,6 +15,10 @@ import java.util.stream.Stream;
 /// Threads and processes inherit the priority of the thread that starts them.
 public final class Priority {
     private static final int RAISED_NICE = -10;
+    /// As in the units of Docker and of Panal's package.
+    private static final int PROTECTED = -500;
+
+    private static final Path OOM_SCORE = Path.of("/proc/self/oom_score_adj");
     private static final Path THREADS = Path.of("/proc/self/task");
     private static final int SESSION_FIELD = 3;
     private static final int NICE_FIELD = 16;
@@ -38,6 +42,18 @@ public final class Priority {
         if (Files.exists(SESSION) && leadsSession()) {
             Files.writeString(SESSION, Integer.toString(RAISED_NICE));
         }
+    }
+
+    /// Makes the kernel kill containers before this process and its children when memory runs out. Needs root.
+    public static void protectFromOomKiller() throws IOException {
+        if (oomScoreAdjustment() > PROTECTED) {
+            Files.writeString(OOM_SCORE, Integer.toString(PROTECTED));
+        }
+    }
+
+    /// Of this process, from -1000 to 1000; its children inherit it.
+    public static int oomScoreAdjustment() throws IOException {
+        return Integer.parseInt(Files.readString(OOM_SCORE).strip());
     }
 
     /// A service leads its own session. A daemon started from a shell does not, and must not raise the shell's

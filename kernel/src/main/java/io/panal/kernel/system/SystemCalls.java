@@ -30,6 +30,8 @@ public final class SystemCalls {
     private static final MethodHandle SET_PRIORITY =
             Bindings.bind("setpriority", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT, JAVA_INT));
 
+    private static final MethodHandle KILL = Bindings.bind("kill", FunctionDescriptor.of(JAVA_INT, JAVA_INT, JAVA_INT));
+
     private SystemCalls() {}
 
     /// Opens a file for reading. The caller closes the descriptor.
@@ -109,5 +111,10 @@ public final class SystemCalls {
     /// @param nice -20 (highest priority) to 19
     static void setPriority(int thread, int nice) throws KernelException {
         Bindings.call("setpriority", (_, state) -> (int) SET_PRIORITY.invokeExact(state, 0, thread, nice));
+    }
+
+    /// kill(2).
+    static void kill(int process, int signal) throws KernelException {
+        Bindings.call("kill", (_, state) -> (int) KILL.invokeExact(state, process, signal));
     }
 }

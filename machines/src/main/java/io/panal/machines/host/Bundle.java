@@ -2,6 +2,7 @@ package io.panal.machines.host;
 
 import static io.panal.machines.store.StoreJson.object;
 
+import io.panal.kernel.system.CgroupShares;
 import io.panal.machines.model.Machine;
 import io.panal.machines.model.MachineLimits;
 import io.panal.machines.model.MachineName;
@@ -191,8 +192,16 @@ final class Bundle {
             var quota = Math.max(limits.nanoCpus() / (1_000_000_000 / PERIOD_MICROSECONDS), FEWEST_MICROSECONDS);
             resources.put("cpu", object("quota", quota, "period", PERIOD_MICROSECONDS));
         }
-        if (site.limits().machineProcesses() > 0 && CgroupPaths.hasController("pids")) {
-            resources.put("pids", object("limit", site.limits().machineProcesses()));
+        if (CgroupPaths.hasController("pids")) {
+            // A machine cannot see all limits of its host, and keeps processes back only from one that it sees.
+            long asked = site.limits().machineProcesses();
+            resources.put(
+                    "pids",
+                    object(
+                            "limit",
+                            asked > 0
+                                    ? asked
+                                    : new CgroupShares().processesOfHost().limit() * 3 / 4));
         }
         return resources;
     }

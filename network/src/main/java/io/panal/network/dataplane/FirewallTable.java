@@ -184,6 +184,8 @@ final class FirewallTable {
                     scope.key(Nftables.Type.PROTOCOL, Nftables.Type.PORT).toArray(Nftables.Type[]::new));
             table.rule("before_input", all(scope.portKey(), one(Expression.contained(scope.open(), FIRST)), mark()));
         }
+        table.rule(
+                "before_input", all(toPort(Protocol.TCP, PeerProbes.PORT), incoming(true, HostTable.INGRESS), mark()));
         table.chain("from_strangers");
         wanted.tunnels()
                 .ifPresent(port ->

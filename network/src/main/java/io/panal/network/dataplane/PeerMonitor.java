@@ -1,6 +1,7 @@
 package io.panal.network.dataplane;
 
 import io.panal.kernel.system.IcmpEcho;
+import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.system.NetworkNamespace;
 import io.panal.kernel.system.SocketFailure;
 import java.io.Closeable;
@@ -30,12 +31,10 @@ final class PeerMonitor implements Closeable {
     private static final Duration PAUSE = Duration.ofMillis(1700);
     /// Limits requests to a thousand per second; with many hosts a round takes longer.
     private static final Duration PER_HOST = Duration.ofMillis(1);
-    /// The port of the discard service, which hardly any host offers.
-    private static final int DISCARD_PORT = 9;
 
     private final NetworkNamespace host;
     private final Runnable onChange;
-    private final Thread thread = Thread.ofPlatform().name("peers").daemon().unstarted(this::work);
+    private final Thread thread = LastingThreads.platform("peers").unstarted(this::work);
     private volatile Set<InetAddress> monitored = Set.of();
     private volatile Set<InetAddress> unresponsive = Set.of();
     private volatile boolean closed;
@@ -118,7 +117,7 @@ final class PeerMonitor implements Closeable {
 
     private boolean isAlive(InetAddress there) {
         try (SocketChannel channel = host.enter(SocketChannel::open)) {
-            channel.socket().connect(new InetSocketAddress(there, DISCARD_PORT), (int) REPLY.toMillis());
+            channel.socket().connect(new InetSocketAddress(there, PeerProbes.PORT), (int) REPLY.toMillis());
             return true;
         } catch (ConnectException refusal) {
             return SocketFailure.of(refusal) == SocketFailure.REFUSED;

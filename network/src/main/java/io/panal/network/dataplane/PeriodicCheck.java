@@ -1,5 +1,7 @@
 package io.panal.network.dataplane;
 
+import io.panal.kernel.system.LastingThreads;
+import io.panal.kernel.time.Waits;
 import java.io.Closeable;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
@@ -16,11 +18,13 @@ final class PeriodicCheck implements Closeable {
 
     /// @param check runs on a separate thread
     PeriodicCheck(Duration pause, Runnable check) {
-        thread = Thread.ofPlatform().name("repair").daemon().unstarted(() -> {
+        thread = LastingThreads.platform("repair").unstarted(() -> {
             while (!closed) {
                 LockSupport.parkNanos(pause.toNanos());
                 if (!closed) {
-                    check.run();
+                    try (var _ = Waits.begin("repair", "a check of the kernel's networks", Duration.ofSeconds(20))) {
+                        check.run();
+                    }
                 }
             }
         });

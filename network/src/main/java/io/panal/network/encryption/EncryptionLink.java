@@ -2,6 +2,7 @@ package io.panal.network.encryption;
 
 import io.panal.kernel.system.Epoll;
 import io.panal.kernel.system.KernelException;
+import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.system.NetworkNamespace;
 import io.panal.kernel.system.SingleUseThread;
 import io.panal.kernel.system.UdpSocket;
@@ -40,8 +41,7 @@ public final class EncryptionLink implements Closeable {
     private final Queue<Runnable> submitted = new ConcurrentLinkedQueue<>();
     private final Set<String> active = ConcurrentHashMap.newKeySet();
     private final Map<String, ActiveNetwork.Direct> direct = new ConcurrentHashMap<>();
-    private final Thread thread =
-            Thread.ofPlatform().name("encryption").daemon().unstarted(this::work);
+    private final Thread thread = LastingThreads.platform("encryption").unstarted(this::work);
     /// Used only by the thread.
     private final Map<String, ActiveNetwork> networks = new HashMap<>();
 

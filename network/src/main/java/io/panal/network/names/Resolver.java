@@ -2,6 +2,7 @@ package io.panal.network.names;
 
 import io.panal.kernel.listener.Acceptor;
 import io.panal.kernel.listener.Budget;
+import io.panal.kernel.system.LastingThreads;
 import io.panal.network.plan.TaskNetwork;
 import java.io.Closeable;
 import java.io.IOException;
@@ -138,7 +139,7 @@ public final class Resolver implements Closeable {
 
     public static Resolver start(UpstreamServers upstream) throws IOException {
         Resolver resolver = new Resolver(Selector.open(), upstream);
-        Thread.ofPlatform().name("resolver").daemon().start(resolver::run);
+        LastingThreads.platform("resolver").start(resolver::run);
         return resolver;
     }
 

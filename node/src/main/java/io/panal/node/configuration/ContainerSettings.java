@@ -6,6 +6,7 @@ import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.LogDriverOptions;
 import io.panal.containers.plan.NamesPlan;
 import io.panal.containers.plan.Runtimes;
+import io.panal.core.text.Sizes;
 import io.panal.network.plan.Cidr;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -140,5 +141,15 @@ final class ContainerSettings {
             throw new IOException("cgroup-parent: %s must be a path without ..".formatted(group.get()));
         }
         return group.filter(path -> !path.equals("/"));
+    }
+
+    static Optional<Long> reservedMemory(Configuration configuration) throws IOException {
+        Optional<String> text = configuration.text("reserved-memory");
+        Optional<Long> bytes = text.flatMap(Sizes::parse).filter(size -> size == 0 || size >= 1 << 20);
+        if (text.isPresent() && bytes.isEmpty()) {
+            throw new IOException(
+                    "reserved-memory: %s is neither 0 nor a size such as 512m or 2g".formatted(text.get()));
+        }
+        return bytes;
     }
 }

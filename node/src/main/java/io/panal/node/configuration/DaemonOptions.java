@@ -19,6 +19,7 @@ import java.util.Optional;
 /// @param containers defaults for containers
 /// @param networks defaults for this host's networks
 /// @param mayRoute whether the host may forward strangers' packets
+/// @param reservedMemoryBytes kept back from containers; empty for the default
 /// @param swarm this node's options in a swarm
 public record DaemonOptions(
         Directories directories,
@@ -28,6 +29,7 @@ public record DaemonOptions(
         ContainerDefaults containers,
         NetworkDefaults networks,
         boolean mayRoute,
+        Optional<Long> reservedMemoryBytes,
         NodeOptions swarm) {
     /// @throws IOException naming the invalid setting, with a message for the user
     static DaemonOptions of(Configuration configuration) throws IOException {
@@ -49,6 +51,7 @@ public record DaemonOptions(
                                 : run.resolve("resolv.conf")),
                 NetworkSettings.defaults(configuration),
                 configuration.isOn("ip-forward-no-drop", false),
+                ContainerSettings.reservedMemory(configuration),
                 NodeSettings.options(configuration));
     }
 

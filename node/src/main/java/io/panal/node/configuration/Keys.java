@@ -58,6 +58,7 @@ public final class Keys {
             no-proxy | TEXT | Hosts that are asked without a proxy, between commas
             pidfile | TEXT | File that the daemon writes its process id to
             registry-mirrors*/registry-mirror | LIST | Mirrors of the public registry: http://HOST:PORT or https://HOST
+            reserved-memory | TEXT | Panal's own: memory that all containers together leave to the daemon and the host; 0 for none (default 256m and 3 percent)
             runtimes/add-runtime | OBJECT | Programs for docker run --runtime beside runc: NAME=PATH, or NAME=SHIM as containerd calls it
             swarm-default-advertise-addr* | TEXT | Address or interface that swarm init and join advertise when they name none
             swarm-transfer-port | NUMBER | Panal's own: TCP port on which other nodes of the swarm fetch images and volumes from this one (default 7946)

@@ -53,9 +53,9 @@ import io.panal.node.engine.system.EventCalls;
 import io.panal.node.engine.system.HostMetrics;
 import io.panal.node.engine.system.InfoCalls;
 import io.panal.node.engine.system.MetricCalls;
-import io.panal.node.engine.system.NodeHealth;
 import io.panal.node.engine.system.SwarmMetrics;
 import io.panal.node.engine.system.VersionCalls;
+import io.panal.node.health.Diagnosis;
 import io.panal.node.host.BuildRuns;
 import io.panal.node.host.ContainerServices;
 import io.panal.node.host.ContainerStarts;
@@ -87,6 +87,7 @@ public final class Engine implements Handler, AutoCloseable {
             NodeEngines engines,
             NodeUsages usages,
             NodeProxies proxies,
+            Diagnosis.Source health,
             EventFeed events,
             RegistryClient registries) {}
 
@@ -142,7 +143,7 @@ public final class Engine implements Handler, AutoCloseable {
         metrics = new MetricCalls(
                 new HostMetrics(parts.facts(), shared, parts.events()),
                 new SwarmMetrics(parts.swarm(), parts.proxies()),
-                new NodeHealth(shared.containers(), parts.swarm(), parts.facts().dataRoot()));
+                parts.health());
         metrics.routes(router);
         new ContainerCalls(shared, containerJson, starts, executions).routes(router);
         new UpdateCalls(shared).routes(router);

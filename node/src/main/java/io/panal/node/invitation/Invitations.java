@@ -6,6 +6,7 @@ import static java.lang.System.Logger.Level.WARNING;
 import io.panal.consensus.identity.NodeRole;
 import io.panal.http.Exchange;
 import io.panal.http.HttpRefusal;
+import io.panal.kernel.system.LastingThreads;
 import io.panal.network.dataplane.NodeListeners;
 import java.io.Closeable;
 import java.io.IOException;
@@ -96,7 +97,7 @@ public final class Invitations implements Closeable {
         PinnedListener opened = PinnedListener.open(advertised, port == 0 ? PORT : port, this::answer);
         listener = Optional.of(opened);
         firewall.listens(NodeListeners.Purpose.INVITATION, Optional.of(opened.port()));
-        Thread _ = Thread.ofVirtual().name("invitations-end").start(() -> watch(opened));
+        Thread _ = LastingThreads.virtual("invitations-end").start(() -> watch(opened));
         return opened;
     }
 

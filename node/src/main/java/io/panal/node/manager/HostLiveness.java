@@ -5,6 +5,7 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.kernel.netlink.TcpSockets;
 import io.panal.kernel.system.IcmpEcho;
+import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.system.NetworkNamespace;
 import io.panal.kernel.time.Stopwatch;
 import java.io.IOException;
@@ -33,7 +34,7 @@ final class HostLiveness implements AutoCloseable {
     private final Id<Node> self;
     private final NodeConnections connections;
     private final Consumer<Map<Id<Node>, Duration>> listener;
-    private final Thread thread = Thread.ofPlatform().name("kernels").daemon().unstarted(this::work);
+    private final Thread thread = LastingThreads.platform("kernels").unstarted(this::work);
     private volatile boolean leads;
     private volatile boolean closed;
 

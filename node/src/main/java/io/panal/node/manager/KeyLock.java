@@ -9,6 +9,7 @@ import io.panal.consensus.identity.Identity;
 import io.panal.core.Hashes;
 import io.panal.core.model.Cluster;
 import io.panal.core.store.View;
+import io.panal.kernel.system.LastingThreads;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
@@ -28,7 +29,7 @@ public final class KeyLock implements AutoCloseable {
     private final Runnable renew;
     private final Semaphore changes = new Semaphore(1);
     private final Runnable unwatch;
-    private final Thread thread = Thread.ofVirtual().name("key-lock").unstarted(this::run);
+    private final Thread thread = LastingThreads.virtual("key-lock").unstarted(this::run);
 
     /// @param renew requests a new certificate with a new key; must not block
     public KeyLock(ManagerRole manager, CertificateFiles files, Identity identity, Runnable renew) {

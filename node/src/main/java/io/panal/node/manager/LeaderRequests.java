@@ -16,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /// Sends this manager's requests to the leader, which may be itself, and repeats them when the leader changes.
 final class LeaderRequests {
@@ -132,6 +133,25 @@ final class LeaderRequests {
         String why = answer.map(bytes -> new String(bytes, 1, bytes.length - 1, StandardCharsets.UTF_8))
                 .orElse(Answers.NO_LEADER.why());
         return why.isEmpty() ? Optional.empty() : Optional.of(why);
+    }
+
+    /// Waits for a leader, but never repeats a question that one may have received.
+    Optional<byte[]> ask(byte[] question, UnaryOperator<byte[]> own, Deadline deadline)
+            throws IOException, InterruptedException {
+        byte[] request = ByteBuffer.allocate(1 + question.length)
+                .put(ManagerCalls.HEALTH)
+                .put(question)
+                .array();
+        while (!deadline.isOver() && manager.halt().isEmpty()) {
+            long seen = leadership.count();
+            Optional<byte[]> answer =
+                    runtime.isLeading() ? Optional.of(own.apply(question)) : forwarded(request, deadline);
+            if (answer.isPresent()) {
+                return answer;
+            }
+            boolean _ = leadership.await(seen, Duration.ofMillis(100));
+        }
+        return Optional.empty();
     }
 
     /// @return empty if no other leader is known, or if the manager asked does not lead: it has not processed

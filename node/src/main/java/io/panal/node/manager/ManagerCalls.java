@@ -19,11 +19,12 @@ import java.util.function.Supplier;
 /// Answers the requests of other nodes to this manager.
 ///
 /// A forwarded request is one byte for its kind and then its content: a command, a question for the version of the
-/// leader's state, or a request for a stream from a node.
+/// leader's state or for the swarm's health, or a request for a stream from a node.
 final class ManagerCalls implements ManagerServices {
     static final byte COMMAND = 1;
     static final byte VERSION = 2;
     static final byte RELAY = 3;
+    static final byte HEALTH = 4;
 
     private final ClusterState state;
     private final ManagerRuntime runtime;
@@ -37,6 +38,11 @@ final class ManagerCalls implements ManagerServices {
 
         /// Tells the other managers at once what is committed: the one that asked waits until its state has it.
         void announceCommits();
+
+        /// See [ManagerRole#askLeader].
+        default byte[] answer(byte[] question) {
+            return new byte[1];
+        }
     }
 
     ManagerCalls(ClusterState state, ManagerRuntime runtime, Supplier<Optional<String>> leaderAddress, Lead lead) {
@@ -80,6 +86,7 @@ final class ManagerCalls implements ManagerServices {
         return Optional.of(
                 switch (request[0]) {
                     case COMMAND -> Codec.BINARY.write(ask(Codec.BINARY.read(content, Command.class), left));
+                    case HEALTH -> lead.answer(content);
                     case RELAY -> relay(Codec.BINARY.read(content, StreamRelays.Order.class));
                     default ->
                         Codec.BINARY.write(new Answer.Unsupported(

@@ -18,6 +18,7 @@ import io.panal.consensus.log.Retention;
 import io.panal.consensus.log.SecurePort;
 import io.panal.consensus.log.StateAndListener;
 import io.panal.consensus.log.Submission;
+import io.panal.core.health.Observation;
 import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
 import io.panal.core.member.NodeFacts;
@@ -41,6 +42,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
+import java.util.function.UnaryOperator;
 
 /// The manager role of this node: its copy of the state, its membership in the log, and the port for other nodes.
 public final class ManagerRole implements AutoCloseable {
@@ -64,6 +66,7 @@ public final class ManagerRole implements AutoCloseable {
     /// Why this manager has closed its log and changes nothing; its owner restarts it later.
     private volatile Optional<Halt> halt = Optional.empty();
     private volatile boolean isDismissed;
+    private volatile UnaryOperator<byte[]> answers = _ -> new byte[1];
 
     /// Empty until the log's member is created; events that come earlier are handled afterwards.
     private final AtomicReference<Optional<Consensus>> member = new AtomicReference<>(Optional.empty());
@@ -293,6 +296,27 @@ public final class ManagerRole implements AutoCloseable {
         return true;
     }
 
+    /// Sets who answers [#askLeader] while this manager leads.
+    public void answerBy(UnaryOperator<byte[]> health) {
+        answers = health;
+    }
+
+    /// Asks the leader about the swarm's health, past its actor.
+    ///
+    /// @return empty if no leader was found in time
+    public Optional<byte[]> askLeader(byte[] question, Duration timeout) throws IOException, InterruptedException {
+        return requests.ask(question, answers, Deadline.after(timeout));
+    }
+
+    public Observation observe() {
+        return runtime.observe();
+    }
+
+    /// The term in which this manager leads; 0 if it does not.
+    public long term() {
+        return member.get().filter(own -> !own.isClosed()).isPresent() ? runtime.term() : 0;
+    }
+
     /// Closes a member whose vote no longer counts.
     public void dismiss() {
         isDismissed = true;
@@ -381,6 +405,11 @@ public final class ManagerRole implements AutoCloseable {
     }
 
     private final class OwnLead implements ManagerCalls.Lead {
+        @Override
+        public byte[] answer(byte[] question) {
+            return answers.apply(question);
+        }
+
         @Override
         public boolean isConfirmed(Duration timeout) throws InterruptedException {
             return confirmLeadership(timeout);

@@ -11,6 +11,7 @@ import io.panal.consensus.log.ChangeResult;
 import io.panal.consensus.log.Consensus;
 import io.panal.consensus.log.Member;
 import io.panal.consensus.log.Submission;
+import io.panal.core.SteadyTime;
 import io.panal.core.agent.Assignments;
 import io.panal.core.agent.Downward;
 import io.panal.core.agent.LastOrders;
@@ -18,6 +19,9 @@ import io.panal.core.agent.Report;
 import io.panal.core.agent.Upward;
 import io.panal.core.agent.VolumeReports;
 import io.panal.core.codec.Codec;
+import io.panal.core.health.ClockSkew;
+import io.panal.core.health.Neighbours;
+import io.panal.core.health.Observation;
 import io.panal.core.manager.Manager;
 import io.panal.core.manager.ManagerEffect;
 import io.panal.core.manager.ManagerEvent;
@@ -36,6 +40,7 @@ import io.panal.core.store.View;
 import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Histogram;
 import io.panal.kernel.time.Stopwatch;
+import io.panal.kernel.time.Waits;
 import java.net.InetAddress;
 import java.security.SecureRandom;
 import java.time.Duration;
@@ -51,6 +56,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -59,6 +65,12 @@ import java.util.function.Predicate;
 /// Every manager has one; it is active while this node leads.
 public final class ManagerRuntime implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(ManagerRuntime.class.getName());
+    /// The names of the leader's two workers in [Waits].
+    public static final String ACTOR = "manager";
+
+    public static final String COMMITS = "log";
+
+    private static final Duration COMMIT = Duration.ofSeconds(5);
     private static final int KEY_SEED_BYTES = 32;
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration VOTE_TIMEOUT = Duration.ofSeconds(2);
@@ -122,11 +134,17 @@ public final class ManagerRuntime implements AutoCloseable {
 
     private final NodeLog nodeLog = new NodeLog(LOG);
     private final Histogram transactions = new Histogram();
+    private final AtomicReference<Neighbours> neighbours = new AtomicReference<>(new Neighbours(View.EMPTY));
+    private volatile Stamp stamp = new Stamp(Instant.EPOCH, Duration.ZERO);
+    private volatile Optional<Waits.Work> commit = Optional.empty();
     private volatile long leadingTerm;
     private volatile Deadline busy = Deadline.after(Duration.ZERO);
 
     /// A node's session and the orders last sent on it; only the actor's thread sends orders.
     private record SessionOrders(NodeSession node, LastOrders last) {}
+
+    /// The time of the last batch, and how far it was ahead of the clock.
+    private record Stamp(Instant time, Duration ahead) {}
 
     /// How the leader changes the log and its members.
     interface Log {
@@ -140,14 +158,16 @@ public final class ManagerRuntime implements AutoCloseable {
         Optional<String> shortage();
     }
 
-    private record Opened(Id<Node> node, String session) {}
+    /// @param told only the thread of the session's present message uses it, and the clock
+    private record Opened(
+            Id<Node> node, String session, ClockSkew clock, AtomicReference<Downward.Surroundings> told) {}
 
     ManagerRuntime(Id<Node> self, ClusterState state, Log log, Consumer<String> broken) {
         this.self = self;
         this.state = state;
         this.log = log;
         this.loop = new ActorLoop<>(
-                        "manager",
+                        ACTOR,
                         new Manager(),
                         new ActorLoop.Timekeeping<>(ManagerEvent.Woken::new, ManagerEvent.ClockJumped::new),
                         this::perform,
@@ -191,6 +211,7 @@ public final class ManagerRuntime implements AutoCloseable {
     void deposed() {
         if (isLeading()) {
             leadingTerm = 0;
+            commit.ifPresent(Waits.Work::close);
             LOG.log(INFO, "no longer leading");
             loop.tell(new ManagerEvent.Deposed());
             for (SessionOrders recipient : List.copyOf(sessions.values())) {
@@ -312,7 +333,8 @@ public final class ManagerRuntime implements AutoCloseable {
         }
         switch (content) {
             case Upward.Hello _ -> throw new IllegalStateException("greeted above");
-            case Upward.Heartbeat _ -> {
+            case Upward.Heartbeat(Optional<Instant> clock) -> {
+                clock.ifPresent(own -> tellSurroundings(from, session, own));
                 synchronized (admission) {
                     admission.heartbeatReceived(node, session.session(), Instant.EPOCH.plus(uptime.elapsed()));
                 }
@@ -363,6 +385,24 @@ public final class ManagerRuntime implements AutoCloseable {
             }
             case Upward.Parting _ -> runRequest(from, node, () -> carryOutAndRelease(from, new Command.PartNode(node)));
         }
+    }
+
+    private void tellSurroundings(NodeSession to, Opened session, Instant clock) {
+        View view = state.view();
+        Duration ahead = session.clock().measure(clock, Instant.now());
+        view.nodes()
+                .find(session.node())
+                .map(node -> neighbours.updateAndGet(known -> known.of(view)).around(node, to.remoteAddress(), ahead))
+                .filter(next -> !next.equals(session.told().getAndSet(next)))
+                .ifPresent(next -> to.send(Codec.BINARY.write(next)));
+    }
+
+    /// The state for [io.panal.core.health.Problems]. It needs nothing of the actor, which may be stuck.
+    Observation observe() {
+        Instant now = Instant.now();
+        Stamp last = stamp;
+        return new Observation(
+                state.view(), self, now, Duration.between(now, new SteadyTime(last.time(), last.ahead()).at(now)));
     }
 
     /// Runs a node's request on its own thread. Closes the session if the node has too many requests open, so that
@@ -420,7 +460,7 @@ public final class ManagerRuntime implements AutoCloseable {
             return;
         }
         sessions.put(session, new SessionOrders(from, new LastOrders(!hello.keepsOverlays())));
-        opened.put(from, new Opened(node, session));
+        opened.put(from, new Opened(node, session, new ClockSkew(), new AtomicReference<>(Downward.Surroundings.NONE)));
         newest.put(node, from);
         // This manager led when the session was accepted, and lost the lead before the node's hello: the session
         // was not closed with the others.
@@ -535,7 +575,12 @@ public final class ManagerRuntime implements AutoCloseable {
         switch (effect) {
             case ManagerEffect.Propose(long term, long batch, Batch changes) -> {
                 Stopwatch begin = Stopwatch.started();
+                Duration ahead = Duration.between(Instant.now(), changes.at());
+                stamp = new Stamp(changes.at(), ahead.isPositive() ? ahead : Duration.ZERO);
+                Waits.Work own = Waits.begin(COMMITS, "a commit", COMMIT);
+                commit = Optional.of(own);
                 log.submit(term, state.entryOf(changes), outcome -> {
+                    own.close();
                     transactions.took(begin.elapsed());
                     busy = Deadline.after(
                             outcome instanceof Submission.Committed ? BUSY.minus(begin.elapsed()) : Duration.ZERO);
@@ -579,6 +624,7 @@ public final class ManagerRuntime implements AutoCloseable {
     @Override
     public void close() {
         loop.close();
+        commit.ifPresent(Waits.Work::close);
         sharing.close();
         blockingWork.shutdownNow();
     }

@@ -11,6 +11,7 @@ import io.panal.containers.store.StoredImage;
 import io.panal.core.sharing.ImageBudget;
 import io.panal.core.sharing.NeededImages;
 import io.panal.images.registry.RegistryServer;
+import io.panal.kernel.system.LastingThreads;
 import io.panal.node.host.EventFeed;
 import io.panal.node.images.ImageUsers;
 import io.panal.node.sharing.SharedImages;
@@ -47,7 +48,7 @@ public final class ImageCollector implements AutoCloseable {
     private final ImageStore store;
     private final EventFeed events;
     private final Supplier<ImageBudget> budget;
-    private final Thread worker = Thread.ofVirtual().name("image-collector").unstarted(this::run);
+    private final Thread worker = LastingThreads.virtual("image-collector").unstarted(this::run);
 
     /// @param disk a directory on the images' file system
     public record Sources(Containers containers, SharedImages sharing, SwarmRegistry registry, Path disk) {}

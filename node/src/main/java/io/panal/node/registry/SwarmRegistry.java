@@ -13,6 +13,7 @@ import io.panal.images.client.RegistryException;
 import io.panal.images.registry.ContentFiles;
 import io.panal.images.registry.RegistryServer;
 import io.panal.images.registry.Upstream;
+import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.system.PortOwners;
 import io.panal.kernel.time.Deadline;
 import io.panal.node.sharing.SharedImages;
@@ -90,7 +91,7 @@ public final class SwarmRegistry implements SharedImages.Registry, OwnRegistry, 
         this.marker = directory.resolveSibling(directory.getFileName() + "-exists");
         this.target = new Target(Optional.empty(), false, Files.exists(marker));
         this.result = new Result(target, "");
-        this.worker = Thread.ofVirtual().name("registry").start(this::run);
+        this.worker = LastingThreads.virtual("registry").start(this::run);
         sharing.setRegistry(this);
     }
 

@@ -196,6 +196,7 @@ final class ActiveMembership implements AutoCloseable {
             ClusterEvents.of(before, batch).forEach(host.events()::publish);
             host.events().publishTasks(() -> ClusterEvents.ofTasks(before, batch));
         });
+        host.health().managerStarted(role);
         role.onLeaderChange(contact::leaderChanged);
         role.onLeaderChange(agent::connectAgain);
         host.listeners()

@@ -110,7 +110,7 @@ final class MembershipInfo {
                 "this host no longer has the address %s, at which the swarm expects it. Give it back, or add --advertise-addr <new> and %s"
                         .formatted(node.details().hostAddress().orElseThrow().address(), rejoin);
             case LEADER ->
-                "this node reaches no leader at %s (%s). If it was removed from the swarm, run \"docker swarm leave --force\". If the managers have other addresses now, %s"
+                "this node reaches no leader at %s (%s). If it was removed from the swarm, run \"docker swarm leave\". If the managers have other addresses now, %s"
                         .formatted(
                                 String.join(", ", node.heard().managers()),
                                 node.agent().lastFailure(),

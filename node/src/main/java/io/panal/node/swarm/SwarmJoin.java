@@ -13,6 +13,7 @@ import io.panal.core.member.Intent;
 import io.panal.core.member.Next;
 import io.panal.core.member.Next.Wait;
 import io.panal.core.member.NodeFacts;
+import io.panal.core.model.Condition;
 import io.panal.core.model.Node;
 import io.panal.http.HttpRefusal;
 import io.panal.node.swarm.MembershipFile.Details;
@@ -85,6 +86,7 @@ record SwarmJoin(SwarmMembership membership, Swarm.Join order) {
     /// Whether the node is cut off from its swarm, and the token is one of that swarm.
     private boolean mayReturn(ActiveMembership node) {
         boolean isCutOff = node.heard().session() != NodeFacts.Session.OPEN
+                || membership.host().health().conditions().stream().anyMatch(own -> own.kind() == Condition.Kind.PEERS)
                 || List.<Next>of(Wait.TOKEN, Wait.ADDRESS)
                         .contains(membership.status().next());
         return isCutOff

@@ -18,6 +18,7 @@ import io.panal.core.member.StepPauses;
 import io.panal.http.HttpRefusal;
 import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.Stopwatch;
+import io.panal.kernel.time.Waits;
 import io.panal.node.manager.ChangeSignal;
 import io.panal.node.swarm.MembershipFile.Details;
 import io.panal.node.swarm.SwarmFiles.StoredIntent;
@@ -239,7 +240,7 @@ final class SwarmMembership implements AutoCloseable {
     }
 
     private void attempt(Step step) throws IOException, InterruptedException {
-        try {
+        try (var _ = Waits.begin("membership", "the attempt to " + step.aim(), Duration.ofMinutes(1))) {
             perform(step);
             pauses.succeeded(step, elapsed());
             LOG.log(step == Step.ENTER ? DEBUG : INFO, () -> "membership step=" + step);

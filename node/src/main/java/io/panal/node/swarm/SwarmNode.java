@@ -23,6 +23,7 @@ import io.panal.http.HttpRefusal;
 import io.panal.network.dataplane.NodeListeners;
 import io.panal.network.local.SwarmAttachments;
 import io.panal.node.host.EventFeed;
+import io.panal.node.manager.HealthLink;
 import io.panal.node.manager.ManagerRole;
 import io.panal.node.manager.SwarmKeys;
 import io.panal.node.sharing.SharedImages;
@@ -76,6 +77,7 @@ public final class SwarmNode implements Swarm, AutoCloseable {
             SharedImages images,
             NodeListeners listeners,
             EventFeed events,
+            HealthLink health,
             Cleanup cleanup,
             Consumer<String> broken) {}
 
@@ -160,8 +162,17 @@ public final class SwarmNode implements Swarm, AutoCloseable {
 
     @Override
     public Optional<String> waitsFor() {
-        SwarmMembership.Status status = membership.status();
-        return status.problem().isEmpty() ? MembershipInfo.progress(status) : Optional.of(status.problem());
+        return problem().or(() -> MembershipInfo.progress(membership.status()));
+    }
+
+    /// As [#waitsFor], without a change that goes as it should.
+    public Optional<String> problem() {
+        return Optional.of(membership.status().problem()).filter(text -> !text.isEmpty());
+    }
+
+    /// Tells the leader if this host's conditions have changed.
+    public void reportConditions() {
+        membership.inside().ifPresent(now -> now.agent().report());
     }
 
     /// @return empty on a worker and outside a swarm

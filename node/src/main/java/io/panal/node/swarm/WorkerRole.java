@@ -20,7 +20,9 @@ import io.panal.core.member.NodeFacts;
 import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
 import io.panal.core.sharing.LeaderWord;
+import io.panal.kernel.system.LastingThreads;
 import io.panal.network.local.SwarmAttachments;
+import io.panal.node.manager.HealthLink;
 import io.panal.node.manager.Ids;
 import io.panal.node.manager.ManagerRuntime;
 import io.panal.node.sharing.SharedImages;
@@ -28,6 +30,7 @@ import io.panal.node.work.TaskDirectories;
 import io.panal.node.work.TaskWork;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
@@ -44,6 +47,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
     private static final Duration FIRST_PERIOD = Duration.ofSeconds(5);
 
     private final LeaderContact contact;
+    private final HealthLink health;
     private final SwarmAttachments attachments;
     private final SharedImages images;
     private final Identity identity;
@@ -53,7 +57,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
     private final NodeLink link;
     private final CountDownLatch released = new CountDownLatch(1);
     private final Outbox outgoing = new Outbox(() -> reconnect("the leader does not read this node's messages"));
-    private final Thread sender = Thread.ofVirtual().name("agent-sender").unstarted(this::sendMessages);
+    private final Thread sender = LastingThreads.virtual("agent-sender").unstarted(this::sendMessages);
     private final ScheduledExecutorService heartbeats = Executors.newSingleThreadScheduledExecutor(
             Thread.ofPlatform().name("heartbeats").daemon().factory());
     /// Orders last received on the open session; messages come one after the other.
@@ -88,6 +92,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
     WorkerRole(SwarmNode.Host host, Upward.Hello hello, Connection connection, Streams streams) {
         this.hello = hello;
         this.said = hello;
+        this.health = host.health();
         this.contact = connection.contact();
         this.attachments = host.attachments();
         this.images = host.images();
@@ -145,20 +150,30 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
     }
 
     /// Tells the leader what has changed. Only a report can change within a session, and release 0.1.0 takes none.
-    synchronized void describe(Upward.Hello next) {
+    synchronized void describe(Upward.Hello given) {
+        var next = new Upward.Hello(
+                given.description(),
+                given.address(),
+                given.report().orElseThrow().withConditions(health.conditions()));
         hello = next;
         LeaderContact.Heard heard = contact.heard();
         if (next.equals(said) || heard.session() != NodeFacts.Session.OPEN || lastWord.isPresent()) {
             return;
         }
-        if (next.description().equals(said.description())
-                && next.address().equals(said.address())
-                && heard.orders().orElseThrow().knowsPhases()) {
-            outgoing.add(new Upward.OfMembership(next.report().orElseThrow()));
-        } else {
+        if (!next.description().equals(said.description()) || !next.address().equals(said.address())) {
             reconnect("this node has changed");
+        } else if (heard.orders().orElseThrow().knowsPhases()) {
+            outgoing.add(new Upward.OfMembership(next.report().orElseThrow()));
+        } else if (next.managerAddress().equals(said.managerAddress())) {
+            return;
+        } else {
+            reconnect("this manager has moved");
         }
         said = next;
+    }
+
+    synchronized void report() {
+        describe(hello);
     }
 
     public TaskWork work() {
@@ -198,6 +213,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
             case Downward.Changes news -> applyOrders(news.session(), last.heard(news), message.length);
             case Downward.Hosted hosted -> attachments.answered(hosted);
             case Downward.OfImages(LeaderWord word) -> images.received(word);
+            case Downward.Surroundings around -> health.surroundingsChanged(around);
             case Downward.Taken taken -> contact.refused(taken);
             case Downward.Released _ -> released.countDown();
         }
@@ -237,7 +253,10 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
     private void scheduleHeartbeats() {
         nextHeartbeat.cancel(false);
         nextHeartbeat = heartbeats.scheduleAtFixedRate(
-                () -> outgoing.add(new Upward.Heartbeat()),
+                LastingThreads.guarded(() -> {
+                    outgoing.add(new Upward.Heartbeat(Optional.of(Instant.now())));
+                    report();
+                }),
                 period.toMillis(),
                 period.toMillis(),
                 TimeUnit.MILLISECONDS);
@@ -280,6 +299,7 @@ public final class WorkerRole implements NodeServices, AutoCloseable {
     @Override
     public void close() {
         attachments.leftSwarm();
+        health.surroundingsChanged(Downward.Surroundings.NONE);
         images.close();
         heartbeats.shutdownNow();
         sender.interrupt();

@@ -4,6 +4,7 @@ import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.plan.Container;
 import io.panal.kernel.system.CgroupMeter;
 import io.panal.kernel.system.CgroupMeter.Reading;
+import io.panal.kernel.system.LastingThreads;
 import io.panal.node.usage.UsageHistory.Owner;
 import io.panal.node.usage.UsageReport.Amount;
 import java.io.IOException;
@@ -31,7 +32,7 @@ public final class UsageRecorder implements AutoCloseable {
 
     public UsageRecorder(Containers containers) {
         this.containers = containers;
-        this.thread = Thread.ofVirtual().name("usage").unstarted(this::run);
+        this.thread = LastingThreads.virtual("usage").unstarted(this::run);
     }
 
     public void start() {

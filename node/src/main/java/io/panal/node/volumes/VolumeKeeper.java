@@ -12,6 +12,7 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Volume;
 import io.panal.core.volume.VolumeSettings;
+import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.time.Deadline;
 import io.panal.node.host.ContainerServices;
 import io.panal.node.host.ContainerVolumes;
@@ -99,7 +100,7 @@ public final class VolumeKeeper implements ContainerVolumes.Pins, AutoCloseable 
     public void start(Consumer<VolumeReports> leader) {
         parts.host().volumes().pinnedBy(Optional.of(this));
         parts.shared().setVolumes(Optional.of(this::answer));
-        thread = Optional.of(Thread.ofVirtual().name("volumes").start(() -> run(leader)));
+        thread = Optional.of(LastingThreads.virtual("volumes").start(() -> run(leader)));
     }
 
     /// The leader of a new session needs all reports again.

@@ -3,6 +3,7 @@ package io.panal.node.volumes;
 import static java.lang.System.Logger.Level.DEBUG;
 
 import io.panal.kernel.system.FileTrees;
+import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.system.SingleUseThread;
 import io.panal.kernel.time.Stopwatch;
 import java.io.IOException;
@@ -36,7 +37,7 @@ final class VolumeUpkeep {
     /// @param measured called when a size has changed
     VolumeUpkeep(VolumeCopies copies, Predicate<Path> isNeeded, Runnable measured) {
         this.copies = copies;
-        this.thread = Thread.ofVirtual().name("volume-upkeep").start(() -> run(isNeeded, measured));
+        this.thread = LastingThreads.virtual("volume-upkeep").start(() -> run(isNeeded, measured));
     }
 
     /// @return negative if it was not measured yet

@@ -1,5 +1,7 @@
 package io.panal.node.work;
 
+import io.panal.kernel.system.LastingThreads;
+import io.panal.kernel.time.Waits;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
@@ -18,10 +20,14 @@ final class SerialWork implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(SerialWork.class.getName());
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
+    private static final Duration LATE = Duration.ofSeconds(20);
+
+    private final String name;
     private final ScheduledThreadPoolExecutor thread;
 
     /// @param name name of the thread
     SerialWork(String name) {
+        this.name = name;
         thread = new ScheduledThreadPoolExecutor(
                 1, Thread.ofPlatform().name(name).daemon().factory(), (work, _) -> drop(work));
     }
@@ -34,12 +40,19 @@ final class SerialWork implements AutoCloseable {
 
     /// Queues a piece of work.
     void perform(Runnable work) {
-        thread.execute(work);
+        performAfter(Duration.ZERO, work);
     }
 
     /// Queues a piece of work after a delay.
     void performAfter(Duration pause, Runnable work) {
-        var _ = thread.schedule(work, pause.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = thread.schedule(
+                LastingThreads.guarded(() -> {
+                    try (var _ = Waits.begin(name, "a change", LATE)) {
+                        work.run();
+                    }
+                }),
+                pause.toMillis(),
+                TimeUnit.MILLISECONDS);
     }
 
     /// Queues a piece of work and waits for its result.
@@ -47,7 +60,12 @@ final class SerialWork implements AutoCloseable {
     /// @throws IOException thrown by the work itself, or because this was closed
     <T> T await(Callable<T> work) throws IOException, InterruptedException {
         try {
-            return thread.submit(work).get();
+            return thread.submit(() -> {
+                        try (var _ = Waits.begin(name, "a task's attachment", LATE)) {
+                            return work.call();
+                        }
+                    })
+                    .get();
         } catch (CancellationException _) {
             throw new IOException("this node is shutting down");
         } catch (ExecutionException failed) {

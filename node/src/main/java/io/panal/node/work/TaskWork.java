@@ -165,7 +165,14 @@ public final class TaskWork implements AutoCloseable {
                 new AgentEvent.FoundTask(task, container.id(), condition(container), running.pid(), 0, ports);
             case ContainerState.Exited exited ->
                 new AgentEvent.FoundTask(
-                        task, container.id(), AgentEvent.FoundTask.Condition.EXITED, 0, exited.code(), ports);
+                        task,
+                        container.id(),
+                        exited.outOfMemory()
+                                ? AgentEvent.FoundTask.Condition.OUT_OF_MEMORY
+                                : AgentEvent.FoundTask.Condition.EXITED,
+                        0,
+                        exited.code(),
+                        ports);
         };
     }
 
@@ -180,9 +187,9 @@ public final class TaskWork implements AutoCloseable {
     /// Handles an event of any container of this host.
     public void handleEvent(ContainerEvent event) {
         switch (event) {
-            case ContainerEvent.Exited(String id, int code, var _, boolean _) ->
+            case ContainerEvent.Exited(String id, int code, var _, boolean outOfMemory) ->
                 Optional.ofNullable(taskByContainer.get(id))
-                        .ifPresent(task -> threads.execute(() -> exited(task, code)));
+                        .ifPresent(task -> threads.execute(() -> exited(task, code, outOfMemory)));
             case ContainerEvent.HealthChanged(String id, Health.Status status, var _) ->
                 Optional.ofNullable(taskByContainer.get(id)).ifPresent(task -> healthChanged(task, id, status));
             case ContainerEvent.Created _,
@@ -203,8 +210,9 @@ public final class TaskWork implements AutoCloseable {
                 network.connect(orders, () -> agent.accept(new AgentEvent.Connected(session, generation)));
             case AgentEffect.Acknowledge _ ->
                 throw new IllegalStateException("this effect is for the leader, not for the host");
-            case AgentEffect.Prepare(Assignment order) -> threads.execute(() -> prepare(order));
-            case AgentEffect.Start(Id<Task> task, String container) -> threads.execute(() -> start(task, container));
+            case AgentEffect.Prepare(Assignment order) -> threads.execute(failing(order.task(), () -> prepare(order)));
+            case AgentEffect.Start(Id<Task> task, String container) ->
+                threads.execute(failing(task, () -> start(task, container)));
             case AgentEffect.Abandon(Id<Task> task, String container) ->
                 threads.execute(() -> hooks.abandon(container).forEach(each -> kill(task, each)));
             case AgentEffect.Stop(Id<Task> task, String container, String signal, Duration grace) ->
@@ -212,6 +220,20 @@ public final class TaskWork implements AutoCloseable {
             case AgentEffect.Remove(Id<Task> task, String container) -> threads.execute(() -> remove(task, container));
             case AgentEffect.Tell _ -> throw new IllegalStateException("reports go to the leader, not to the host");
         }
+    }
+
+    /// After a bug, the task must not wait for ever. The daemon goes on, because an image may be the cause.
+    private Runnable failing(Id<Task> task, Runnable work) {
+        return () -> {
+            try {
+                work.run();
+            } catch (RuntimeException bug) {
+                if (!threads.isShutdown()) {
+                    agent.accept(new AgentEvent.Failed(task, "internal error, see the node's log: " + bug));
+                }
+                throw bug;
+            }
+        };
     }
 
     /// Assigns free host ports to published ports that have no number yet.
@@ -413,11 +435,11 @@ public final class TaskWork implements AutoCloseable {
     private void stopContainer(Id<Task> task, String container, String signal, Duration grace) {
         try {
             if (!containers.stop(container, signal.isEmpty() ? Optional.empty() : Optional.of(signal), grace)) {
-                exited(task, 0);
+                exited(task, 0, false);
             }
         } catch (IOException refused) {
             if (isMissing(refused)) {
-                exited(task, 0);
+                exited(task, 0, false);
             } else {
                 LOG.log(WARNING, "could not stop the container task=" + task, refused);
                 retryLater(() -> stopContainer(task, container, signal, grace));
@@ -425,9 +447,9 @@ public final class TaskWork implements AutoCloseable {
         }
     }
 
-    private void exited(Id<Task> task, int code) {
+    private void exited(Id<Task> task, int code, boolean outOfMemory) {
         releaseResources(task);
-        agent.accept(new AgentEvent.Exited(task, code));
+        agent.accept(new AgentEvent.Exited(task, code, outOfMemory));
     }
 
     private void remove(Id<Task> task, String container) {

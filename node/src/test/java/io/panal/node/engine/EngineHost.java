@@ -14,6 +14,7 @@ import io.panal.containers.specification.Volumes;
 import io.panal.containers.store.Containerd;
 import io.panal.containers.store.ContainerdProcess;
 import io.panal.core.agent.Report;
+import io.panal.core.health.Problem;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.http.ClientLimits;
@@ -23,6 +24,7 @@ import io.panal.images.transfer.Substitutes;
 import io.panal.network.local.LocalNetworks;
 import io.panal.node.engine.system.BuildFacts;
 import io.panal.node.engine.system.EngineFacts;
+import io.panal.node.health.Diagnosis;
 import io.panal.node.host.ContainerNetworks;
 import io.panal.node.host.ContainerServices;
 import io.panal.node.host.ContainerWatch;
@@ -112,6 +114,7 @@ final class EngineHost implements AutoCloseable {
                                 throw new IOException("this host has no proxy");
                             }
                         },
+                        _ -> new Diagnosis("node", Problem.Subject.SWARM, List.of()),
                         events,
                         registries),
                 new Engine.Host(

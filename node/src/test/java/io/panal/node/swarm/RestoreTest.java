@@ -44,6 +44,7 @@ class RestoreTest {
                 SharedImages.none(),
                 NodeListeners.NONE,
                 new EventFeed(),
+                List::of,
                 forgotten::incrementAndGet,
                 why -> {}));
     }

@@ -313,7 +313,8 @@ class HttpsIT {
         create("typo", "--constraint=node.hostname==b --label=io.panal.https=typo.test:80")
                 .must();
         awaitListed("typo.test +typo +80 +1 .* task typo.1 listens on 8080, not on the label's port 80\n");
-        assertThat(panal("doctor").out()).contains("WRONG  routes: typo.test: task typo.1 listens on 8080");
+        Eventually.asserted(() ->
+                assertThat(panal("doctor").out()).contains("WRONG  routes: typo.test: task typo.1 listens on 8080"));
         assertThat(panal("route settings --traefik-labels").must()).contains("leads to typo (but task typo.1 listens");
         panal("route settings --traefik-labels=false").must();
 
@@ -509,7 +510,7 @@ class HttpsIT {
                 daemon=$(pgrep -o -x java); kill -STOP $daemon; kill -KILL $(%s)
                 until busybox httpd -p 80 2>/dev/null; do sleep 0.05; done; kill -CONT $daemon""".formatted(HAPROXY)).must();
         awaitListed("Warning: node b: .* port 80/tcp is in use by busybox");
-        assertThat(panal("doctor").out()).contains("WRONG  routes: node b");
+        Eventually.asserted(() -> assertThat(panal("doctor").out()).contains("WRONG  routes: node b"));
         place.inside("b", "pkill -x busybox").must();
         awaitAnswer("web.test", "/", "web");
 

@@ -177,7 +177,7 @@ final class Place implements AutoCloseable {
                 "DOCKER_CONFIG", storage.resolve("no-docker-config").toString());
     }
 
-    private static Ran here(Map<String, String> environment, List<String> words) {
+    static Ran here(Map<String, String> environment, List<String> words) {
         var out = new ByteArrayOutputStream();
         var err = new ByteArrayOutputStream();
         var streams = new Streams(

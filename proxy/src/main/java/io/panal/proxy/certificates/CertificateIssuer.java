@@ -11,6 +11,7 @@ import io.panal.core.route.CertificatePlan;
 import io.panal.core.route.CertificateSource;
 import io.panal.core.route.Routes;
 import io.panal.core.store.View;
+import io.panal.kernel.system.LastingThreads;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -40,7 +41,7 @@ public final class CertificateIssuer implements AutoCloseable {
     private final Log log;
     private final Semaphore changes = new Semaphore(0);
     private final Map<String, Thread> running = new ConcurrentHashMap<>();
-    private final Thread thread = Thread.ofVirtual().name("certificates").unstarted(this::run);
+    private final Thread thread = LastingThreads.virtual("certificates").unstarted(this::run);
 
     /// Of the running jobs; used only on the thread.
     private HttpsSettings settings = new HttpsSettings(Map.of());

@@ -5,6 +5,7 @@ import static java.lang.System.Logger.Level.WARNING;
 import io.panal.core.agent.NetworkOrders;
 import io.panal.core.model.Id;
 import io.panal.core.model.Service;
+import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.time.Deadline;
 import io.panal.network.dataplane.Dataplane;
 import io.panal.network.dataplane.NodeListeners;
@@ -71,7 +72,7 @@ public final class HttpsProxy implements AutoCloseable {
     }
 
     private Thread start() {
-        return Thread.ofPlatform().daemon().name("https-proxy").start(this::run);
+        return LastingThreads.platform("https-proxy").start(this::run);
     }
 
     /// Does not wait. If several orders arrive while another is being applied, only the last is.

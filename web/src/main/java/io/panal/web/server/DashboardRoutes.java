@@ -6,6 +6,7 @@ import io.panal.http.Router;
 import io.panal.web.cluster.EngineProxy;
 import io.panal.web.cluster.PinnedVolumes;
 import io.panal.web.cluster.ServiceDetails;
+import io.panal.web.cluster.ShownProblems;
 import io.panal.web.cluster.ShownRoutes;
 import io.panal.web.http.JsonRecords;
 import io.panal.web.logs.MergedLogs;
@@ -24,6 +25,7 @@ record DashboardRoutes(ClusterAccess access) implements RouteGroup {
         router.on("GET", access.path() + "/services/{id}/why", this::why);
         router.on("GET", access.path() + "/volumes", this::volumes);
         router.on("GET", access.path() + "/routes", this::routes);
+        router.on("GET", access.path() + "/problems", this::problems);
         new StackRoutes(access).add(router);
         new UsageRoutes(access).add(router);
     }
@@ -38,6 +40,10 @@ record DashboardRoutes(ClusterAccess access) implements RouteGroup {
 
     private void routes(Call call) throws IOException {
         JsonRecords.respond(call.exchange(), 200, ShownRoutes.read(access.manager(call), Instant.now()));
+    }
+
+    private void problems(Call call) throws IOException {
+        JsonRecords.respond(call.exchange(), 200, ShownProblems.read(access.manager(call), access.isReader(call)));
     }
 
     private void why(Call call) throws IOException {

@@ -424,7 +424,7 @@ public final class Dispatcher {
             session.registering();
             return Optional.empty();
         }
-        session.tasks().update(view, moment.now(), task -> departures.end(task, session, moment));
+        session.tasks().update(common, moment.now(), task -> departures.end(task, session, moment));
         if (session.tasks().leaving().isEmpty()) {
             awaiting.remove(id);
         } else {

@@ -39,10 +39,17 @@ final class Orders {
     }
 
     /// What the orders of all nodes have in common, in one state.
-    record Common(View view, List<String> managers, Duration heartbeat, Assignments.Trust trust, long generation) {
+    record Common(
+            View view,
+            Preparation preparation,
+            List<String> managers,
+            Duration heartbeat,
+            Assignments.Trust trust,
+            long generation) {
         static Common of(View view) {
             return new Common(
                     view,
+                    new Preparation(view),
                     view.enlistedManagers().stream()
                             .flatMap(other -> other.managerAddress().stream())
                             .collect(Collectors.toUnmodifiableList()),
@@ -77,7 +84,8 @@ final class Orders {
                 authority.caCertificate(), authority.wanted().certIssuerPublicKey());
     }
 
-    static Assignment assignment(Task task, TaskState desired, View view) {
+    static Assignment assignment(Task task, TaskState desired, Common common) {
+        View view = common.view();
         Revision revision = view.revisionOf(task);
         Optional<Service> service = view.services().find(task.serviceId());
         return new Assignment(
@@ -90,7 +98,7 @@ final class Orders {
                                 .orElse(task.serviceId().value()),
                         service.map(known -> known.spec().labels()).orElse(Map.of())),
                 revision.spec(),
-                Preparation.of(task, view),
+                common.preparation().of(task),
                 revision.hostPorts(),
                 task.networksAttachments(),
                 task.networksAttachments().stream()

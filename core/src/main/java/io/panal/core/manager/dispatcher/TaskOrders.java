@@ -58,7 +58,8 @@ final class TaskOrders {
     }
 
     /// @param kept returns how long a task that should stop keeps running
-    void update(View view, Instant now, Function<Task, Instant> kept) {
+    void update(Orders.Common common, Instant now, Function<Task, Instant> kept) {
+        View view = common.view();
         if (isKnown && changed.isEmpty() && leaving.isEmpty()) {
             return;
         }
@@ -86,7 +87,7 @@ final class TaskOrders {
                 attached.put(task.id(), task.networksAttachments());
             }
             boolean stays = isLeaving(task, view) && leave(task, kept.apply(task), now);
-            Assignment next = Orders.assignment(task, stays ? TaskState.RUNNING : Orders.desired(task), view);
+            Assignment next = Orders.assignment(task, stays ? TaskState.RUNNING : Orders.desired(task), common);
             if (!contains(next)) {
                 put.add(next);
             }

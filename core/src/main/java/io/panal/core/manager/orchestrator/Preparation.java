@@ -21,7 +21,11 @@ public final class Preparation {
     private final View view;
     private final NavigableMap<Task.Origin, Optional<Id<Task>>> firsts = new TreeMap<>(Dependencies.BY_RUN);
 
-    Preparation(View view) {
+    /// When the first task of each run began to run.
+    private final NavigableMap<Task.Origin, Instant> beginnings = new TreeMap<>(Dependencies.BY_RUN);
+
+    /// Remembers what it has read of this one state.
+    public Preparation(View view) {
         this.view = view;
     }
 
@@ -55,20 +59,22 @@ public final class Preparation {
     }
 
     /// The settings for a task's node, without the commands that another task of the revision has already run.
-    public static Optional<TaskExtensions> of(Task task, View view) {
+    public Optional<TaskExtensions> of(Task task) {
         return view.revisionOf(task).extensions().map(own -> {
             boolean isAny = own.hooks().preStart().stream().anyMatch(hook -> !hook.perReplica());
-            return isAny && !isFirst(task, view) ? new TaskExtensions(ofEach(own.hooks()), own.host()) : own;
+            return isAny && !isFirst(task) ? new TaskExtensions(ofEach(own.hooks()), own.host()) : own;
         });
     }
 
-    private static boolean isFirst(Task task, View view) {
-        Instant since = task.pace().runningSince().orElse(Instant.MAX);
-        return view.tasksFrom(task.origin().revision()).stream()
-                .filter(other -> other.origin().jobIteration() == task.origin().jobIteration()
-                        && !other.id().equals(task.id()))
-                .flatMap(other -> other.pace().runningSince().stream())
-                .noneMatch(other -> other.isBefore(since));
+    private boolean isFirst(Task task) {
+        Instant earliest = beginnings.computeIfAbsent(
+                task.origin(),
+                run -> view.tasksFrom(run.revision()).stream()
+                        .filter(other -> other.origin().jobIteration() == run.jobIteration())
+                        .flatMap(other -> other.pace().runningSince().stream())
+                        .min(Comparator.naturalOrder())
+                        .orElse(Instant.MAX));
+        return !earliest.isBefore(task.pace().runningSince().orElse(Instant.MAX));
     }
 
     private static Hooks ofEach(Hooks hooks) {

@@ -85,9 +85,10 @@ public final class Balance {
         }
 
         boolean canTake(Node node) {
-            return new Candidate(node, load(node.id()), 0, replicas(node, labels.size()))
-                    .refusal(need)
-                    .isEmpty();
+            return !node.isImpaired()
+                    && new Candidate(node, load(node.id()), 0, replicas(node, labels.size()))
+                            .refusal(need)
+                            .isEmpty();
         }
 
         /// Nodes in emptier branches come first, from a level downwards.

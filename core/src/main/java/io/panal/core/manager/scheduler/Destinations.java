@@ -50,6 +50,7 @@ public final class Destinations {
                 .filter(node -> refusal(group, node, view).isEmpty())
                 .min(Comparator.comparing(
                                 (Node node) -> volumes.stream().noneMatch(volume -> volume.isOwnedBy(node.id())))
+                        .thenComparing(Node::isImpaired)
                         .thenComparing(node -> node.id().value().equals(avoided))
                         .thenComparingLong(node -> view.loads().of(node.id()).tasks() + arriving(node, view)));
     }

@@ -6,10 +6,12 @@ import io.panal.core.model.Node;
 import io.panal.core.model.Task;
 import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeUse;
+import io.panal.core.store.Mounts;
 import io.panal.core.store.View;
 import io.panal.core.volume.UnclaimedVolumes;
 import io.panal.core.volume.VolumeClaims;
 import io.panal.core.volume.VolumeWaits;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -26,11 +28,41 @@ final class PinnedTasks {
 
     /// The names of the volumes that decide a task's node; empty if it may run anywhere.
     List<String> names(Task task, View view) {
-        return VolumeClaims.wanted(task, view).stream()
-                .map(VolumeUse::name)
-                .filter(name -> view.volumeNamed(name).isPresent() || !unclaimed.isShared(name, view))
-                .distinct()
-                .toList();
+        List<String> names = new ArrayList<>();
+        for (VolumeUse use : VolumeClaims.wanted(task, view)) {
+            if (!names.contains(use.name())
+                    && (!unclaimed.isShared(use.name(), view)
+                            || view.volumeNamed(use.name()).isPresent())) {
+                names.add(use.name());
+            }
+        }
+        return names;
+    }
+
+    /// Whether the task's volumes are new and its slot's alone, so that it can be placed as one without volumes.
+    boolean isUnbound(Task task, List<String> names, View view) {
+        var alone =
+                List.of(new Mounts.User(task.serviceId(), List.of(task.origin().slot())));
+        for (String name : names) {
+            if (view.volumeNamed(name).isPresent()
+                    || unclaimed.isKnown(name)
+                    || !view.mounts().usersOf(name).equals(alone)) {
+                return false;
+            }
+        }
+        return view.services()
+                        .require(task.serviceId())
+                        .revision()
+                        .equals(task.origin().revision())
+                && view.tasksIn(task.serviceId(), task.origin().slot(), "").size() == 1;
+    }
+
+    /// Pins the volumes of such a task. Does not read the draft, which would store each change by itself.
+    void pinUnbound(Task task, Id<Node> node, View view) {
+        for (String name : names(task, view)) {
+            turn.put(Volume.named(turn.newId(), name, VolumeClaims.labels(name, view))
+                    .pinnedTo(view.nodes().require(node)));
+        }
     }
 
     /// @param anywhere chooses a node for a task whose volumes have none

@@ -19,6 +19,7 @@ import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BiConsumer;
 
 /// Assigns each waiting task to a node, or records why there is no suitable node.
 ///
@@ -73,7 +74,7 @@ public final class Scheduler {
                     .toList();
             List<Task> free = move(withoutPinned(homeless, need), need);
             if (!free.isEmpty()) {
-                spread(free, need);
+                spread(free, need, (_, _) -> {});
             }
         }
     }
@@ -89,14 +90,21 @@ public final class Scheduler {
         }
         View view = turn.view();
         List<Task> free = new ArrayList<>();
+        List<Task> unbound = new ArrayList<>();
         for (Task task : tasks) {
-            if (pinned.names(task, view).isEmpty()) {
+            List<String> names = pinned.names(task, view);
+            if (names.isEmpty()) {
                 free.add(task);
+            } else if (pinned.isUnbound(task, names, view)) {
+                unbound.add(task);
             } else if (turn.takes(task) && !pinned.place(task, need, () -> best(need))) {
                 refuse(
                         task,
                         Refusal.explained(refusals(need, turn.view().nodes().all(), turn.view())));
             }
+        }
+        if (!unbound.isEmpty()) {
+            spread(unbound, need, (task, node) -> pinned.pinUnbound(task, node, view));
         }
         return free;
     }
@@ -187,7 +195,7 @@ public final class Scheduler {
         return others;
     }
 
-    private void spread(List<Task> tasks, Need need) {
+    private void spread(List<Task> tasks, Need need, BiConsumer<Task, Id<Node>> placed) {
         Spread spread = new Spread(need, turn.view(), failures(need.revision().id()));
         Optional<String> why = Optional.empty();
         for (Task task : tasks) {
@@ -197,6 +205,7 @@ public final class Scheduler {
             Optional<Candidate> taken = why.isEmpty() ? spread.take() : Optional.empty();
             if (taken.isPresent()) {
                 turn.put(task.assignedTo(taken.get().id(), turn.now()));
+                placed.accept(task, taken.get().id());
             } else {
                 why = why.or(() -> Optional.of(
                         Refusal.explained(refusals(need, turn.view().nodes().all(), turn.view()))));

@@ -37,17 +37,21 @@ final class Spread {
     private final Map<Id<Node>, Integer> failures;
     private final List<String> labels;
     private final Branch root;
+    /// The last resort, so that a condition of all nodes stops no service.
+    private final Queue impaired;
 
     /// @param failures of the revision by node, where there are enough to count
     Spread(Need need, View view, Map<Id<Node>, Integer> failures) {
         this.need = need;
         this.view = view;
         this.failures = failures;
+        this.impaired = new Queue(need, Collections.emptyIterator());
         this.labels = labels(need.revision().spec());
         Map<Id<Node>, Integer> shares = new LinkedHashMap<>();
         view.loads().shares(need.service()).forEach(share -> shares.put(share.node(), share.tasks()));
         if (labels.isEmpty()) {
             failures.keySet().forEach(node -> shares.putIfAbsent(node, 0));
+            view.impairedNodes().forEach(node -> shares.putIfAbsent(node.id(), 0));
             // Of the nodes without tasks of the service, the queue reads only as many as it needs.
             this.root = new Branch(new Queue(need, strangers(shares.keySet())));
             shares.forEach((node, tasks) -> view.nodes().find(node).ifPresent(own -> add(own, tasks)));
@@ -87,7 +91,8 @@ final class Spread {
             branch.replicas += replicas;
         }
         if (need.suits(node)) {
-            branch.nodes.add(candidate(node, view.loads().of(node.id()), replicas));
+            (node.isImpaired() ? impaired : branch.nodes)
+                    .add(candidate(node, view.loads().of(node.id()), replicas));
         }
     }
 
@@ -106,7 +111,7 @@ final class Spread {
 
     /// Assigns a task to the best node, and returns the node.
     Optional<Candidate> take() {
-        return take(root);
+        return take(root).or(impaired::take);
     }
 
     private Optional<Candidate> take(Branch branch) {

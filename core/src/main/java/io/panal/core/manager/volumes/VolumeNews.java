@@ -5,8 +5,11 @@ import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Volume;
+import io.panal.core.store.View;
 import java.time.Instant;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /// Adds a node's reports about volumes to the state. Reports about other epochs, and about work that the node was
@@ -19,16 +22,23 @@ public final class VolumeNews {
 
     /// @return false if the turn had no room for all
     public static boolean apply(Id<Node> node, List<VolumeReports.Report> reports, Turn turn) {
+        // Asking the draft after each report would store each volume by itself.
+        View before = turn.view();
+        Map<Id<Volume>, Volume> changed = new LinkedHashMap<>();
         for (VolumeReports.Report report : reports) {
             if (turn.isFull()) {
                 return false;
             }
-            turn.view().volumes().find(report.volume()).ifPresent(volume -> {
-                Volume next = told(volume, node, report, turn);
-                if (!next.equals(volume)) {
-                    turn.put(next);
-                }
-            });
+            before.volumes()
+                    .find(report.volume())
+                    .map(known -> changed.getOrDefault(known.id(), known))
+                    .ifPresent(volume -> {
+                        Volume next = told(volume, node, report, turn);
+                        if (!next.equals(volume)) {
+                            changed.put(next.id(), next);
+                            turn.put(next);
+                        }
+                    });
         }
         return true;
     }

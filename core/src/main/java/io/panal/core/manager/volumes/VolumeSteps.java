@@ -6,9 +6,9 @@ import io.panal.core.model.Service;
 import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
 import io.panal.core.model.Volume;
-import io.panal.core.model.VolumeUse;
 import io.panal.core.store.Change;
 import io.panal.core.store.Kind;
+import io.panal.core.store.Mounts;
 import io.panal.core.store.View;
 import io.panal.core.volume.UnclaimedVolumes;
 import io.panal.core.volume.VolumeClaims;
@@ -74,7 +74,7 @@ public final class VolumeSteps {
             }
             case Change.Put(Task _) -> {}
             case Change.Put(Stored<?> object) -> {
-                note(object, before);
+                note(object, object instanceof Service ? turn.view() : before);
                 before.find(Kind.of(object).name(), object.id().value()).ifPresent(former -> note(former, before));
             }
             case Change.Delete(String kind, String id) ->
@@ -86,7 +86,7 @@ public final class VolumeSteps {
         if (object instanceof Node node) {
             view.volumesOn(node.id()).forEach(volume -> open.add(volume.name()));
         } else if (object instanceof Service service) {
-            VolumeUse.all(service).forEach(use -> open.add(use.name()));
+            view.mounts().namesOf(service.id()).forEach(open::add);
         }
     }
 
@@ -96,7 +96,7 @@ public final class VolumeSteps {
         if (turn.view().volumesMounted().findAny().isPresent()) {
             for (Change change : turn.draft().changes()) {
                 if (change instanceof Change.Put(Service service)) {
-                    VolumeUse.all(service).forEach(use -> pin(use.name(), turn, unclaimed));
+                    turn.view().mounts().namesOf(service.id()).distinct().forEach(name -> pin(name, turn, unclaimed));
                 }
             }
         }
@@ -108,11 +108,12 @@ public final class VolumeSteps {
         if (view.volumeNamed(name).isPresent() || turn.isFull()) {
             return;
         }
-        for (Service service : VolumeClaims.users(name, view)) {
-            List<Task> live = view.tasksOf(service.id()).stream()
+        for (Mounts.User user : view.mounts().usersOf(name)) {
+            if (view.countOf(user.service()).live() == 0) {
+                continue;
+            }
+            List<Task> live = VolumeClaims.pinnedTo(name, user, view).stream()
                     .filter(task -> task.isLive() && task.isAssigned())
-                    .filter(task -> VolumeClaims.wanted(task, view).stream()
-                            .anyMatch(use -> use.name().equals(name)))
                     .toList();
             Optional<Node> node =
                     live.size() == 1 ? live.getFirst().nodeId().flatMap(view.nodes()::find) : Optional.empty();
@@ -135,7 +136,7 @@ public final class VolumeSteps {
         for (Volume.Former former : next.home().former()) {
             next = view.nodes().find(former.node()).isEmpty() ? next.releasedBy(former.node()) : next;
         }
-        boolean isUsed = !view.servicesMounting(name).isEmpty();
+        boolean isUsed = !view.mounts().usersOf(name).isEmpty();
         if (next.nodes().isEmpty() && isForgettable(next, turn, unclaimed)) {
             turn.delete(Kind.VOLUME, next.id());
             return;

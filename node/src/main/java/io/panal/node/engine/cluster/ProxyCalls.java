@@ -1,6 +1,8 @@
 package io.panal.node.engine.cluster;
 
+import io.panal.core.health.Problems;
 import io.panal.core.model.Node;
+import io.panal.core.store.View;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
@@ -12,6 +14,7 @@ import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -39,7 +42,9 @@ public record ProxyCalls(Swarm swarm, NodeProxies proxies) {
         if (!asked.matches("[0-9]{1,4}") || Integer.parseInt(asked) > NodeProxies.REQUESTS_MAX) {
             throw new HttpRefusal(400, "ask for 0 to %d requests".formatted(NodeProxies.REQUESTS_MAX));
         }
-        List<Node> nodes = swarm.view().nodes().all().stream()
+        View view = swarm.view();
+        Map<String, String> cutOff = Problems.cutOff(view);
+        List<Node> nodes = view.nodes().all().stream()
                 .filter(node -> node.status().state() == Node.State.READY)
                 .toList();
         int each = Math.min(Integer.parseInt(asked), REQUESTS_MAX / Math.max(1, nodes.size()));
@@ -56,8 +61,13 @@ public record ProxyCalls(Swarm swarm, NodeProxies proxies) {
                 NodeProxies.Report report = reports.get(at).state() == Future.State.SUCCESS
                         ? reports.get(at).resultNow()
                         : new NodeProxies.Report("its daemon does not answer", List.of(), List.of());
-                shown.add(
-                        new Shown(nodes.get(at).hostname(), report.problem(), report.closedPorts(), report.requests()));
+                shown.add(new Shown(
+                        nodes.get(at).hostname(),
+                        report.problem().isEmpty()
+                                ? cutOff.getOrDefault(nodes.get(at).id().value(), "")
+                                : report.problem(),
+                        report.closedPorts(),
+                        report.requests()));
             }
             JsonBodies.json(call, 200, shown);
         } catch (InterruptedException _) {

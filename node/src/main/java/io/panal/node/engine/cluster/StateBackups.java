@@ -13,6 +13,7 @@ import io.panal.core.model.Secret;
 import io.panal.core.store.View;
 import io.panal.core.volume.VolumeSettings;
 import io.panal.http.HttpRefusal;
+import io.panal.kernel.system.LastingThreads;
 import io.panal.node.swarm.Swarm;
 import io.panal.volumes.backup.Repository;
 import io.panal.volumes.backup.Restic;
@@ -41,7 +42,7 @@ final class StateBackups implements AutoCloseable {
 
     private final Swarm swarm;
     private final Restic.Setup setup;
-    private final Thread schedule = Thread.ofVirtual().name("swarm-backups").unstarted(this::follow);
+    private final Thread schedule = LastingThreads.virtual("swarm-backups").unstarted(this::follow);
 
     StateBackups(Swarm swarm, Restic.Setup setup) {
         this.swarm = swarm;

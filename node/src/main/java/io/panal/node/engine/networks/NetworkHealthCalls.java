@@ -2,6 +2,7 @@ package io.panal.node.engine.networks;
 
 import io.panal.core.api.Filters;
 import io.panal.core.api.Lookup;
+import io.panal.core.health.Problems;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.store.View;
@@ -20,6 +21,7 @@ import java.io.InterruptedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
@@ -32,7 +34,8 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// `/panal/network`: checks and repairs the kernels' network state. Docker has no such request.
 ///
-/// A manager asks all nodes at the same time; any other node reports only about itself.
+/// A manager asks all nodes at the same time; any other node reports only about itself. With
+/// `compare=false` the answer has no nodes.
 public final class NetworkHealthCalls {
     /// For all nodes together; nodes that have not answered by then are reported as unreachable.
     private static final Duration TIMEOUT = Duration.ofSeconds(25);
@@ -63,9 +66,13 @@ public final class NetworkHealthCalls {
         answer.put("Scope", state.isPresent() ? "swarm" : "node");
         ArrayNode nodes = answer.putArray("Nodes");
         List<Asked> asked = state.isPresent() ? inSwarm(state.get(), wanted, mending) : List.of(here(wanted, mending));
+        asked = call.query().text("compare").equals("false") ? List.of() : asked;
         List<Future<NetworkHealth>> answers = answers(asked);
+        Map<String, String> cutOff = state.map(Problems::cutOff).orElse(Map.of());
         for (int at = 0; at < asked.size(); at++) {
-            put(nodes.addObject(), asked.get(at), answers.get(at));
+            ObjectNode node = nodes.addObject();
+            put(node, asked.get(at), answers.get(at));
+            Optional.ofNullable(cutOff.get(asked.get(at).id())).ifPresent(node.withArrayProperty("Problems")::add);
         }
         if (own.isOpenRouter()) {
             answer.put("OpenRouter", true);

@@ -15,6 +15,7 @@ import io.panal.http.Router;
 import io.panal.images.outside.Proxies;
 import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.engine.images.ImageJson;
+import io.panal.node.health.WatchedHost;
 import io.panal.node.host.ContainerNetworks;
 import io.panal.node.host.ContainerServices;
 import io.panal.node.host.EventFeed;
@@ -119,11 +120,11 @@ public final class InfoCalls {
 
     private void warn(ObjectNode node) {
         List<String> warnings = new ArrayList<>();
-        long free = facts.dataRoot().toFile().getUsableSpace() >> 20;
-        if (free < NodeHealth.FREE_MEBIBYTES_MIN) {
+        long free = facts.dataRoot().toFile().getUsableSpace();
+        if (free < WatchedHost.FREE_BYTES_MIN) {
             warnings.add(
                     "the disk of %s is full: %d MiB free. Containers keep running, but nothing new can be stored until there is room"
-                            .formatted(facts.dataRoot(), free));
+                            .formatted(facts.dataRoot(), free >> 20));
         }
         swarm.portProblem().ifPresent(problem -> {
             warnings.add(problem);

@@ -1,32 +1,52 @@
 package io.panal.node.engine.system;
 
+import io.panal.core.model.Condition;
 import io.panal.http.Call;
 import io.panal.http.Handler;
 import io.panal.http.Router;
+import io.panal.kernel.time.Deadline;
+import io.panal.node.engine.formats.JsonBodies;
+import io.panal.node.health.Diagnosis;
 import io.panal.node.metrics.Exposition;
 import java.io.IOException;
+import java.io.InterruptedIOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
-/// `/metrics` for Prometheus, and `/healthz` for health checks of this node.
+/// The list of problems in three forms: `/panal/problems`, `/healthz`, and a part of `/metrics` for Prometheus.
 public final class MetricCalls {
     private final HostMetrics host;
     private final SwarmMetrics swarm;
-    private final NodeHealth health;
+    private final Diagnosis.Source health;
+    private Optional<Diagnosis> last = Optional.empty();
+    private Deadline reused = Deadline.after(Duration.ZERO);
 
-    public MetricCalls(HostMetrics host, SwarmMetrics swarm, NodeHealth health) {
+    public MetricCalls(HostMetrics host, SwarmMetrics swarm, Diagnosis.Source health) {
         this.host = host;
         this.swarm = swarm;
         this.health = health;
     }
 
     public void routes(Router router) {
-        router.on("GET", "/metrics", this::metrics).on("GET", "/healthz", this::health);
+        openRoutes(router, false);
+        router.on(
+                        "GET",
+                        "/panal/problems",
+                        call -> JsonBodies.json(call, 200, diagnose(call.query().isSet("fresh"))))
+                .on("POST", "/panal/alerts/{name}/test", this::testAlert);
+    }
+
+    private void openRoutes(Router router, boolean isStranger) {
+        router.on("GET", "/metrics", this::metrics).on("GET", "/healthz", call -> health(call, isStranger));
     }
 
     /// Answers only these two paths, for an address that others in the network may reach.
     public Handler handler() {
         var router = new Router(Router::notFound);
-        routes(router);
+        openRoutes(router, true);
         return router;
     }
 
@@ -34,15 +54,89 @@ public final class MetricCalls {
         var out = new Exposition();
         host.write(out);
         swarm.write(out);
+        write(recent(), out);
         call.exchange().respond(200, Exposition.TYPE, out.text().getBytes(StandardCharsets.UTF_8));
     }
 
-    private void health(Call call) throws IOException {
-        String trouble = String.join("\n", health.troubles());
+    private static void write(Diagnosis found, Exposition out) {
+        Exposition.Family counts =
+                out.family("panal_problems", "gauge", "Problems that this node knows of; panal doctor lists them");
+        for (Condition.Severity severity : Condition.Severity.values()) {
+            counts.sample(
+                    Map.of("severity", severity.word()),
+                    found.problems().stream()
+                            .filter(problem -> problem.severity() == severity)
+                            .count());
+        }
+        Exposition.Family each =
+                out.family("panal_problem_since_seconds", "gauge", "Beginning of a problem in Unix seconds");
+        found.problems()
+                .forEach(problem -> each.sample(
+                        Map.of(
+                                "problem",
+                                problem.id(),
+                                "kind",
+                                problem.kind().word(),
+                                "severity",
+                                problem.severity().word(),
+                                "object",
+                                problem.object().shown(),
+                                "follows",
+                                problem.follows(),
+                                "scope",
+                                found.scope()),
+                        problem.since().getEpochSecond()));
+    }
+
+    /// Callers without a login get no causes of services, volumes and alerts, which may quote a program's output.
+    private void health(Call call, boolean isStranger) throws IOException {
+        Diagnosis found = recent();
+        List<String> lines = found.problems().stream()
+                .filter(problem -> problem.severity() != Condition.Severity.NOTE)
+                .map(problem -> "%s %s: %s"
+                        .formatted(
+                                problem.severity().word(),
+                                problem.kind().word(),
+                                isStranger && !problem.object().type().equals("node")
+                                        ? problem.object().shown()
+                                        : problem.cause()))
+                .toList();
+        boolean isWell = call.query().isSet("all") ? lines.isEmpty() : found.isNodeWell();
         call.exchange()
                 .respond(
-                        trouble.isEmpty() ? 200 : 503,
+                        isWell ? 200 : 503,
                         "text/plain; charset=utf-8",
-                        ((trouble.isEmpty() ? "ok" : trouble) + "\n").getBytes(StandardCharsets.UTF_8));
+                        ((lines.isEmpty() ? "ok" : String.join("\n", lines)) + "\n").getBytes(StandardCharsets.UTF_8));
+    }
+
+    /// Anybody may ask the open routes, and must not keep the leader busy.
+    private synchronized Diagnosis recent() throws IOException {
+        if (reused.isOver()) {
+            last = Optional.of(diagnose(last.isEmpty()));
+            reused = Deadline.after(Duration.ofSeconds(1));
+        }
+        return last.orElseThrow();
+    }
+
+    private Diagnosis diagnose(boolean isFresh) throws IOException {
+        try {
+            return health.diagnose(isFresh);
+        } catch (InterruptedException _) {
+            throw left();
+        }
+    }
+
+    private void testAlert(Call call) throws IOException {
+        try {
+            health.testAlert(call.name("name"));
+        } catch (InterruptedException _) {
+            throw left();
+        }
+        JsonBodies.json(call, 200, Map.of());
+    }
+
+    private static InterruptedIOException left() {
+        Thread.currentThread().interrupt();
+        return new InterruptedIOException("the client has left");
     }
 }

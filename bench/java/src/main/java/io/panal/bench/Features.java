@@ -1,0 +1,138 @@
+package io.panal.bench;
+
+import io.panal.core.codec.Codec;
+import io.panal.core.manager.control.Command;
+import io.panal.core.model.Config;
+import io.panal.core.model.Id;
+import io.panal.core.model.Network;
+import io.panal.core.model.Node;
+import io.panal.core.model.Secret;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
+import java.util.List;
+import java.util.function.IntSupplier;
+
+/// The leader's time for one service with each feature, at two sizes. Work that grows faster than the service shows
+/// in the last column: the largest growth of a phase's time for each replica.
+final class Features {
+    private static final List<String> PHASES = List.of("create", "sweep", "update", "drain", "remove");
+    private static final Id<Service> WEB = new Id<>("web");
+
+    /// Name, then fields of the service, of its task template and of its container. A backtick is a quote in a label.
+    private static final String ALL = """
+            plain | | |
+            slot volumes | | | 'Mounts': [{'Type': 'volume', 'Source': 'd{{.Task.Slot}}', 'Target': '/d'}],
+            moving volumes | | | 'Mounts': [{'Type': 'volume', 'Source': 'd{{.Task.Slot}}', 'Target': '/d', 'VolumeOptions': {'Labels': {'io.panal.volume.move': 'drain'}}}],
+            saved volumes | | | 'Mounts': [{'Type': 'volume', 'Source': 'd{{.Task.Slot}}', 'Target': '/d', 'VolumeOptions': {'Labels': {'io.panal.backup.to': 'key', 'io.panal.backup.schedule': '* * * * *'}}}],
+            other mounts | | | 'Mounts': [{'Type': 'volume', 'Source': 'data', 'Target': '/d'}, {'Type': 'bind', 'Source': '/e', 'Target': '/e'}],
+            templates | | | 'Hostname': 'w{{.Task.Slot}}', 'Env': ['N={{.Node.Hostname}}'],
+            secret | | | 'Secrets': [{'SecretID': 'key', 'SecretName': 'key', 'File': {'Name': 'key', 'UID': '0', 'GID': '0'}}],
+            config template | | | 'Configs': [{'ConfigID': 'text', 'ConfigName': 'text', 'File': {'Name': '/text', 'UID': '0', 'GID': '0'}}],
+            health check | | | 'Healthcheck': {'Test': ['CMD', 'true']},
+            overlay | | 'Networks': [{'Target': 'net'}], |
+            encrypted dnsrr | 'EndpointSpec': {'Mode': 'dnsrr'}, | 'Networks': [{'Target': 'sealed'}], |
+            published port | 'EndpointSpec': {'Ports': [{'TargetPort': 80, 'PublishedPort': 8080}]}, | |
+            host port | 'EndpointSpec': {'Ports': [{'TargetPort': 80, 'PublishMode': 'host'}]}, | |
+            route | 'Labels': {'io.panal.https': 'web.test:80'}, | |
+            reservations | | 'Resources': {'Reservations': {'NanoCPUs': 1000000, 'MemoryBytes': 4194304}}, |
+            placement | | 'Placement': {'Constraints': ['node.role==worker'], 'Preferences': [{'Spread': {'SpreadDescriptor': 'node.labels.zone'}}], 'MaxReplicas': 100000}, |
+            start-first | | |
+            dependency | 'Labels': {'io.panal.depends-on': '{`db`: {`condition`: `service_healthy`, `restart`: true}}'}, | |
+            hooks | 'Labels': {'io.panal.hooks': '{`pre_start`: [{`command`: [`true`]}]}'}, | |
+            job | | |
+            """;
+
+    private Features() {}
+
+    /// @param only a regular expression for the features' names
+    static void measure(int nodes, int few, int many, String only) {
+        System.out.printf("ms at %d and %d replicas on %d nodes%n%-16s", few, many, nodes, "");
+        PHASES.forEach(phase -> System.out.printf("%14s", phase));
+        System.out.println("  growth");
+        for (String line : ALL.lines().toList()) {
+            List<String> feature = Arrays.stream(line.split("\\|", -1)).map(String::strip).toList();
+            if (!feature.getFirst().matches(only)) {
+                continue;
+            }
+            int rounds = Integer.getInteger("rounds", 1);
+            double[] small = best(feature, nodes, few, 5);
+            double[] large = best(feature, nodes, many, rounds);
+            double growth = 0;
+            System.out.printf("%-16s", feature.getFirst());
+            for (int phase = 0; phase < small.length; phase++) {
+                System.out.printf("%7.0f%7.0f", small[phase], large[phase]);
+                growth = Math.max(growth, large[phase] / many / (small[phase] / few));
+            }
+            System.out.printf("%8.1f%n", growth);
+        }
+    }
+
+    private static double[] best(List<String> feature, int nodes, int replicas, int rounds) {
+        double[] best = life(feature, nodes, replicas);
+        for (int round = 1; round < rounds; round++) {
+            double[] next = life(feature, nodes, replicas);
+            Arrays.setAll(best, phase -> Math.min(best[phase], next[phase]));
+        }
+        return best;
+    }
+
+    private static double[] life(List<String> feature, int nodes, int replicas) {
+        Leader leader = prepared(nodes);
+        IntSupplier lacking = () -> replicas - leader.view().countOf(WEB).running();
+        leader.ask(new Command.CreateService(WEB, spec(feature, replicas, 1), ""));
+        double created = spent(leader, 5, lacking);
+        double swept = spent(leader, 60, lacking);
+        leader.update(WEB, spec(feature, replicas, 2));
+        double updated = spent(leader, 20, lacking);
+        Node node = leader.view().nodes().all().stream().filter(own -> !own.isManager()).findFirst().orElseThrow();
+        var drain = new Node.NodeSpec("", node.spec().labels(), node.spec().role(), Node.Availability.DRAIN);
+        leader.ask(new Command.UpdateNode(node.id(), node.meta().version().index(), drain));
+        double drained = spent(leader, 10, () -> 0);
+        leader.ask(new Command.RemoveService(WEB));
+        return new double[] {created, swept, updated, drained, spent(leader, 20, () -> leader.view().tasksOf(WEB).size())};
+    }
+
+    private static double spent(Leader leader, int seconds, IntSupplier unfinished) {
+        leader.pass(seconds);
+        if (unfinished.getAsInt() != 0) {
+            throw new IllegalStateException(unfinished.getAsInt() + " tasks are not as they should be");
+        }
+        double millis = leader.turnMillis() + leader.commitMillis();
+        leader.forget();
+        return millis;
+    }
+
+    private static Leader prepared(int nodes) {
+        Leader leader = new Leader(new Fleet(nodes).view());
+        network(leader, "ingress", 200, "'Ingress': true,");
+        network(leader, "net", 204, "");
+        network(leader, "sealed", 208, "'Options': {'encrypted': ''},");
+        leader.ask(new Command.CreateSecret(new Id<>("key"), read("{'Name': 'key', 'Data': 'eA=='}", Secret.SecretSpec.class)));
+        String text = "{'Name': 'text', 'Data': 'e3suVGFzay5TbG90fX0=', 'Templating': {'Name': 'golang'}}";
+        leader.ask(new Command.CreateConfig(new Id<>("text"), read(text, Config.ConfigSpec.class)));
+        leader.ask(new Command.CreateService(new Id<>("db"), Fleet.spec("db", 1), ""));
+        leader.connect();
+        spent(leader, 2, () -> 0);
+        return leader;
+    }
+
+    private static void network(Leader leader, String name, int octet, String more) {
+        String json = "{'Name': '%s', 'Driver': 'overlay', %s 'IPAM': {'Config': [{'Subnet': '10.%d.0.0/14'}]}}";
+        leader.ask(new Command.CreateNetwork(new Id<>(name), read(json.formatted(name, more, octet), Network.NetworkSpec.class)));
+    }
+
+    private static ServiceSpec spec(List<String> feature, int replicas, int edition) {
+        String mode = feature.getFirst().equals("job")
+                ? "'Mode': {'ReplicatedJob': {'MaxConcurrent': %1$d, 'TotalCompletions': %1$d}}".formatted(replicas)
+                : "'Mode': {'Replicated': {'Replicas': %d}}, 'UpdateConfig': {'Parallelism': 0, 'Order': '%s'}"
+                        .formatted(replicas, feature.getFirst().equals("start-first") ? "start-first" : "stop-first");
+        String json = "{'Name': 'web', %s, %s 'TaskTemplate': {%s 'ContainerSpec': {%s 'Image': 'nginx:%d'}}}";
+        return read(json.formatted(mode, feature.get(1), feature.get(2), feature.get(3), edition), ServiceSpec.class);
+    }
+
+    private static <T> T read(String json, Class<T> type) {
+        return Codec.JSON.read(json.replace('\'', '"').replace("`", "\\\"").getBytes(StandardCharsets.UTF_8), type);
+    }
+}

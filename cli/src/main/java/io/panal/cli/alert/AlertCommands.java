@@ -1,0 +1,244 @@
+package io.panal.cli.alert;
+
+import io.panal.cli.command.Arguments;
+import io.panal.cli.command.CommandUsage;
+import io.panal.cli.command.OneByOne;
+import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
+import io.panal.cli.table.ListKind;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.health.ProblemList;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.CommandFailure;
+import io.panal.core.health.Receiver;
+import io.panal.core.model.Secret;
+import io.panal.core.text.Durations;
+import java.io.IOException;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/// The commands behind `alert`. A receiver is a secret with labels; see [Receiver].
+public final class AlertCommands {
+    private static final List<String> NAMES = List.of("add", "ls", "rm", "test");
+    /// Marks a secret that `alert add` has made, and that `alert rm` therefore removes.
+    private static final String OWNED = Receiver.PREFIX + "owned";
+
+    private static final ListKind LISTING = new ListKind(
+            "*alert.alertContext",
+            "table {{.Name}}\t{{.Format}}\t{{.Period}}\t{{.Open}}\t{{.Status}}",
+            Map.of("Name", "NAME", "Format", "FORMAT", "Period", "PERIOD", "Open", "OPEN", "Status", "STATUS"));
+
+    private static final String ADD_OPTIONS = """
+            --after duration   Send a problem when it has lasted so long (default 30s)
+            --every duration   Time between two pings (default 1m)
+            --format string   "json", "slack", "alertmanager", or "ping" for a service that watches this swarm (default "json")
+            """;
+
+    private AlertCommands() {}
+
+    public static Subcommand group() {
+        return new Subcommand.Group("panal alert", "Manage who is told about problems", NAMES, AlertCommands::find);
+    }
+
+    private static Optional<Subcommand> find(String name) {
+        return Optional.ofNullable(
+                switch (name) {
+                    case "add" ->
+                        new Subcommand.Leaf(
+                                CommandUsage.of(
+                                        "panal alert add",
+                                        "[OPTIONS] NAME [URL|-]",
+                                        "Add a webhook. Its URL is kept in the secret NAME, which may exist already",
+                                        ADD_OPTIONS,
+                                        new CommandUsage.Arity(1, 2, false)),
+                                AlertCommands::add);
+                    case "ls", "list" ->
+                        new Subcommand.Leaf(
+                                CommandUsage.of(
+                                        "panal alert ls",
+                                        "[OPTIONS]",
+                                        "List the receivers of alerts",
+                                        CommandUsage.TABLE_FORMAT + "-q, --quiet   Only display names\n",
+                                        CommandUsage.Arity.NONE),
+                                AlertCommands::list);
+                    case "rm", "remove" ->
+                        new Subcommand.Leaf(
+                                CommandUsage.of(
+                                        "panal alert rm",
+                                        "NAME [NAME...]",
+                                        "Remove receivers",
+                                        "",
+                                        CommandUsage.Arity.SOME),
+                                (arguments, session) ->
+                                        OneByOne.run(arguments.operands(), each -> remove(each, session)));
+                    case "test" ->
+                        new Subcommand.Leaf(
+                                CommandUsage.of(
+                                        "panal alert test",
+                                        "NAME",
+                                        "Have the leader send a test to a receiver",
+                                        "",
+                                        CommandUsage.Arity.ONE),
+                                AlertCommands::test);
+                    default -> null;
+                });
+    }
+
+    private static int add(Arguments arguments, Session session) throws CommandFailure, IOException {
+        String name = arguments.operand(0);
+        if (name.contains("/")) {
+            throw CommandFailure.because("the name comes before the URL: panal alert add NAME URL");
+        }
+        Map<String, String> labels = settings(arguments);
+        EngineClient engine = session.engine();
+        Optional<JsonObject> secret = secret(name, engine);
+        if (ProblemList.read(engine, false).isEmpty()) {
+            throw CommandFailure.because("this daemon sends no alerts: it is Docker, or an older Panal");
+        }
+        if (secret.filter(AlertCommands::isReceiver).isPresent()) {
+            throw CommandFailure.because(
+                    "receiver %1$s exists already: to change it, run `panal alert rm %1$s` first".formatted(name));
+        }
+        if (secret.isPresent() == (arguments.operands().size() == 2)) {
+            throw CommandFailure.because(
+                    secret.isPresent()
+                            ? "secret %s exists already: choose another name, or leave out the URL if the secret contains it"
+                                    .formatted(name)
+                            : "there is no secret %s: give the URL after the name, or - to read it from the standard input"
+                                    .formatted(name));
+        }
+        if (secret.isPresent()) {
+            secret.get().strings("Spec.Labels").forEach(labels::putIfAbsent);
+            relabel(secret.get(), labels, engine);
+        } else {
+            labels.put(OWNED, "true");
+            engine.post(
+                    "/secrets/create",
+                    Map.of(
+                            "Name",
+                            name,
+                            "Labels",
+                            labels,
+                            "Data",
+                            Base64.getEncoder().encodeToString(address(arguments.operand(1), session))));
+        }
+        session.out().println(name);
+        session.err().println("Nothing has checked the address yet: run `panal alert test %s`.".formatted(name));
+        return 0;
+    }
+
+    private static Map<String, String> settings(Arguments arguments) throws CommandFailure {
+        String word = arguments.text("format", "json");
+        Receiver.Format format = Receiver.Format.of(word)
+                .orElseThrow(() -> arguments.invalid("format", word, "must be json, slack, alertmanager or ping"));
+        boolean isPing = format == Receiver.Format.PING;
+        if (arguments.has(isPing ? "after" : "every")) {
+            throw CommandFailure.because("--every is for --format ping, and --after for the other formats");
+        }
+        String flag = isPing ? "every" : "after";
+        String period =
+                arguments.text(flag, Durations.format(format.defaultPeriod().toNanos()));
+        if (Durations.parse(period)
+                .filter(time -> time.toSeconds() >= (isPing ? 5 : 0))
+                .isEmpty()) {
+            throw arguments.invalid(flag, period, isPing ? "must be at least 5s" : "must not be negative");
+        }
+        return new TreeMap<>(Map.of(Secret.ALERT_FORMAT, word, Receiver.PERIOD, period));
+    }
+
+    private static byte[] address(String operand, Session session) throws CommandFailure, IOException {
+        String text = (operand.equals("-") ? new String(session.in().readAllBytes(), StandardCharsets.UTF_8) : operand)
+                .strip();
+        try {
+            URI address = new URI(text);
+            if (text.matches("https?://.*") && address.getHost() != null && address.getPort() <= 65_535) {
+                return text.getBytes(StandardCharsets.UTF_8);
+            }
+        } catch (URISyntaxException malformed) {
+            throw CommandFailure.because(
+                    "the URL is malformed: " + malformed.getReason().toLowerCase(Locale.ROOT));
+        }
+        throw CommandFailure.because("the URL must begin with http:// or https:// and a host that the managers reach");
+    }
+
+    private static int list(Arguments arguments, Session session) throws CommandFailure, IOException {
+        List<Map<String, @Nullable Object>> rows = new ArrayList<>();
+        for (JsonObject secret : session.engine()
+                .list(RequestPath.of("/secrets")
+                        .filters(Map.of("label", List.of(Secret.ALERT_FORMAT)))
+                        .toString())) {
+            Map<String, String> labels = secret.strings("Spec.Labels");
+            String fine = labels.containsKey(Receiver.DELIVERED) ? "delivered" : "nothing sent yet";
+            Map<String, @Nullable Object> row = new HashMap<>();
+            row.put("Name", secret.text("Spec.Name"));
+            row.put("Format", labels.get(Secret.ALERT_FORMAT));
+            row.put("Period", labels.getOrDefault(Receiver.PERIOD, ""));
+            row.put("Open", Integer.toString(Receiver.open(labels).size()));
+            row.put("Status", labels.containsKey(Receiver.ERROR) ? "failing: " + labels.get(Receiver.ERROR) : fine);
+            rows.add(row);
+        }
+        rows.sort(Comparator.comparing(row -> String.valueOf(row.get("Name"))));
+        String format = arguments.text("format");
+        session.out().print(LISTING.render(arguments.isOn("quiet") && format.isEmpty() ? "{{.Name}}" : format, rows));
+        return 0;
+    }
+
+    private static int test(Arguments arguments, Session session) throws CommandFailure, IOException {
+        session.engine()
+                .post(
+                        RequestPath.of("/panal/alerts/", arguments.operand(0), "/test")
+                                .toString(),
+                        null);
+        session.out().println(arguments.operand(0) + " has accepted the test.");
+        return 0;
+    }
+
+    private static void remove(String name, Session session) throws CommandFailure, IOException {
+        JsonObject secret = secret(name, session.engine())
+                .filter(AlertCommands::isReceiver)
+                .orElseThrow(
+                        () -> CommandFailure.because("there is no receiver %s: see `panal alert ls`".formatted(name)));
+        Map<String, String> labels = new TreeMap<>(secret.strings("Spec.Labels"));
+        if (labels.containsKey(OWNED)) {
+            session.engine().delete("/secrets/" + secret.text("ID"));
+        } else {
+            labels.keySet().removeIf(label -> label.startsWith(Receiver.PREFIX));
+            relabel(secret, labels, session.engine());
+        }
+        session.out().println(name);
+    }
+
+    private static Optional<JsonObject> secret(String name, EngineClient engine) throws IOException {
+        return engine
+                .list(RequestPath.of("/secrets")
+                        .filters(Map.of("name", List.of(name)))
+                        .toString())
+                .stream()
+                .filter(secret -> secret.text("Spec.Name").equals(name))
+                .findFirst();
+    }
+
+    private static boolean isReceiver(JsonObject secret) {
+        return secret.strings("Spec.Labels").containsKey(Secret.ALERT_FORMAT);
+    }
+
+    private static void relabel(JsonObject secret, Map<String, String> labels, EngineClient engine) throws IOException {
+        engine.post(
+                RequestPath.of("/secrets/", secret.text("ID"), "/update")
+                        .with("version", secret.number("Version.Index"))
+                        .toString(),
+                secret.tree("Spec").put("Labels", labels).map());
+    }
+}

@@ -1,0 +1,73 @@
+package io.panal.cli.doctor;
+
+import io.panal.client.json.JsonObject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Tries this host's connections to the other nodes, which no daemon does all the time: each port, and large packets.
+final class ConnectionChecks {
+    private static final int IMAGES = 7946;
+    /// The size of the IP and ICMP headers.
+    private static final int HEADERS_BYTES = 28;
+
+    private ConnectionChecks() {}
+
+    /// Checks whether other nodes accept connections from this host, and whether full-size packets reach them.
+    static List<Finding> ways(InspectedHost host, List<JsonObject> nodes) {
+        List<Finding> findings = new ArrayList<>();
+        Set<String> asked = new TreeSet<>();
+        for (JsonObject node : nodes) {
+            String address = node.text("Status.Addr");
+            if (node.text("Status.State").equals("ready") && asked.add(address)) {
+                way(host, node, address, findings);
+            }
+        }
+        return findings;
+    }
+
+    private static void way(InspectedHost host, JsonObject node, String address, List<Finding> findings) {
+        for (int port : ports(node)) {
+            if (!host.reach().reaches(address, port)) {
+                findings.add(
+                        new Finding(
+                                "port %d/tcp of node %s (%s) accepts no connections from here"
+                                        .formatted(port, node.text("Description.Hostname"), address),
+                                "open it in the firewalls between them: by default 2377/tcp of managers, 7946/tcp and 4789/udp of all nodes"));
+            }
+        }
+        int whole = mtu(host, address) - HEADERS_BYTES;
+        boolean answers = host.run("ping", "-c", "1", "-W", "1", address).isGood();
+        if (answers
+                && whole > 0
+                && !host.run("ping", "-c", "1", "-W", "1", "-M", "do", "-s", "" + whole, address)
+                        .isGood()) {
+            findings.add(
+                    new Finding(
+                            "packets of %d bytes do not reach node %s (%s): large requests between tasks hang"
+                                    .formatted(whole + HEADERS_BYTES, node.text("Description.Hostname"), address),
+                            "create networks with the path's MTU: docker network create -d overlay --opt com.docker.network.driver.mtu=BYTES"));
+        }
+    }
+
+    /// The TCP ports on which a node listens.
+    private static List<Integer> ports(JsonObject node) {
+        int transfer = node.has("Description.TransferPort") ? (int) node.number("Description.TransferPort") : IMAGES;
+        String manager = node.text("ManagerStatus.Addr");
+        return manager.matches(".*:[0-9]{1,5}")
+                ? List.of(Integer.parseInt(manager.substring(manager.lastIndexOf(':') + 1)), transfer)
+                : List.of(transfer);
+    }
+
+    /// The MTU of the interface that leads there; 0 if unknown.
+    private static int mtu(InspectedHost host, String address) {
+        String route = host.run("ip", "route", "get", address).out();
+        String device = route.replaceFirst("(?s).* dev (\\S+).*", "$1");
+        return host.lines("/sys/class/net/" + device + "/mtu").stream()
+                .filter(line -> line.matches("[0-9]{1,6}"))
+                .findFirst()
+                .map(Integer::parseInt)
+                .orElse(0);
+    }
+}

@@ -1,0 +1,60 @@
+package io.panal.client.health;
+
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.RefusedException;
+import io.panal.client.json.JsonObject;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/// The answer to `GET /panal/problems`.
+///
+/// @param isOfSwarm false if the daemon knows only its own node
+/// @param node the id of the daemon's node; empty outside a swarm
+/// @param entries objects of `core/health/Problem`, the worst first; also notes
+public record ProblemList(boolean isOfSwarm, String node, List<JsonObject> entries) {
+    private static final int PRINTED_MAX = 5;
+
+    /// @param isFresh whether the daemon checks its host again first
+    /// @return empty for Docker, and for Panal 0.1.0
+    public static Optional<ProblemList> read(EngineClient engine, boolean isFresh) throws IOException {
+        try {
+            JsonObject answer = engine.get("/panal/problems" + (isFresh ? "?fresh=1" : ""));
+            return Optional.of(new ProblemList(
+                    answer.text("Scope").equals("swarm"), answer.text("Node.ID"), answer.trees("Problems")));
+        } catch (RefusedException refused) {
+            if (refused.isNotFound()) {
+                return Optional.empty();
+            }
+            throw refused;
+        }
+    }
+
+    /// Without notes.
+    public List<JsonObject> problems() {
+        return entries.stream()
+                .filter(entry -> !entry.text("Severity").equals("note"))
+                .toList();
+    }
+
+    /// Two lines for each problem of these services, of the nodes and of the whole swarm.
+    ///
+    /// @param services their ids
+    public static List<String> concerning(Set<String> services, EngineClient engine) throws IOException {
+        List<JsonObject> found = read(engine, false).map(ProblemList::problems).orElse(List.of()).stream()
+                .filter(problem -> services.contains(problem.text("Object.ID"))
+                        || List.of("node", "swarm").contains(problem.text("Object.Type")))
+                .toList();
+        List<String> lines = new ArrayList<>();
+        for (JsonObject problem : found.subList(0, Math.min(PRINTED_MAX, found.size()))) {
+            lines.add("Problem: " + problem.text("Cause"));
+            lines.add("       > " + problem.text("Cure"));
+        }
+        if (found.size() > PRINTED_MAX) {
+            lines.add("`panal doctor` lists %d more.".formatted(found.size() - PRINTED_MAX));
+        }
+        return lines;
+    }
+}

@@ -1,0 +1,152 @@
+package io.panal.containers.lifecycle;
+
+import static java.lang.System.Logger.Level.WARNING;
+
+import io.panal.containerd.tasks.GetRequest;
+import io.panal.containers.plan.Container;
+import io.panal.containers.plan.ContainerState;
+import io.panal.containers.plan.ContainersException;
+import io.panal.containers.store.Containerd;
+import io.panal.containers.store.OrphanedShims;
+import io.panal.core.model.Condition;
+import io.panal.core.model.Condition.Kind;
+import io.panal.kernel.system.ProcessStatus;
+import io.panal.kernel.time.Deadline;
+import io.panal.kernel.time.Stopwatch;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+
+/// Finds a containerd or a shim that hangs. Only its shim can report a container's end, so this compares what
+/// should run with the kernel's processes. For one thread.
+public final class RuntimeWatch {
+    private static final System.Logger LOG = System.getLogger(RuntimeWatch.class.getName());
+
+    private static final int ANSWER_SECONDS = 3;
+    /// The exit code is lost with the shim, so one that is only slow gets this time.
+    private static final Duration BEFORE_KILL = Duration.ofSeconds(12);
+
+    private static final Duration REMEMBERED = Duration.ofSeconds(15);
+
+    private final Containerd containerd;
+    private final TrackedContainers tracked;
+    /// By container.
+    private final Map<String, Stopwatch> silent = new HashMap<>();
+    private final Map<Condition, Deadline> killed = new LinkedHashMap<>();
+
+    private record Suspect(Container container, ProcessStatus process) {}
+
+    RuntimeWatch(Containerd containerd, TrackedContainers tracked) {
+        this.containerd = containerd;
+        this.tracked = tracked;
+    }
+
+    /// Takes some seconds if something hangs. Kills a silent shim whose container has ended.
+    public List<Condition> look() {
+        if (!containerd.isWorking()) {
+            return List.of(Condition.critical(
+                    Kind.RUNTIME,
+                    "containerd does not answer, so no container starts or stops",
+                    "on that node, run `kill -9 $(cat %s)`: the daemon starts another, and containers keep running"
+                            .formatted(containerd.socket().resolveSibling("containerd.pid"))));
+        }
+        killed.values().removeIf(Deadline::isOver);
+        List<Condition> found = new ArrayList<>(killed.keySet());
+        List<Suspect> suspects = new ArrayList<>();
+        for (TrackedContainer container : tracked.all()) {
+            suspect(container.view()).ifPresent(suspects::add);
+            if (container.life.isClosed() && tracked.find(container.id()).isPresent()) {
+                found.add(about(
+                        container.view(),
+                        "after an internal error, the daemon no longer manages container %s",
+                        "restart the daemon, and report its log"));
+            }
+        }
+        Map<String, Suspect> hanging = suspects.isEmpty() ? Map.of() : hanging(suspects);
+        silent.keySet().retainAll(hanging.keySet());
+        hanging.values().forEach(suspect -> found.add(handle(suspect)));
+        return found;
+    }
+
+    /// Reading `/proc` costs far less than asking each shim.
+    private Optional<Suspect> suspect(Container container) {
+        if (!(container.state() instanceof ContainerState.Running running)) {
+            return Optional.empty();
+        }
+        return ProcessStatus.of(running.pid())
+                .filter(process -> process.hasEnded()
+                        || silent.containsKey(container.id())
+                        || ProcessStatus.of(process.parent())
+                                .filter(ProcessStatus::isHeld)
+                                .isPresent())
+                .map(process -> new Suspect(container, process));
+    }
+
+    private Map<String, Suspect> hanging(List<Suspect> suspects) {
+        Map<String, Suspect> hanging = new ConcurrentHashMap<>();
+        try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (Suspect suspect : suspects) {
+                scope.execute(() -> {
+                    if (!answers(suspect.container().id())) {
+                        hanging.put(suspect.container().id(), suspect);
+                    }
+                });
+            }
+        }
+        return hanging;
+    }
+
+    /// containerd gives a shim two seconds, and then fails, or calls the task's state unknown.
+    private boolean answers(String id) {
+        var request = GetRequest.newBuilder().setContainerId(id).build();
+        try {
+            return Containerd.call(() -> containerd
+                                    .tasks()
+                                    .withDeadlineAfter(ANSWER_SECONDS, TimeUnit.SECONDS)
+                                    .get(request))
+                            .getProcess()
+                            .getPid()
+                    != 0;
+        } catch (ContainersException refused) {
+            return refused.reason() == ContainersException.Reason.MISSING;
+        }
+    }
+
+    private Condition handle(Suspect suspect) {
+        Container container = suspect.container();
+        Optional<ProcessHandle> shim = ProcessHandle.of(suspect.process().parent())
+                .filter(parent ->
+                        OrphanedShims.container(parent, containerd.socket()).equals(Optional.of(container.id())));
+        boolean isOverdue =
+                silent.computeIfAbsent(container.id(), _ -> Stopwatch.started()).hasReached(BEFORE_KILL);
+        if (isOverdue && suspect.process().hasEnded() && shim.isPresent()) {
+            LOG.log(WARNING, () -> "killed the silent shim of a container that has ended id=" + container.id());
+            shim.get().destroyForcibly();
+            Condition ended = about(
+                    container,
+                    "the shim of container %s hung after the container had ended",
+                    "none is needed: the daemon has killed the shim");
+            killed.put(ended, Deadline.after(REMEMBERED));
+            return ended;
+        }
+        return about(
+                container,
+                "the shim of container %s does not answer, so its state and health are unknown",
+                shim.map(own -> "on that node, run `kill -9 %d`, which ends the container; a service replaces it"
+                                .formatted(own.pid()))
+                        .orElse("end its shim on that node"));
+    }
+
+    /// @param cause a format for the container's name
+    private static Condition about(Container container, String cause, String cure) {
+        return Condition.warning(Kind.RUNTIME, cause.formatted(container.plan().name()), cure)
+                .withSubject(container.id());
+    }
+}

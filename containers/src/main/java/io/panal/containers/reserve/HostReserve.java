@@ -1,0 +1,207 @@
+package io.panal.containers.reserve;
+
+import io.panal.containers.plan.ContainersSettings;
+import io.panal.core.model.Condition;
+import io.panal.core.model.Condition.Kind;
+import io.panal.kernel.system.CgroupShares;
+import io.panal.kernel.system.CgroupShares.Use;
+import io.panal.kernel.time.Deadline;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/// Limits the containers' common control group, so that the daemon, containerd, the shims and HAProxy go on when
+/// the containers have used up their share; and says when that has happened. For one thread.
+public final class HostReserve {
+    private static final long MIB = 1 << 20;
+    /// The kernel rounds a limit of memory to pages.
+    private static final long ROUNDING = MIB;
+    /// A container's start needs about so many, for runc and its threads.
+    private static final long PROCESSES_OF_START = 20;
+
+    private static final Duration KILLS_REMEMBERED = Duration.ofMinutes(10);
+
+    private final CgroupShares groups;
+    private final String parent;
+    private final Optional<Long> reservedBytes;
+    private final Supplier<List<Tenant>> running;
+    private Map<String, Kills> kills = Map.of();
+    private long killsOfHost = -1;
+
+    /// A running container.
+    ///
+    /// @param service empty if it is no task
+    /// @param group its control group
+    public record Tenant(String name, String service, String group) {}
+
+    private record Kills(long count, Deadline forgotten) {}
+
+    private interface Reading {
+        long of(String group) throws IOException;
+    }
+
+    /// @param parent the containers' common group. If it is not the default one, a lower limit is its owner's, and
+    ///   stays
+    /// @param reservedBytes empty for [#defaultReserve]; 0 sets no limit of memory
+    public HostReserve(
+            CgroupShares groups, String parent, Optional<Long> reservedBytes, Supplier<List<Tenant>> running) {
+        this.groups = groups;
+        this.parent = parent;
+        this.reservedBytes = reservedBytes;
+        this.running = running;
+    }
+
+    /// An idle manager with containerd has about 200 MB. Shims and the kernel's tables grow with the host.
+    static long defaultReserve(long totalBytes) {
+        return Math.min(256 * MIB + Math.min(totalBytes / 32, 2048 * MIB), totalBytes * 2 / 5);
+    }
+
+    /// Sets the limit of memory, which follows the host's, and compares it with the use.
+    public List<Condition> memory() throws IOException {
+        if (!groups.prepare(parent, "memory")) {
+            return List.of(Condition.note(
+                    Kind.MEMORY,
+                    "the kernel counts no memory of containers, so none is kept back",
+                    "add cgroup_enable=memory to its command line"));
+        }
+        Use host = groups.memoryOfHost();
+        Use share = groups.memory(parent);
+        long reserve = reservedBytes.orElse(defaultReserve(host.limit()));
+        long wanted = allowed(
+                reserve == 0 ? CgroupShares.UNLIMITED : Math.max(host.limit() - reserve, host.limit() / 10), share);
+        // A limit below the use would kill containers, as at the upgrade of a full host.
+        if (Math.abs(wanted - share.limit()) > ROUNDING && (share.used() < wanted * 0.95 || wanted > share.limit())) {
+            groups.limitMemory(parent, wanted);
+        }
+        List<Condition> found = new ArrayList<>(killed());
+        if (wanted - share.used() < Math.min(wanted / 12, 256 * MIB)) {
+            Optional<Tenant> largest = largest(group -> groups.memory(group).used());
+            found.add(Condition.critical(
+                    Kind.MEMORY,
+                    "memory has run out: containers use %d of their %d MiB%s"
+                            .formatted(share.used() / MIB, wanted / MIB, mostBy(largest)),
+                    "add memory or nodes"
+                            + largest.map(tenant -> ", or set a limit: "
+                                            + limiting(
+                                                    tenant,
+                                                    "--limit-memory %1$dm",
+                                                    "--memory %1$dm --memory-swap %1$dm",
+                                                    wanted / 2 / MIB))
+                                    .orElse("")));
+        } else if (host.left() < Math.min(host.limit() / 25, 128 * MIB)) {
+            found.add(
+                    Condition.critical(
+                            Kind.MEMORY,
+                            "memory has run out: %d of %d MiB are in use, %d of them by containers"
+                                    .formatted(host.used() / MIB, host.limit() / MIB, share.used() / MIB),
+                            "stop other programs of that host, or keep more back for them with reserved-memory in daemon.json"));
+        }
+        return found;
+    }
+
+    /// A container whose first process survives shows nothing of the others' end. One that has hit a limit of its
+    /// own gets what its user has asked for.
+    private List<Condition> killed() throws IOException {
+        long before = killsOfHost;
+        killsOfHost = groups.killedOnHost();
+        if (killsOfHost == before
+                && kills.values().stream().allMatch(own -> own.forgotten().isOver())) {
+            return List.of();
+        }
+        Map<String, Kills> next = new HashMap<>();
+        List<Condition> found = new ArrayList<>();
+        for (Tenant tenant : running.get()) {
+            long count = read(
+                    tenant, group -> groups.memory(group).limit() < CgroupShares.UNLIMITED ? 0 : groups.killed(group));
+            Kills own = Optional.ofNullable(kills.get(tenant.group()))
+                    .filter(known -> known.count() == count)
+                    .orElseGet(() -> new Kills(
+                            count, Deadline.after(count > 0 && before >= 0 ? KILLS_REMEMBERED : Duration.ZERO)));
+            next.put(tenant.group(), own);
+            if (!own.forgotten().isOver()) {
+                found.add(Condition.warning(
+                                Kind.MEMORY,
+                                "out of memory: the kernel has killed %d of the processes of %s"
+                                        .formatted(count, tenant.name()),
+                                "add memory or nodes, or set a limit: "
+                                        + limiting(
+                                                tenant,
+                                                "--limit-memory %1$dm",
+                                                "--memory %1$dm --memory-swap %1$dm",
+                                                groups.memoryOfHost().limit() / 3 / MIB))
+                        .withSubject(tenant.name()));
+            }
+        }
+        kills = next;
+        return found;
+    }
+
+    /// Sets the limit of processes, which follows what the rest of the host uses, and compares it with the use.
+    public List<Condition> processes() throws IOException {
+        if (!groups.prepare(parent, "pids")) {
+            return List.of(Condition.note(
+                    Kind.PROCESSES,
+                    "the kernel counts no processes of containers, so none are kept back",
+                    "use a kernel with the controller pids"));
+        }
+        Use host = groups.processesOfHost();
+        Use share = groups.processes(parent);
+        long headroom = Math.min(Math.clamp(host.limit() / 8, 150, 4000), host.limit() / 3);
+        long wanted = allowed(Math.max(2 * PROCESSES_OF_START, share.used() + host.left() - headroom), share);
+        boolean moves = Math.abs(wanted - share.limit()) > headroom / 4
+                && (parent.equals(ContainersSettings.CGROUP) || share.limit() > host.limit());
+        if (moves) {
+            groups.limitProcesses(parent, wanted);
+        }
+        long limit = moves ? wanted : share.limit();
+        if (Math.min(limit - share.used(), host.left()) > PROCESSES_OF_START) {
+            return List.of();
+        }
+        Optional<Tenant> largest =
+                largest(group -> groups.processes(group).used()).filter(_ -> share.used() > host.used() / 5);
+        return List.of(Condition.critical(
+                Kind.PROCESSES,
+                "processes have run out: %d of %d are in use, %d of them by containers%s"
+                        .formatted(host.used(), host.limit(), share.used(), mostBy(largest)),
+                largest.map(tenant -> "set a limit: "
+                                + limiting(
+                                        tenant,
+                                        "--limit-pids %d",
+                                        "--pids-limit %d",
+                                        Math.max(PROCESSES_OF_START, limit / 4)))
+                        .orElse("stop other programs of that host")));
+    }
+
+    private long allowed(long wanted, Use share) {
+        return parent.equals(ContainersSettings.CGROUP) ? wanted : Math.min(wanted, share.limit());
+    }
+
+    private Optional<Tenant> largest(Reading reading) {
+        return running.get().stream().max(Comparator.comparingLong(tenant -> read(tenant, reading)));
+    }
+
+    private static long read(Tenant tenant, Reading reading) {
+        try {
+            return reading.of(tenant.group());
+        } catch (IOException justEnded) {
+            return 0;
+        }
+    }
+
+    private static String mostBy(Optional<Tenant> largest) {
+        return largest.map(tenant -> "; the largest is " + tenant.name()).orElse("");
+    }
+
+    private static String limiting(Tenant tenant, String ofService, String ofContainer, long value) {
+        return tenant.service().isEmpty()
+                ? "`docker stop %2$s && docker update %1$s %2$s && docker start %2$s`"
+                        .formatted(ofContainer.formatted(value), tenant.name())
+                : "`docker service update %s %s`".formatted(ofService.formatted(value), tenant.service());
+    }
+}

@@ -1,0 +1,133 @@
+package io.panal.core.health;
+
+import io.panal.core.codec.Codec;
+import io.panal.core.model.Cluster;
+import io.panal.core.model.Condition;
+import io.panal.core.model.Condition.Kind;
+import io.panal.core.model.Condition.Severity;
+import io.panal.core.model.Id;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.JsonNodeFactory;
+import tools.jackson.databind.node.ObjectNode;
+
+/// One request to a receiver.
+///
+/// Sources: Slack, "Sending messages using incoming webhooks" and "Escaping text"; Alertmanager, `POST /api/v2/alerts`.
+///
+/// @param lasting sent before; only Alertmanager gets them again
+/// @param consequences problems that follow from others, and get no alert of their own
+public record AlertMessage(
+        List<Problem> firing, List<Problem> resolved, List<Problem> lasting, List<Problem> consequences) {
+    static final AlertMessage EMPTY = new AlertMessage(List.of(), List.of(), List.of(), List.of());
+
+    /// A chat shows no more at a glance.
+    private static final int LINES_MAX = 10;
+
+    private static final int AFFECTED_MAX = 50;
+
+    /// For `panal alert test`.
+    public static AlertMessage test(Instant now) {
+        Condition test = Condition.note(Kind.ALERTS, "this is a test of the swarm's alerts", "nothing to do")
+                .withSubject("test")
+                .withSince(now);
+        return new AlertMessage(List.of(Problem.of(Problem.Subject.SWARM, test)), List.of(), List.of(), List.of());
+    }
+
+    /// The same problems, as ended.
+    public AlertMessage ended() {
+        return new AlertMessage(List.of(), firing, lasting, consequences);
+    }
+
+    /// @return JSON; empty for a ping
+    public byte[] body(Receiver.Format format, Id<Cluster> swarm, Instant now) {
+        return switch (format) {
+            case JSON -> Codec.JSON.write(plain(swarm));
+            case SLACK ->
+                Codec.JSON.write(Map.of(
+                        "text",
+                        text(swarm).replace("&", "&amp;").replace("<", "&lt;").replace(">", "&gt;")));
+            case ALERTMANAGER -> Codec.JSON.write(alerts(swarm, now));
+            case PING -> new byte[0];
+        };
+    }
+
+    private ObjectNode plain(Id<Cluster> swarm) {
+        ObjectNode body = JsonNodeFactory.instance
+                .objectNode()
+                .put("Swarm", swarm.value())
+                .put("Text", text(swarm));
+        ArrayNode list = body.putArray("Firing");
+        firing.forEach(problem -> list.add(((ObjectNode) Codec.JSON.tree(problem))
+                .set(
+                        "Affects",
+                        Codec.JSON.tree(
+                                affected(problem).stream().limit(AFFECTED_MAX).toList()))));
+        ArrayNode ends = body.putArray("Resolved");
+        resolved.forEach(problem -> ends.add(Codec.JSON.tree(problem)));
+        return body;
+    }
+
+    private List<String> affected(Problem cause) {
+        return consequences.stream()
+                .filter(problem -> problem.follows().equals(cause.object().id())
+                        && !problem.object().equals(cause.object()))
+                .map(problem -> problem.kind() == Kind.QUORUM
+                        ? "quorum"
+                        : problem.object().shown())
+                .distinct()
+                .toList();
+    }
+
+    private String summary(Problem problem) {
+        List<String> affected = affected(problem);
+        return problem.cause() + (affected.isEmpty() ? "" : " (affects %s)".formatted(Problems.some(affected)));
+    }
+
+    private String text(Id<Cluster> swarm) {
+        List<String> lines = new ArrayList<>();
+        firing.forEach(problem ->
+                lines.add("%s: %s\nCure: %s".formatted(problem.severity(), summary(problem), problem.cure())));
+        resolved.forEach(problem -> lines.add("RESOLVED: " + problem.cause()));
+        String rest = lines.size() <= LINES_MAX
+                ? ""
+                : "\nand %d more: see `panal doctor`".formatted(lines.size() - LINES_MAX);
+        return lines.stream()
+                .limit(LINES_MAX)
+                .collect(Collectors.joining("\n", "Panal swarm %.12s\n".formatted(swarm.value()), rest));
+    }
+
+    /// An alert that is not repeated ends by itself, and Alertmanager then calls it resolved. That must not follow
+    /// from a swarm that has lost its leader for a while.
+    private ArrayNode alerts(Id<Cluster> swarm, Instant now) {
+        ArrayNode alerts = JsonNodeFactory.instance.arrayNode();
+        for (Problem problem :
+                Stream.of(firing, lasting, resolved).flatMap(List::stream).toList()) {
+            Duration life =
+                    problem.severity() == Severity.NOTE ? AlertPlan.REPETITION.multipliedBy(2) : Duration.ofHours(4);
+            String word = problem.kind().word();
+            ObjectNode alert = alerts.addObject()
+                    .put(
+                            "startsAt",
+                            (problem.since().isBefore(now) && problem.since().isAfter(Instant.EPOCH)
+                                            ? problem.since()
+                                            : now)
+                                    .toString())
+                    .put("endsAt", (resolved.contains(problem) ? now : now.plus(life)).toString());
+            alert.putObject("labels")
+                    .put("alertname", "Panal" + Character.toUpperCase(word.charAt(0)) + word.substring(1))
+                    .put("severity", problem.severity().word())
+                    .put("swarm", swarm.value())
+                    .put("object", problem.object().shown())
+                    .put("problem", problem.id());
+            alert.putObject("annotations").put("summary", summary(problem)).put("description", problem.cure());
+        }
+        return alerts;
+    }
+}

@@ -1,0 +1,58 @@
+package io.panal.core.health;
+
+import io.panal.core.model.Condition;
+import io.panal.core.model.Condition.Kind;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+
+/// Turns what a node's checks find into what it reports. Each change is a write to the swarm's state, so a condition
+/// keeps its texts for a minute, although their numbers change.
+public final class ConditionHistory {
+    private static final Duration SAME_TEXT = Duration.ofMinutes(1);
+
+    private record Entry(Condition condition, Duration began, Duration worded) {}
+
+    private Map<String, Entry> entries = Map.of();
+
+    /// @param uptime monotonic
+    /// @return those that have lasted for their kind's time, each with its beginning
+    public List<Condition> after(List<Condition> found, Instant now, Duration uptime) {
+        Map<String, Entry> next = new LinkedHashMap<>();
+        for (Condition fresh : found) {
+            Entry known = entries.getOrDefault(fresh.key(), new Entry(fresh.withSince(now), uptime, uptime));
+            boolean isAlike = outline(known.condition()).equals(outline(fresh))
+                    && uptime.minus(known.worded()).compareTo(SAME_TEXT) < 0;
+            next.putIfAbsent(
+                    fresh.key(),
+                    isAlike
+                            ? known
+                            : new Entry(fresh.withSince(known.condition().since()), known.began(), uptime));
+        }
+        entries = next;
+        return next.values().stream()
+                .filter(entry -> uptime.minus(entry.began()).compareTo(delay(entry.condition())) >= 0)
+                .map(Entry::condition)
+                .toList();
+    }
+
+    public boolean isEmpty() {
+        return entries.isEmpty();
+    }
+
+    private static String outline(Condition condition) {
+        return condition.severity() + condition.cause().replaceAll("[0-9.]+", "") + condition.cure();
+    }
+
+    /// Tunnels, proxies and programs take a moment after each change.
+    private static Duration delay(Condition condition) {
+        return switch (condition.kind()) {
+            case PEERS, NETWORKS -> Duration.ofSeconds(7);
+            case ROUTES -> Duration.ofSeconds(12);
+            case RUNTIME -> Duration.ofSeconds(2);
+            case Kind _ -> Duration.ZERO;
+        };
+    }
+}

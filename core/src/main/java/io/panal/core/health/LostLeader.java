@@ -1,0 +1,48 @@
+package io.panal.core.health;
+
+import io.panal.core.member.Candidacy;
+import io.panal.core.model.Condition;
+import io.panal.core.model.Condition.Kind;
+import java.util.List;
+import java.util.Map;
+
+/// What a manager without a leader can tell from the ports of the other nodes.
+public final class LostLeader {
+    private LostLeader() {}
+
+    /// `--force-new-cluster` splits a swarm whose other managers are well, and a manager that is cut off sees the same
+    /// as one that is left alone. So the cure names it only if this one reaches most hosts, and these lack the
+    /// votes.
+    ///
+    /// @param managers the other ones that have a vote, by name, with the answers of their ports
+    /// @param workers the same for some workers
+    public static Condition of(Map<String, Candidacy.Answer> managers, List<Candidacy.Answer> workers) {
+        List<String> silent = named(managers, Candidacy.Answer.SILENT);
+        List<String> closed = named(managers, Candidacy.Answer.REFUSES);
+        String cause = "this manager finds no leader, so it knows nothing of the swarm"
+                + (silent.isEmpty() ? "" : "; no answer comes from " + Problems.some(silent))
+                + (closed.isEmpty() ? "" : "; no manager listens on " + Problems.some(closed));
+        int majority = (managers.size() + 1) / 2 + 1;
+        if (managers.size() + 1 - silent.size() - closed.size() >= majority) {
+            return Condition.critical(
+                    Kind.LEADER,
+                    cause,
+                    "enough managers run: `panal doctor` on them says what they lack. Compare their clocks, and check that they reach this one");
+        }
+        boolean mayBeCutOff =
+                silent.size() >= majority && (workers.isEmpty() || workers.contains(Candidacy.Answer.SILENT));
+        return Condition.critical(
+                Kind.LEADER,
+                cause,
+                mayBeCutOff
+                        ? "this host may be cut off from a swarm that is well: check its network, and run `panal doctor` on another manager. If they are off, start them, or see Lost quorum in docs/operations.md"
+                        : "start, unlock or repair these managers, which loses nothing."
+                                + (silent.isEmpty()
+                                        ? " `panal doctor` on them says what they lack"
+                                        : " Only if they are off for good, run `docker swarm init --force-new-cluster` here"));
+    }
+
+    private static List<String> named(Map<String, Candidacy.Answer> all, Candidacy.Answer wanted) {
+        return all.keySet().stream().filter(name -> all.get(name) == wanted).toList();
+    }
+}

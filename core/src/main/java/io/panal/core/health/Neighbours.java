@@ -1,0 +1,67 @@
+package io.panal.core.health;
+
+import io.panal.core.agent.Downward.Surroundings;
+import io.panal.core.model.Node;
+import io.panal.core.store.Table;
+import io.panal.core.store.View;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.stream.IntStream;
+
+/// Chooses the peers to which each node tries the data path: in the ring of the ready nodes, the two before and
+/// the two after it. So up to five nodes all try each other, and a large swarm costs a node no more.
+public final class Neighbours {
+    private static final int EACH_WAY = 2;
+
+    private final Table<Node> nodes;
+    private final List<Node> ring;
+
+    private final int dataPathPort;
+
+    public Neighbours(View view) {
+        nodes = view.nodes();
+        dataPathPort = view.cluster()
+                .map(cluster -> cluster.addressing().dataPathPort())
+                .orElse(0);
+        ring = nodes.all().stream()
+                .filter(node -> node.status().state() == Node.State.READY)
+                .toList();
+    }
+
+    /// This object, if no node has changed.
+    @SuppressWarnings("ReferenceEquality") // an unchanged table is the same object
+    public Neighbours of(View view) {
+        return view.nodes() == nodes ? this : new Neighbours(view);
+    }
+
+    /// @param source the address from which the node's session comes
+    public Surroundings around(Node node, String source, Duration clockAhead) {
+        int at = Collections.binarySearch(ring, node, Comparator.comparing(Node::id));
+        List<Surroundings.Peer> peers = IntStream.rangeClosed(-EACH_WAY, EACH_WAY)
+                .filter(_ -> at >= 0)
+                .map(step -> Math.floorMod(at + step, ring.size()))
+                .filter(place -> place != at)
+                .distinct()
+                .mapToObj(place -> peer(ring.get(place)))
+                .toList();
+        return new Surroundings(
+                clockAhead,
+                node.hasAddress(source) || source.contains(":") ? "" : source,
+                dataPathPort,
+                peer(node),
+                peers);
+    }
+
+    private static Surroundings.Peer peer(Node node) {
+        String tunnelled = node.attachments().stream()
+                .flatMap(own -> own.addresses().stream())
+                .findFirst()
+                .map(cidr -> cidr.split("/", 2)[0])
+                // The firewall of release 0.1.0 may drop a probe through the tunnel.
+                .filter(_ -> node.membership().report().isPresent())
+                .orElse("");
+        return new Surroundings.Peer(node.id(), node.hostname(), node.status().addr(), node.transferPort(), tunnelled);
+    }
+}

@@ -1,0 +1,190 @@
+package io.panal.core.health;
+
+import io.panal.core.model.Condition;
+import io.panal.core.model.Condition.Kind;
+import io.panal.core.model.Membership;
+import io.panal.core.model.Node;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/// Nodes that are away or report conditions, and managers that do not vote.
+final class NodeProblems {
+    /// A daemon that restarts is back sooner. A manager counts as unreachable after 5.5 s, which come before this.
+    private static final Duration RESTART = Duration.ofSeconds(18);
+
+    private static final Duration CHANGE_OF_ROLE = Duration.ofSeconds(25);
+
+    private NodeProblems() {}
+
+    static List<Problem> of(Observation seen) {
+        List<Problem> found = new ArrayList<>();
+        Optional<Problem> leadersClock = leadersClock(seen);
+        leadersClock.ifPresent(found::add);
+        for (Node node : seen.view().nodes().all()) {
+            var object = Problem.Subject.of(node);
+            for (Condition own : node.conditions()) {
+                if (own.kind() != Kind.PEERS
+                        && !isOfRoute(own)
+                        && !(own.kind() == Kind.CLOCK && leadersClock.isPresent())) {
+                    found.add(Problem.reportedBy(object, own));
+                }
+            }
+            standing(node, seen)
+                    .ifPresent(what -> found.add(Problem.of(
+                                    object,
+                                    what.withSince(seen.dated(node.meta().updatedAt())))
+                            .following(Optional.of(node).filter(NodeProblems::hasFullDisk))));
+        }
+        quorum(seen).ifPresent(found::add);
+        return found;
+    }
+
+    static boolean isOfRoute(Condition condition) {
+        return condition.kind() == Kind.ROUTES && !condition.subject().isEmpty();
+    }
+
+    private static boolean hasFullDisk(Node node) {
+        return node.conditions().stream().anyMatch(own -> own.kind() == Kind.DISK && own.hindersTasks());
+    }
+
+    /// Whether a node is down, and not on purpose: a worker is drained before it is switched off.
+    static boolean isMissed(Node node) {
+        return node.isDown()
+                && (node.actsAsManager()
+                        || (node.spec().availability() != Node.Availability.DRAIN
+                                && !node.status().message().equals(Node.LEFT)));
+    }
+
+    private static Optional<Condition> standing(Node node, Observation seen) {
+        if (node.status().state() == Node.State.READY) {
+            return ofReady(node, seen);
+        }
+        if (!node.isDown() && !seen.hasLasted(node.meta().updatedAt(), RESTART)) {
+            return Optional.empty();
+        }
+        String message = node.status().message();
+        String cause = "node %s is %s%s"
+                .formatted(
+                        Problem.Subject.of(node).name(),
+                        node.status().state().word(),
+                        message.isEmpty() ? "" : ": " + message);
+        String cure = cureOfAbsent(node, seen);
+        return Optional.of(
+                node.isDown() && !isMissed(node)
+                        ? Condition.note(Kind.NODES, cause, cure)
+                        : Condition.critical(Kind.NODES, cause, cure));
+    }
+
+    /// A node with volumes is never offered for removal, because nobody has checked that it is lost for good.
+    private static String cureOfAbsent(Node node, Observation seen) {
+        boolean hasExpired = node.membership()
+                .report()
+                .flatMap(Membership.Report::certificateEnd)
+                .filter(seen.now()::isAfter)
+                .isPresent();
+        if (hasExpired && !node.actsAsManager()) {
+            return "on that node, run the docker swarm join that `docker swarm join-token worker` prints; it keeps its id, labels and volumes";
+        }
+        String start = "start it; if it runs, `panal doctor` there says why it does not connect";
+        if (seen.view().volumesOn(node.id()).stream().anyMatch(volume -> volume.isOwnedBy(node.id()))) {
+            return start + ". It has volumes: if it is lost for good, see docs/volumes.md";
+        }
+        String removal = (node.isManager() ? "docker node demote %1$s && " : "") + "docker node rm %1$s";
+        return (node.status().message().equals(Node.LEFT) ? "run" : start + ". If it is lost for good, run")
+                + " `%s`".formatted(removal.formatted(node.id()));
+    }
+
+    private static Optional<Condition> ofReady(Node node, Observation seen) {
+        String name = node.hostname();
+        String cure = hasFullDisk(node) ? "free its disk; it then goes on by itself" : "run `panal doctor` on " + name;
+        if (lacksVote(node, seen)) {
+            String why = node.waitsFor().isEmpty()
+                    ? "it does not answer the leader at "
+                            + node.managerAddress().orElse("")
+                    : node.waitsFor();
+            return Optional.of(Condition.critical(
+                    Kind.NODES,
+                    "manager %s %s not vote: %s".formatted(name, saysWhy(node) ? "runs, but does" : "does", why),
+                    cure));
+        }
+        if (!node.waitsFor().isEmpty()
+                && (saysWhy(node) || seen.hasLasted(node.meta().updatedAt(), CHANGE_OF_ROLE))) {
+            return Optional.of(Condition.warning(Kind.NODES, "node %s: %s".formatted(name, node.waitsFor()), cure));
+        }
+        return node.membership().report().isPresent()
+                ? Optional.empty()
+                : Optional.of(Condition.note(
+                        Kind.NODES,
+                        "nothing is known about the host of node %s, whose release reports no conditions"
+                                .formatted(name),
+                        "upgrade it"));
+    }
+
+    private static boolean saysWhy(Node node) {
+        return node.membership()
+                .report()
+                .filter(report -> !report.problem().isEmpty())
+                .isPresent();
+    }
+
+    private static boolean lacksVote(Node node, Observation seen) {
+        return node.membership().hasVote()
+                && !node.membership().reachable()
+                && (node.isDown()
+                        || saysWhy(node)
+                        || !node.conditions().isEmpty()
+                        || seen.hasLasted(node.meta().updatedAt(), RESTART));
+    }
+
+    private static Optional<Problem> quorum(Observation seen) {
+        List<Node> voters = seen.view().logHolders().stream()
+                .filter(node -> node.membership().hasVote())
+                .toList();
+        List<Node> silent =
+                voters.stream().filter(node -> lacksVote(node, seen)).toList();
+        int answering = voters.size() - silent.size();
+        if (!silent.isEmpty()) {
+            String risk = answering > voters.size() / 2 + 1 ? "" : ": if one more fails, the swarm cannot be changed";
+            Condition few = Condition.warning(
+                    Kind.QUORUM,
+                    "only %d of %d managers answer%s".formatted(answering, voters.size(), risk),
+                    "repair "
+                            + Problems.some(silent.stream().map(Node::hostname).toList()));
+            return Optional.of(Problem.of(
+                            Problem.Subject.SWARM,
+                            few.withSince(seen.dated(silent.getFirst().meta().updatedAt())))
+                    .following(Optional.of(silent.getFirst())));
+        }
+        if (voters.size() != 2 || seen.view().managers().size() != 2) {
+            return Optional.empty();
+        }
+        Condition two = Condition.note(
+                Kind.QUORUM,
+                "with two managers, the swarm cannot be changed if one of them is down",
+                "add a third one with `docker node promote NODE`, or demote one");
+        return Optional.of(Problem.of(
+                Problem.Subject.SWARM,
+                two.withSince(seen.dated(voters.getLast().meta().updatedAt()))));
+    }
+
+    /// Nodes compare their clocks with the leader's. If most of them differ, the leader's is the wrong one.
+    private static Optional<Problem> leadersClock(Observation seen) {
+        List<Node> ready = seen.view().nodes().all().stream()
+                .filter(node -> node.status().state() == Node.State.READY)
+                .toList();
+        List<Condition> differing = ready.stream()
+                .flatMap(node -> node.conditions().stream()
+                        .filter(own -> own.kind() == Kind.CLOCK)
+                        .limit(1))
+                .toList();
+        return seen.view()
+                .nodes()
+                .find(seen.leader())
+                .filter(_ -> differing.size() * 2 > ready.size())
+                .map(leader -> Problem.reportedBy(
+                        Problem.Subject.of(leader),
+                        differing.getFirst().withCause("its clock differs from those of most other nodes")));
+    }
+}

@@ -1,0 +1,25 @@
+package io.panal.core.health;
+
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.store.View;
+import java.time.Duration;
+import java.time.Instant;
+
+/// The swarm's state as its leader has it at one moment.
+///
+/// @param now the leader's clock
+/// @param ahead by how much the state's time stamps are ahead of that clock
+public record Observation(View view, Id<Node> leader, Instant now, Duration ahead) {
+    /// What the clock showed at a time stamp of the state.
+    Instant dated(Instant stamp) {
+        Instant then = stamp.minus(ahead);
+        return then.isAfter(now) ? now : then;
+    }
+
+    /// A stamp from the future comes from a wrong clock, and must hide nothing.
+    boolean hasLasted(Instant stamp, Duration time) {
+        Duration age = Duration.between(stamp.minus(ahead), now);
+        return age.compareTo(time) >= 0 || age.plusMinutes(2).isNegative();
+    }
+}

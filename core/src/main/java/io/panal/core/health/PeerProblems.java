@@ -1,0 +1,78 @@
+package io.panal.core.health;
+
+import io.panal.core.model.Condition;
+import io.panal.core.model.Condition.Kind;
+import io.panal.core.model.Id;
+import io.panal.core.model.Node;
+import io.panal.core.store.View;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// Finds out whose fault a broken data path is. Both ends of a link report it, so the node with the most broken links
+/// explains all of these, and so on until none is left.
+final class PeerProblems {
+    private PeerProblems() {}
+
+    static List<Problem> of(View view) {
+        Map<Id<Node>, Map<Id<Node>, Condition>> broken = new TreeMap<>();
+        for (Node node : view.nodes().all()) {
+            for (Condition own : node.conditions()) {
+                Optional.of(own)
+                        .filter(_ -> own.kind() == Kind.PEERS && !own.subject().isEmpty())
+                        .flatMap(_ -> view.nodes().find(new Id<>(own.subject())))
+                        .filter(peer -> peer.status().state() == Node.State.READY)
+                        .ifPresent(peer -> {
+                            broken.computeIfAbsent(node.id(), _ -> new TreeMap<>())
+                                    .put(peer.id(), own);
+                            broken.computeIfAbsent(peer.id(), _ -> new TreeMap<>())
+                                    .putIfAbsent(node.id(), own);
+                        });
+            }
+        }
+        List<Node> suspects = broken.keySet().stream()
+                .map(view.nodes()::require)
+                .sorted(Comparator.comparing((Node node) -> ownCause(node).isEmpty())
+                        .thenComparingInt(node ->
+                                -broken.getOrDefault(node.id(), Map.of()).size())
+                        .thenComparing(Node::isManager))
+                .toList();
+        List<Problem> found = new ArrayList<>();
+        Set<Id<Node>> blamed = new TreeSet<>();
+        for (Node node : suspects) {
+            Map<Id<Node>, Condition> links = new TreeMap<>(broken.getOrDefault(node.id(), Map.of()));
+            links.keySet().removeIf(blamed::contains);
+            if (!links.isEmpty() || ownCause(node).isPresent()) {
+                blamed.add(node.id());
+                found.add(Problem.reportedBy(
+                        Problem.Subject.of(node), ownCause(node).orElseGet(() -> cutOff(links, view))));
+            }
+        }
+        return found;
+    }
+
+    /// A node that knows why it reaches nobody says so without a subject.
+    private static Optional<Condition> ownCause(Node node) {
+        return node.conditions().stream()
+                .filter(own -> own.kind() == Kind.PEERS && own.subject().isEmpty())
+                .findFirst();
+    }
+
+    private static Condition cutOff(Map<Id<Node>, Condition> links, View view) {
+        Condition first = Collections.min(links.values(), Comparator.comparing(Condition::since));
+        List<String> others = links.keySet().stream()
+                .map(id -> view.nodes().require(id).hostname())
+                .toList();
+        return Condition.critical(
+                        Kind.PEERS,
+                        "packets of overlay networks are lost between it and " + Problems.some(others),
+                        first.cure())
+                .withSince(first.since());
+    }
+}

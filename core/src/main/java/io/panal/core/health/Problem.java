@@ -1,0 +1,87 @@
+package io.panal.core.health;
+
+import io.panal.core.model.Condition;
+import io.panal.core.model.Condition.Kind;
+import io.panal.core.model.Condition.Severity;
+import io.panal.core.model.Node;
+import io.panal.core.model.Service;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Objects;
+import java.util.Optional;
+
+/// One entry of `GET /panal/problems`.
+///
+/// @param id the same as long as the problem lasts
+/// @param since by the clock of the node that has observed it
+/// @param cause one sentence that names the object
+/// @param cure advice; a command in it stands between backticks
+/// @param follows the id of the node whose own problem explains this one; empty if there is none
+public record Problem(
+        String id,
+        Kind kind,
+        Severity severity,
+        Subject object,
+        Instant since,
+        String cause,
+        String cure,
+        String follows) {
+    /// @param type `swarm`, `node`, `service`, `volume`, `route` or `alert`
+    /// @param id of a route, its service's
+    public record Subject(String type, String id, String name) {
+        public static final Subject SWARM = new Subject("swarm", "", "");
+
+        public static Subject of(Node node) {
+            return new Subject(
+                    "node",
+                    node.id().value(),
+                    node.hostname().isEmpty() ? node.id().value() : node.hostname());
+        }
+
+        static Subject of(Service service) {
+            return new Subject("service", service.id().value(), service.spec().name());
+        }
+
+        /// Such as `node/worker-1`.
+        public String shown() {
+            return name.isEmpty() ? type : type + "/" + name;
+        }
+    }
+
+    public Problem {
+        Objects.requireNonNull(kind, "a problem needs a kind");
+        Objects.requireNonNull(severity, "a problem needs a severity");
+        Objects.requireNonNull(object, "a problem needs an object");
+        Objects.requireNonNull(since, "a problem needs a time");
+    }
+
+    static Problem of(Subject object, Condition what) {
+        String owner = object.id().isEmpty() ? object.type() : object.type() + "/" + object.id();
+        return new Problem(
+                owner + "/" + what.key(),
+                what.kind(),
+                what.severity(),
+                object,
+                what.since().truncatedTo(ChronoUnit.SECONDS),
+                what.cause(),
+                what.cure(),
+                "");
+    }
+
+    /// A node's own condition, whose cause lacks its name.
+    static Problem reportedBy(Subject node, Condition what) {
+        return of(node, what.withCause("node %s: %s".formatted(node.name(), what.cause())));
+    }
+
+    Problem following(Optional<Node> node) {
+        return new Problem(
+                id,
+                kind,
+                severity,
+                object,
+                since,
+                cause,
+                cure,
+                node.map(own -> own.id().value()).orElse(""));
+    }
+}

@@ -1,0 +1,182 @@
+package io.panal.core.health;
+
+import io.panal.core.model.Cluster;
+import io.panal.core.model.Condition;
+import io.panal.core.model.Condition.Kind;
+import io.panal.core.model.Condition.Severity;
+import io.panal.core.model.Node;
+import io.panal.core.model.Service;
+import io.panal.core.route.RouteStatus;
+import io.panal.core.store.View;
+import io.panal.core.volume.VolumeSettings;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// Lists what is wrong: the worst first, and causes before what follows from them.
+public final class Problems {
+    /// The list crosses a link, and a person reads it.
+    private static final int LISTED_MAX = 500;
+
+    private static final Duration LEAST_LIFE_OF_ROOT = Duration.ofDays(30);
+
+    private static final Comparator<Problem> ORDER = Comparator.comparing(
+                    (Problem problem) -> problem.severity() == Severity.NOTE)
+            .thenComparing(problem -> !problem.follows().isEmpty())
+            .thenComparing(Problem::severity)
+            .thenComparing(Problem::kind)
+            .thenComparing(problem -> problem.object().name());
+
+    private Problems() {}
+
+    /// The problems of a swarm. Reads every node, task and volume once.
+    public static List<Problem> of(Observation seen) {
+        List<Problem> all = new ArrayList<>(NodeProblems.of(seen));
+        all.addAll(PeerProblems.of(seen.view()));
+        all.addAll(ServiceProblems.of(seen));
+        all.addAll(VolumeProblems.of(seen));
+        all.addAll(routes(seen));
+        seen.view().cluster().ifPresent(cluster -> all.addAll(swarm(cluster, seen)));
+        seen.view()
+                .alertSecrets()
+                .forEach(secret -> new Receiver(secret).problem(seen).ifPresent(all::add));
+        return sorted(all);
+    }
+
+    /// The problems of a node that knows nothing of the others.
+    public static List<Problem> ofNode(Problem.Subject node, List<Condition> conditions) {
+        boolean isCutOff = conditions.stream()
+                .anyMatch(own -> own.kind() == Kind.PEERS && own.subject().isEmpty());
+        return sorted(conditions.stream()
+                .filter(own ->
+                        !isCutOff || own.kind() != Kind.PEERS || own.subject().isEmpty())
+                .map(condition -> Problem.reportedBy(node, condition))
+                .toList());
+    }
+
+    /// Adds what a manager observes at this moment, which a stuck leader or a full disk keeps out of the state.
+    public static List<Problem> with(List<Problem> ofSwarm, Problem.Subject node, List<Condition> conditions) {
+        // For these kinds, the leader has compared several sources.
+        List<Kind> judged = List.of(Kind.PEERS, Kind.CLOCK, Kind.NODES, Kind.ROUTES, Kind.SERVICES);
+        List<Condition> fresh =
+                conditions.stream().filter(own -> !judged.contains(own.kind())).toList();
+        Stream<Problem> others = ofSwarm.stream()
+                .filter(stored -> !stored.object().id().equals(node.id()) || judged.contains(stored.kind()));
+        return sorted(Stream.concat(ofNode(node, fresh).stream(), others).toList());
+    }
+
+    /// Why nodes are cut off from the data path, by their ids.
+    public static Map<String, String> cutOff(View view) {
+        Map<String, String> causes = new TreeMap<>();
+        PeerProblems.of(view)
+                .forEach(problem -> causes.put(
+                        problem.object().id(),
+                        problem.cause()
+                                .substring("node : ".length()
+                                        + problem.object().name().length())));
+        return causes;
+    }
+
+    private static List<Problem> sorted(List<Problem> found) {
+        Map<String, Problem> byId = new LinkedHashMap<>();
+        found.forEach(problem -> byId.putIfAbsent(problem.id(), problem));
+        List<Problem> all = byId.values().stream().sorted(ORDER).toList();
+        if (all.size() <= LISTED_MAX + 1) {
+            return all;
+        }
+        Condition rest = Condition.note(
+                        Kind.DAEMON,
+                        "there are more than the %d entries of this list".formatted(LISTED_MAX),
+                        "cure the first ones")
+                .withSince(all.getLast().since());
+        return Stream.concat(all.stream().limit(LISTED_MAX), Stream.of(Problem.of(Problem.Subject.SWARM, rest)))
+                .toList();
+    }
+
+    private static List<Problem> routes(Observation seen) {
+        List<Problem> found = new ArrayList<>();
+        Map<String, Condition> closedPorts = new TreeMap<>();
+        seen.view().nodes().all().stream()
+                .flatMap(node -> node.conditions().stream())
+                .filter(NodeProblems::isOfRoute)
+                .forEach(condition -> closedPorts.putIfAbsent(condition.subject(), condition));
+        for (RouteStatus route : RouteStatus.all(seen.view())) {
+            Service service = seen.view().serviceNamed(route.service()).orElseThrow();
+            String name = route.name().isEmpty() ? "no route" : route.name();
+            var object = new Problem.Subject("route", service.id().value(), name);
+            String cure = "docs/https.md has a cure for each reason"
+                    + (route.name().isEmpty() || route.own()
+                            ? ""
+                            : "; afterwards `panal route renew %s` skips the wait".formatted(name));
+            boolean isServed = route.end().filter(seen.now()::isBefore).isPresent();
+            route.trouble(seen.now())
+                    .ifPresent(why -> found.add(Problem.of(
+                            object,
+                            new Condition(
+                                    Kind.ROUTES,
+                                    "certificate/" + name,
+                                    isServed ? Severity.WARNING : Severity.CRITICAL,
+                                    seen.dated(service.meta().updatedAt()),
+                                    "%s (service %s): %s".formatted(name, route.service(), why),
+                                    cure))));
+            Optional.ofNullable(closedPorts.get(route.name()))
+                    .ifPresent(closed -> found.add(Problem.of(object, closed)));
+        }
+        return found;
+    }
+
+    private static List<Problem> swarm(Cluster cluster, Observation seen) {
+        List<Condition> found = new ArrayList<>();
+        Instant changed = cluster.meta().updatedAt();
+        String error = cluster.spec().labels().getOrDefault(VolumeSettings.BACKUP + "error", "");
+        if (!error.isEmpty()) {
+            found.add(Condition.warning(
+                    Kind.BACKUP,
+                    "the last backup of the swarm failed: " + error,
+                    "remove that cause, and run `panal swarm backup`"));
+        }
+        cluster.authority()
+                .rotation()
+                .filter(_ -> seen.hasLasted(changed, Duration.ofMinutes(2)))
+                .ifPresent(next -> {
+                    Stream<Node> late = seen.view().nodes().all().stream()
+                            .filter(node -> node.description()
+                                    .filter(said -> said.tlsInfo().isIssuedAs(next.tlsInfo()))
+                                    .isEmpty());
+                    found.add(Condition.warning(
+                            Kind.CERTIFICATES,
+                            "the change of the root certificate waits for "
+                                    + some(late.map(Node::hostname).toList()),
+                            "start these nodes, or remove them"));
+                });
+        return found.stream()
+                .map(what -> Problem.of(Problem.Subject.SWARM, what.withSince(seen.dated(changed))))
+                .toList();
+    }
+
+    /// For the leader, which can read the swarm's root certificate.
+    public static Optional<Condition> ofRoot(Instant end, Instant now) {
+        return end.isAfter(now.plus(LEAST_LIFE_OF_ROOT))
+                ? Optional.empty()
+                : Optional.of(Condition.warning(
+                                Kind.CERTIFICATES,
+                                "the swarm's root certificate expires at " + end,
+                                "run `docker swarm ca --rotate`")
+                        .withSubject("root"));
+    }
+
+    /// The first few names: `a, b, c and 4 more`.
+    static String some(Collection<String> names) {
+        String first = names.stream().sorted().limit(3).collect(Collectors.joining(", "));
+        return names.size() <= 3 ? first : "%s and %d more".formatted(first, names.size() - 3);
+    }
+}

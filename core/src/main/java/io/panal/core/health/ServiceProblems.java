@@ -1,0 +1,308 @@
+package io.panal.core.health;
+
+import io.panal.core.manager.scheduler.Constraint;
+import io.panal.core.manager.scheduler.Filters;
+import io.panal.core.model.Condition;
+import io.panal.core.model.Condition.Kind;
+import io.panal.core.model.Condition.Severity;
+import io.panal.core.model.ContainerSpec;
+import io.panal.core.model.Node;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskSpec;
+import io.panal.core.model.TaskState;
+import io.panal.core.model.TaskStatus;
+import io.panal.core.model.Volume;
+import io.panal.core.store.View;
+import io.panal.core.volume.VolumeClaims;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/// Services that do not run as they should; one problem for each, however many tasks it concerns.
+final class ServiceProblems {
+    /// In an update or a drain, a task may wait so long for its predecessor's place.
+    private static final Duration UNPLACED = Duration.ofSeconds(10);
+    /// For an image, a health check or another service.
+    private static final Duration START = Duration.ofMinutes(5);
+    /// Beside the grace period. The other nodes get 15 s of it to send their connections elsewhere.
+    private static final Duration STOP = Duration.ofSeconds(18);
+
+    private static final Duration RECOVERY = Duration.ofSeconds(15);
+    private static final Duration USUAL_RESTART_DELAY = Duration.ofSeconds(5);
+
+    private final Observation seen;
+    private final View view;
+    private final List<Node> missed;
+
+    private ServiceProblems(Observation seen) {
+        this.seen = seen;
+        view = seen.view();
+        missed = view.nodes().all().stream().filter(NodeProblems::isMissed).toList();
+    }
+
+    static List<Problem> of(Observation seen) {
+        var rules = new ServiceProblems(seen);
+        List<Problem> found = new ArrayList<>();
+        seen.view().services().all().forEach(service -> rules.of(service).ifPresent(found::add));
+        seen.view().nodes().all().forEach(node -> rules.unstopped(node).ifPresent(found::add));
+        return found;
+    }
+
+    private Optional<Problem> of(Service service) {
+        long run = service.jobStatus().map(Service.JobStatus::jobIteration).orElse(0L);
+        Map<String, List<Task>> slots = new LinkedHashMap<>();
+        for (Task task : view.tasksOf(service.id())) {
+            if (task.origin().jobIteration() == run && task.desiredState().compareTo(TaskState.REMOVE) < 0) {
+                slots.computeIfAbsent(
+                                task.isGlobal()
+                                        ? task.place()
+                                        : Integer.toString(task.origin().slot()),
+                                _ -> new ArrayList<>())
+                        .add(task);
+            }
+        }
+        return slots.values().stream()
+                .flatMap(slot -> ofSlot(service, slot).stream())
+                .findFirst()
+                .or(() -> paused(service))
+                .or(() -> nowhere(service));
+    }
+
+    private Optional<Problem> ofSlot(Service service, List<Task> slot) {
+        slot.sort(Comparator.comparing(Task::isWanted)
+                .thenComparing(task -> task.meta().createdAt())
+                .reversed());
+        Task head = slot.getFirst();
+        if (!head.isWanted()) {
+            return givenUp(service, head);
+        }
+        if (head.desiredState() == TaskState.COMPLETE && head.status().state() == TaskState.COMPLETE) {
+            return Optional.empty();
+        }
+        return crashing(service, slot).or(() -> waiting(service, slot));
+    }
+
+    private Optional<Problem> givenUp(Service service, Task last) {
+        boolean hasFailed = List.of(TaskState.FAILED, TaskState.REJECTED)
+                .contains(last.status().state());
+        // A global service needs no task on a node that no longer suits it.
+        boolean isNeeded = !last.isGlobal()
+                || (hasFailed
+                        && nodeOf(last).filter(node -> suits(service, node)).isPresent());
+        if (!isNeeded
+                || last.status().state() == TaskState.COMPLETE
+                || !last.origin().revision().equals(service.revision())) {
+            return Optional.empty();
+        }
+        String cause = "a task has %s, and its restart policy allows no other%s"
+                .formatted(
+                        hasFailed ? "failed" : "lost its node",
+                        hasFailed ? ": " + last.status().err() : "");
+        return found(
+                        service,
+                        last.meta().updatedAt(),
+                        cause,
+                        "remove that cause, and run `docker service update --force %s`")
+                .map(problem -> problem.following(culprit(last)));
+    }
+
+    /// A loop is over when a task has run twice as long as the one before it.
+    private Optional<Problem> crashing(Service service, List<Task> slot) {
+        Task head = slot.getFirst();
+        if (head.pace().crashes() == 0 && slot.size() == 1) {
+            return Optional.empty();
+        }
+        Optional<Task> last = slot.stream()
+                .filter(task -> task.isEnded() && task.origin().equals(head.origin()))
+                .findFirst();
+        String error = last.map(task -> task.status().err()).orElse("");
+        boolean isOutOfMemory = error.startsWith(TaskStatus.OUT_OF_MEMORY);
+        Duration ran = last.flatMap(task -> task.pace()
+                        .runningSince()
+                        .map(begin -> Duration.between(begin, task.status().timestamp())))
+                .orElse(Duration.ZERO);
+        Duration needed = head.pace().crashes() < 2
+                ? RECOVERY
+                : Duration.ofSeconds(
+                        Math.clamp(2 * ran.toSeconds(), RECOVERY.toSeconds(), Task.Pace.STABLE_RUN.toSeconds()));
+        boolean hasRecovered = !head.isEnded()
+                && head.pace()
+                        .runningSince()
+                        .filter(begin -> seen.hasLasted(begin, needed))
+                        .isPresent();
+        // Before there were jobs, people repeated a command with a long restart delay.
+        boolean isMeant = error.isEmpty()
+                && view.revisionOf(head)
+                        .spec()
+                        .restart()
+                        .delay()
+                        .filter(delay -> delay.compareTo(USUAL_RESTART_DELAY) > 0)
+                        .isPresent();
+        if (hasRecovered || isMeant || (head.pace().crashes() < 2 && !isOutOfMemory)) {
+            return Optional.empty();
+        }
+        String cause = (head.pace().crashes() < 2 ? "a task has failed" : "its tasks end again and again")
+                + (error.isEmpty() ? "" : ": " + error);
+        String cure = isOutOfMemory
+                ? "give it more memory, or make its program use less: `docker service update --limit-memory SIZE %s`"
+                : "`panal service why %s` shows the last output";
+        Task first = slot.get(Math.min(slot.size() - 1, Math.max(1, head.pace().crashes())));
+        return found(service, first.status().timestamp(), cause, cure)
+                .map(problem -> problem.following(last.flatMap(this::culprit)));
+    }
+
+    private Optional<Problem> waiting(Service service, List<Task> slot) {
+        Task head = slot.getFirst();
+        TaskStatus status = head.status();
+        boolean awaitsPredecessor = slot.stream()
+                .anyMatch(task -> !task.isWanted()
+                        && !task.isEnded()
+                        && task.isAssigned()
+                        && nodeOf(task)
+                                .filter(node -> !node.isDown() && !node.isImpaired())
+                                .isPresent());
+        if (status.state().compareTo(TaskState.RUNNING) >= 0
+                || awaitsPredecessor
+                || (head.desiredState() == TaskState.READY && status.state() == TaskState.READY)) {
+            return Optional.empty();
+        }
+        List<Volume> volumes = VolumeClaims.of(head, view);
+        boolean isRefused = !head.isAssigned()
+                && !status.err().isEmpty()
+                && !status.err().startsWith("waits for ")
+                && volumes.stream().allMatch(volume -> volume.transfer().isEmpty());
+        Instant since = head.isAssigned() ? status.timestamp() : head.meta().createdAt();
+        if (!seen.hasLasted(since, isRefused || culprit(head).isPresent() ? UNPLACED : START)) {
+            return Optional.empty();
+        }
+        Optional<Node> lost = missed.stream()
+                .filter(_ -> !head.isAssigned())
+                .filter(node -> volumes.isEmpty()
+                        ? status.err().startsWith(TaskStatus.NO_SUITABLE_NODE) && fits(service, node)
+                        : volumes.stream().anyMatch(volume -> volume.isOwnedBy(node.id())))
+                .findFirst();
+        return found(
+                        service,
+                        since,
+                        "a task " + awaited(head, volumes),
+                        "`panal service why %s` has the reason of each task and node")
+                .map(problem -> problem.following(culprit(head).or(() -> lost)));
+    }
+
+    /// The task's own text about a volume names commands that give data up; the volume's problem has the cure.
+    private String awaited(Task task, List<Volume> volumes) {
+        String error = task.status().err();
+        if (!task.isAssigned()) {
+            return "is not placed: "
+                    + (error.isEmpty()
+                            ? task.status().message()
+                            : volumes.isEmpty() ? error : error.replaceFirst(": [^:]*`.*", ""));
+        }
+        String what = task.status().state() == TaskState.STARTING
+                ? "its hooks, its health check or its port"
+                : "its image, its volumes or its container";
+        return "waits for %s on %s"
+                .formatted(what, nodeOf(task).map(Node::hostname).orElse(""));
+    }
+
+    private Optional<Problem> paused(Service service) {
+        return service.updateStatus()
+                .filter(status -> status.state() == Service.UpdateState.PAUSED
+                        || status.state() == Service.UpdateState.ROLLBACK_PAUSED)
+                .flatMap(
+                        status -> found(
+                                service,
+                                service.meta().updatedAt(),
+                                status.message(),
+                                "`docker service ps --no-trunc %1$s` says why; update it again, or run `docker service rollback %1$s`"));
+    }
+
+    private Optional<Problem> nowhere(Service service) {
+        boolean isEmpty = switch (service.spec().mode()) {
+            case ServiceSpec.Mode.Global _ -> view.countOf(service.id()).live() == 0;
+            case ServiceSpec.Mode.GlobalJob _ -> view.tasksOf(service.id()).isEmpty();
+            case ServiceSpec.Mode.Replicated _, ServiceSpec.Mode.ReplicatedJob _ -> false;
+        };
+        if (!isEmpty || view.nodes().all().stream().anyMatch(node -> suits(service, node))) {
+            return Optional.empty();
+        }
+        return found(
+                        service,
+                        service.meta().updatedAt(),
+                        "it is global, and no node suits it",
+                        "`panal service why %s` has the reason of each node")
+                .map(problem -> problem.following(
+                        missed.stream().filter(node -> fits(service, node)).findFirst()));
+    }
+
+    /// Also finds the tasks of a service that was removed.
+    private Optional<Problem> unstopped(Node node) {
+        return view.tasksOn(node.id()).stream()
+                .filter(task -> !task.isWanted() && task.status().state() == TaskState.RUNNING && !node.isDown())
+                .filter(task -> {
+                    Duration allowed = STOP.plus(view.revisionOf(task)
+                            .spec()
+                            .containerSpec()
+                            .map(ContainerSpec::grace)
+                            .orElse(Duration.ZERO));
+                    // A node that has just returned learns only now what it should stop.
+                    return seen.hasLasted(task.meta().updatedAt(), allowed)
+                            && (node.isImpaired() || seen.hasLasted(node.meta().updatedAt(), allowed));
+                })
+                .findFirst()
+                .map(task -> Problem.reportedBy(
+                                Problem.Subject.of(node),
+                                Condition.warning(
+                                                Kind.SERVICES,
+                                                "task %s of %s should have stopped, and still runs"
+                                                        .formatted(
+                                                                task.id(),
+                                                                view.services()
+                                                                        .find(task.serviceId())
+                                                                        .map(own -> own.spec()
+                                                                                .name())
+                                                                        .orElse("a removed service")),
+                                                "run `panal doctor` on " + node.hostname())
+                                        .withSince(seen.dated(task.meta().updatedAt())))
+                        .following(culprit(task)));
+    }
+
+    private static boolean suits(Service service, Node node) {
+        return Filters.takesTasks(node) && fits(service, node);
+    }
+
+    private static boolean fits(Service service, Node node) {
+        TaskSpec spec = service.spec().taskTemplate();
+        return Constraint.allMatch(Constraint.of(spec), node) && Filters.runsOn(spec, node);
+    }
+
+    private Optional<Node> nodeOf(Task task) {
+        return task.nodeId().flatMap(view.nodes()::find);
+    }
+
+    private Optional<Node> culprit(Task task) {
+        return nodeOf(task).filter(node -> NodeProblems.isMissed(node) || node.isImpaired());
+    }
+
+    /// @param cure a format for the service's name
+    private Optional<Problem> found(Service service, Instant stamp, String cause, String cure) {
+        String name = service.spec().name();
+        Severity severity = view.countOf(service.id()).running() == 0 ? Severity.CRITICAL : Severity.WARNING;
+        return Optional.of(Problem.of(
+                Problem.Subject.of(service),
+                new Condition(
+                        Kind.SERVICES,
+                        "",
+                        severity,
+                        seen.dated(stamp),
+                        "service %s: %s".formatted(name, cause),
+                        cure.formatted(name))));
+    }
+}

@@ -1,0 +1,163 @@
+package io.panal.core.health;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.member.Candidacy;
+import io.panal.core.model.Condition;
+import io.panal.core.model.Condition.Kind;
+import io.panal.core.model.Id;
+import io.panal.core.model.Membership;
+import io.panal.core.model.Membership.Phase;
+import io.panal.core.model.Node;
+import io.panal.core.model.Stored;
+import io.panal.core.model.TaskSpec;
+import io.panal.core.model.Volume;
+import io.panal.core.store.Batch;
+import io.panal.core.store.Change;
+import io.panal.core.store.View;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/// The rules, on states that are written by hand. `manager/HealthTest` has those that a leader makes.
+class ProblemsTest {
+    private static final Instant NOW = Instant.parse("2026-01-01T12:00:00Z");
+
+    private final List<Stored<?>> objects = new ArrayList<>();
+
+    private static Node node(String name, Phase phase, boolean answers, Condition... conditions) {
+        var description = new Node.Description(
+                name,
+                new TaskSpec.Platform("", ""),
+                TaskSpec.Resources.NONE,
+                new Node.Engine("", Map.of(), List.of()),
+                new Node.TlsInfo("", "", ""),
+                List.of());
+        var report = new Membership.Report("", Optional.empty(), Optional.empty(), "", "", List.of(conditions));
+        return Node.admitted(new Id<>(name), phase.wantsVote() ? Node.Role.MANAGER : Node.Role.WORKER, "")
+                .registered(description, "")
+                .observedAs(new Membership(phase, Optional.empty(), answers, Optional.empty(), Optional.of(report)));
+    }
+
+    private List<Problem> after(int seconds, Kind kind) {
+        View view = View.EMPTY.after(
+                new Batch(NOW, objects.stream().<Change>map(Change.Put::new).toList()));
+        return Problems.of(new Observation(view, new Id<>("a"), NOW.plusSeconds(seconds), Duration.ZERO)).stream()
+                .filter(problem -> problem.kind() == kind)
+                .toList();
+    }
+
+    private static String told(List<Problem> problems) {
+        return problems.stream()
+                .map(own -> "%s %s > %s".formatted(own.severity(), own.cause(), own.cure()))
+                .collect(Collectors.joining("; "));
+    }
+
+    @ParameterizedTest(name = "{1} of {0} answer for {2} s: {3}")
+    @CsvSource(delimiter = '|', textBlock = """
+            1 | 1 | 60 | ''
+            2 | 2 | 60 | NOTE with two managers.*
+            3 | 2 | 10 | ''
+            3 | 2 | 20 | WARNING only 2 of 3 managers answer: if one more fails.*
+            5 | 4 | 20 | WARNING only 4 of 5 managers answer > repair m5
+            """)
+    void aMissingVoteCountsWhenARestartIsOver(int managers, int answering, int seconds, String expected) {
+        IntStream.rangeClosed(1, managers)
+                .forEach(number -> objects.add(node("m" + number, Phase.VOTER, number <= answering)));
+
+        assertThat(told(after(seconds, Kind.QUORUM))).matches(expected);
+    }
+
+    @ParameterizedTest(name = "{0}: {1}")
+    @CsvSource(delimiter = '|', textBlock = """
+            ready       | ''
+            down        | CRITICAL volume db is on w, which is down > start the node[^`]*
+            removed     | CRITICAL .* was removed from the swarm > `panal volume forget db`.*
+            missing     | CRITICAL volume db is missing on w > .*
+            move failed | WARNING the last move or restore of volume db failed: full.*
+            long ago    | ''
+            no backup   | WARNING the last backup of volume db failed, and there is no good one: full.*
+            late        | WARNING the backup of volume db is overdue: there is no good one.*
+            """)
+    void whatEndangersAVolumeIsFoundAndOnlyLostDataIsGivenUp(String state, String expected) {
+        Node node = node("w", Phase.WORKER, false);
+        Volume volume = Volume.named(
+                        new Id<>("v"), "db", Map.of("io.panal.backup.to", "r", "io.panal.backup.schedule", "0 * * * *"))
+                .pinnedTo(node);
+        var failure =
+                new Volume.Outcome("", state.equals("long ago") ? NOW.minus(Duration.ofDays(2)) : NOW, "full", "");
+        if (!state.equals("removed")) {
+            objects.add(state.equals("down") ? node.heard(Node.State.DOWN, "") : node);
+        }
+        objects.add(
+                switch (state) {
+                    case "missing" -> volume.withCondition(new Volume.Condition(Volume.State.MISSING, 0, ""));
+                    case "move failed", "long ago" -> volume.transferEnded(failure);
+                    case "no backup" -> volume.withBackups(volume.backups().ended(failure));
+                    case "late" ->
+                        volume.withBackups(volume.backups().settled(Optional.of(NOW.minus(Duration.ofHours(3)))));
+                    default -> volume;
+                });
+
+        assertThat(told(after(1, Kind.VOLUMES))).matches(expected);
+        assertThat(told(after(1, Kind.NODES))).doesNotContain("node rm");
+    }
+
+    @Test
+    void theNodeThatNobodyReachesIsBlamedOnce() {
+        Condition lost = Condition.warning(Kind.PEERS, "", "");
+        objects.add(node("a", Phase.VOTER, true, lost.withSubject("c")));
+        objects.add(node("b", Phase.WORKER, false, lost.withSubject("c"), lost.withSubject("d")));
+        objects.add(node("c", Phase.WORKER, false, lost.withSubject("a")));
+        objects.add(node("d", Phase.WORKER, false).heard(Node.State.DOWN, ""));
+
+        assertThat(after(1, Kind.PEERS))
+                .extracting(Problem::cause)
+                .containsExactly("node c: packets of overlay networks are lost between it and a, b");
+    }
+
+    @Test
+    void ifMostClocksDifferTheLeadersIsWrong() {
+        Condition clock = Condition.warning(Kind.CLOCK, "", "");
+        objects.addAll(List.of(
+                node("a", Phase.VOTER, true),
+                node("b", Phase.WORKER, false, clock),
+                node("c", Phase.WORKER, false, clock)));
+
+        assertThat(after(1, Kind.CLOCK))
+                .extracting(problem -> problem.object().name())
+                .containsExactly("a");
+    }
+
+    @Test
+    void heartbeatsThatHaveWaitedAreNoWrongClock() {
+        var skew = new ClockSkew();
+
+        assertThat(IntStream.of(0, 5, 10).mapToObj(sent -> skew.measure(NOW.plusSeconds(sent), NOW.plusSeconds(40))))
+                .containsOnly(Duration.ZERO);
+        assertThat(skew.measure(NOW.plusSeconds(15), NOW.plusSeconds(45))).hasSeconds(-30);
+    }
+
+    @ParameterizedTest(name = "managers {0} and {1}, a worker {2}: {3}")
+    @CsvSource({
+        "SILENT,SILENT,LISTENS,true",
+        "SILENT,SILENT,SILENT,false",
+        "SILENT,LISTENS,LISTENS,false",
+        "REFUSES,REFUSES,LISTENS,false"
+    })
+    void aNewSwarmIsAdvisedOnlyToAManagerThatIsNotCutOff(
+            Candidacy.Answer one, Candidacy.Answer other, Candidacy.Answer worker, boolean isAdvised) {
+        assertThat(LostLeader.of(Map.of("b", one, "c", other), List.of(worker))
+                        .cure()
+                        .contains("--force-new-cluster"))
+                .isEqualTo(isAdvised);
+    }
+}

@@ -1,0 +1,151 @@
+package io.panal.core.manager;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.core.codec.Codec;
+import io.panal.core.health.Observation;
+import io.panal.core.health.Problem;
+import io.panal.core.health.Problems;
+import io.panal.core.manager.control.Command;
+import io.panal.core.model.Condition;
+import io.panal.core.model.Condition.Kind;
+import io.panal.core.model.Id;
+import io.panal.core.model.Membership;
+import io.panal.core.model.Node;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Task;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/// The list of problems and the scheduler, with a leader that works.
+class HealthTest {
+    private final FakeCluster cluster = FakeCluster.of(2);
+
+    private List<Problem> problems() {
+        return Problems.of(new Observation(cluster.view, FakeCluster.MANAGER, cluster.now, Duration.ZERO)).stream()
+                .filter(problem -> problem.severity() != Condition.Severity.NOTE)
+                .toList();
+    }
+
+    private void staysQuiet(int seconds) {
+        for (int second = 0; second < seconds; second++) {
+            assertThat(problems()).isEmpty();
+            cluster.advance(Duration.ofSeconds(1));
+        }
+    }
+
+    private void impair(FakeNode node) {
+        var report = new Membership.Report(
+                "",
+                Optional.empty(),
+                Optional.empty(),
+                "",
+                "",
+                List.of(Condition.critical(Kind.RUNTIME, "it hangs", "")));
+        cluster.hear(new ManagerEvent.MembershipReported(node.id, node.session, report));
+        cluster.settle();
+    }
+
+    private static ServiceSpec spec(String template, String mode) {
+        String json = "{`Name`: `web`, `Mode`: {%s}, `TaskTemplate`: {%s}}"
+                .formatted(
+                        mode.matches("[0-9]+")
+                                ? "`Replicated`: {`Replicas`: %s}".formatted(mode)
+                                : "`%s`: {}".formatted(mode),
+                        template);
+        return Codec.JSON.read(json.replace('`', '"').getBytes(StandardCharsets.UTF_8), ServiceSpec.class);
+    }
+
+    @Test
+    void anUpdateADrainAndANewLeaderAreNoProblem() {
+        String template = "`Placement`: {`MaxReplicas`: 2}, `ContainerSpec`: {`Image`: `web:%d`}";
+        Id<Service> web = cluster.create(spec(template.formatted(1), "4"));
+        cluster.create(FakeCluster.global("agent", "agent"));
+        staysQuiet(20);
+        cluster.update(web, spec(template.formatted(2), "4"));
+        staysQuiet(60);
+        cluster.updateNode(cluster.nodes.lastKey(), Node.Availability.DRAIN);
+        staysQuiet(40);
+        cluster.nodes.lastEntry().getValue().isUp = false;
+        staysQuiet(60);
+        cluster.changeLeader();
+        staysQuiet(60);
+        assertThat(cluster.running(web)).hasSize(4);
+    }
+
+    @ParameterizedTest(name = "{0} {1} {2}: {4}")
+    @CsvSource(delimiter = '|', textBlock = """
+            bad  | 3             | ''                                            | 30  | its tasks end again and again
+            bad  | 1             | ,`RestartPolicy`: {`Condition`: `none`}       | 10  | restart policy allows no other
+            bad  | ReplicatedJob | ,`RestartPolicy`: {`Condition`: `none`}       | 10  | restart policy allows no other
+            done | ReplicatedJob | ''                                            | 400 | ''
+            done | 1             | ,`RestartPolicy`: {`Delay`: 60000000000}      | 400 | ''
+            slow | 1             | ''                                            | 200 | ''
+            slow | 1             | ''                                            | 310 | waits for its image
+            web  | 3             | ,`Placement`: {`Constraints`: [`node.id==x`]} | 15  | is not placed: no suitable node
+            web  | Global        | ,`Placement`: {`Constraints`: [`node.id==x`]} | 1   | no node suits it
+            web  | 0             | ''                                            | 400 | ''
+            """)
+    void aServiceHasOneProblemHoweverManyTasksHaveIt(
+            String image, String mode, String more, int seconds, String cause) {
+        cluster.create(spec("`ContainerSpec`: {`Image`: `%s`}%s".formatted(image, more), mode));
+        cluster.advance(Duration.ofSeconds(seconds));
+
+        assertThat(problems())
+                .hasSize(cause.isEmpty() ? 0 : 1)
+                .allMatch(problem -> problem.cause().contains(cause));
+    }
+
+    @Test
+    void aRemovedServiceThatRunsOnIsAProblem() {
+        Id<Service> web = cluster.create(FakeCluster.replicated("web", 1, "web"));
+        cluster.advance(Duration.ofSeconds(10));
+        cluster.nodes.values().forEach(node -> node.ends = false);
+        cluster.ask(new Command.RemoveService(web));
+        cluster.advance(Duration.ofSeconds(30));
+
+        assertThat(problems()).singleElement().asString().contains("of a removed service should have stopped");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {"", ",`Placement`: {`Preferences`: [{`Spread`: {`SpreadDescriptor`: `node.labels.zone`}}]}"})
+    void anImpairedNodeGetsTasksOnlyIfNoOtherCanAndLosesNone(String more) {
+        String template = "`ContainerSpec`: {`Image`: `web`}" + more;
+        impair(cluster.nodes.lastEntry().getValue());
+        Id<Service> web = cluster.create(spec(template, "6"));
+        cluster.advance(Duration.ofSeconds(10));
+        List<Task> before = cluster.running(web);
+        assertThat(before).hasSize(6).noneMatch(task -> task.nodeId().equals(Optional.of(cluster.nodes.lastKey())));
+
+        cluster.nodes.values().forEach(this::impair);
+        cluster.update(web, spec(template, "9"));
+        cluster.advance(Duration.ofSeconds(10));
+
+        assertThat(cluster.running(web)).hasSize(9).containsAll(before);
+    }
+
+    /// The leader took minutes for this. `bench/turn.sh features` has the time.
+    @Test
+    void twoThousandSlotsGetTheirVolumesWithoutAProblem() {
+        Id<Service> web = cluster.create(spec(
+                "`ContainerSpec`: {`Image`: `web`, `Mounts`: [{`Type`: `volume`, `Source`: `d{{.Task.Slot}}`, `Target`: `/d`}]}",
+                "2000"));
+        staysQuiet(8);
+
+        assertThat(cluster.running(web))
+                .hasSize(2000)
+                .allMatch(task -> cluster.view
+                        .volumeNamed("d" + task.origin().slot())
+                        .orElseThrow()
+                        .owner()
+                        .equals(task.nodeId()));
+    }
+}

@@ -1,0 +1,31 @@
+package io.panal.kernel.system;
+
+import static java.lang.foreign.ValueLayout.ADDRESS;
+import static java.lang.foreign.ValueLayout.JAVA_INT;
+import static java.lang.foreign.ValueLayout.JAVA_LONG;
+
+import java.lang.foreign.Arena;
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.MemorySegment;
+import java.lang.invoke.MethodHandle;
+import java.nio.file.Path;
+
+/// The space and the inodes of a file system; Java knows only the space. Source: statvfs(3), on 64 bits.
+///
+/// @param freeBytes for users other than root, as `df` shows it
+/// @param inodes 0 if the file system has no fixed number
+public record DiskSpace(long bytes, long freeBytes, long inodes, long freeInodes, boolean isReadOnly) {
+    private static final MethodHandle STATVFS =
+            Bindings.bind("statvfs", FunctionDescriptor.of(JAVA_INT, ADDRESS, ADDRESS));
+
+    public static DiskSpace of(Path path) throws KernelException {
+        try (Arena arena = Arena.ofConfined()) {
+            MemorySegment result = arena.allocate(JAVA_LONG, 16);
+            MemorySegment name = arena.allocateFrom(path.toString());
+            Bindings.call("statvfs", (_, state) -> (int) STATVFS.invokeExact(state, name, result));
+            long[] fields = result.toArray(JAVA_LONG);
+            return new DiskSpace(
+                    fields[1] * fields[2], fields[1] * fields[4], fields[5], fields[7], (fields[9] & 1) != 0);
+        }
+    }
+}

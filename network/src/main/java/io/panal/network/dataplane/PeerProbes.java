@@ -1,0 +1,130 @@
+package io.panal.network.dataplane;
+
+import io.panal.core.agent.Downward.Surroundings;
+import io.panal.core.member.Candidacy;
+import io.panal.core.model.Condition;
+import io.panal.core.model.Condition.Kind;
+import io.panal.kernel.system.SocketFailure;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.Proxy;
+import java.net.Socket;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.stream.Collectors;
+
+/// Tries the data path to other nodes. It connects through the ingress network to a closed port of each, whose
+/// kernel refuses: that proves the tunnel in both directions, and needs neither ICMP nor the other's daemon.
+public final class PeerProbes {
+    /// The port of the discard service, which hardly any host offers.
+    static final int PORT = 9;
+
+    /// Shorter than the second after which the kernel sends a lost packet again.
+    private static final int TIMEOUT_MILLIS = 900;
+    /// After one loss each peer gets so many probes, of which more than one must fail.
+    private static final int BURST = 20;
+
+    private static final String LOST = "packets of overlay networks are lost between it and ";
+
+    private boolean isSuspicious;
+
+    /// Takes some seconds if peers are silent. For one thread.
+    public List<Condition> look(Surroundings around) {
+        if (!isSuspicious && around.peers().stream().allMatch(peer -> passes(around.self(), peer))) {
+            return List.of();
+        }
+        Map<Surroundings.Peer, Integer> lost = new ConcurrentHashMap<>();
+        Set<Surroundings.Peer> reached = ConcurrentHashMap.newKeySet();
+        try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (Surroundings.Peer peer : around.peers()) {
+                for (int probe = 0; probe < BURST; probe++) {
+                    scope.execute(() -> lost.merge(peer, passes(around.self(), peer) ? 0 : 1, Integer::sum));
+                }
+                scope.execute(
+                        () -> Optional.of(peer).filter(PeerProbes::isHostThere).ifPresent(reached::add));
+            }
+        }
+        List<Condition> found = new ArrayList<>();
+        for (Surroundings.Peer peer : around.peers()) {
+            int count = lost.getOrDefault(peer, 0);
+            if (count > 1) {
+                String cure = count < BURST
+                        ? "some pass, so check the network between the hosts, and their load"
+                        : cure(around, peer, reached.contains(peer));
+                found.add(Condition.warning(Kind.PEERS, LOST + peer.hostname(), cure)
+                        .withSubject(peer.id().value()));
+            }
+        }
+        isSuspicious = !found.isEmpty();
+        if (isSuspicious && found.size() == around.peers().size()) {
+            alone(around, found, Collections.min(lost.values()) == BURST).ifPresent(found::add);
+        }
+        return found;
+    }
+
+    private static String cure(Surroundings around, Surroundings.Peer peer, boolean isHostThere) {
+        return isHostThere
+                ? "%s reaches %s, so open %d/udp between them in both directions; `panal network doctor` checks their kernels"
+                        .formatted(around.self().address(), peer.address(), around.dataPathPort())
+                : "%s does not reach %s at all: repair the route or the firewalls between them"
+                        .formatted(around.self().address(), peer.address());
+    }
+
+    /// If every link is bad, the fault is this node's.
+    private static Optional<Condition> alone(Surroundings around, List<Condition> links, boolean isAllLost) {
+        if (isAllLost && !around.source().isEmpty()) {
+            return Optional.of(Condition.critical(
+                    Kind.PEERS,
+                    "it is behind NAT, and cut off from the overlay networks: its packets come from %s, but it has joined with the address %s"
+                            .formatted(around.source(), around.self().address()),
+                    "forward %d/udp and %d/tcp of the gateway to it, and run there, with the token of its role: `docker swarm join --advertise-addr %s --token <token> <manager>:2377`. It stays the same node. Or put the hosts into one VPN"
+                            .formatted(around.dataPathPort(), around.self().port(), around.source())));
+        }
+        String peers = around.peers().stream()
+                .map(Surroundings.Peer::hostname)
+                .sorted()
+                .collect(Collectors.joining(", "));
+        return Optional.of(Condition.critical(
+                        Kind.PEERS,
+                        LOST + "all nodes that it tries: " + peers,
+                        links.getFirst().cure()))
+                .filter(_ -> links.size() > 1);
+    }
+
+    /// The own address keeps the packet from leaving by the default route while the overlay is missing.
+    private static boolean passes(Surroundings.Peer self, Surroundings.Peer peer) {
+        return (self.tunnelled().isEmpty() || peer.tunnelled().isEmpty())
+                ? isHostThere(peer)
+                : knock(Optional.of(self.tunnelled()), peer.tunnelled(), PORT) != Candidacy.Answer.SILENT;
+    }
+
+    private static boolean isHostThere(Surroundings.Peer peer) {
+        return knock(peer.address(), peer.port()) != Candidacy.Answer.SILENT;
+    }
+
+    /// Opens a TCP connection to an IP address, and closes it.
+    public static Candidacy.Answer knock(String address, int port) {
+        return knock(Optional.empty(), address, port);
+    }
+
+    private static Candidacy.Answer knock(Optional<String> from, String address, int port) {
+        try (var socket = new Socket(Proxy.NO_PROXY)) {
+            if (from.isPresent()) {
+                socket.bind(new InetSocketAddress(InetAddress.ofLiteral(from.get()), 0));
+            }
+            socket.connect(new InetSocketAddress(InetAddress.ofLiteral(address), port), TIMEOUT_MILLIS);
+            return Candidacy.Answer.LISTENS;
+        } catch (IOException | IllegalArgumentException failed) {
+            return SocketFailure.of(failed) == SocketFailure.REFUSED
+                    ? Candidacy.Answer.REFUSES
+                    : Candidacy.Answer.SILENT;
+        }
+    }
+}

@@ -1,0 +1,115 @@
+package io.panal.node.health;
+
+import static java.lang.System.Logger.Level.WARNING;
+
+import io.panal.core.health.AlertMessage;
+import io.panal.core.health.AlertPlan;
+import io.panal.core.health.Problem;
+import io.panal.core.health.Receiver;
+import io.panal.core.manager.control.Answer;
+import io.panal.core.manager.control.Command;
+import io.panal.core.model.Id;
+import io.panal.core.model.Secret;
+import io.panal.kernel.time.Stopwatch;
+import io.panal.node.manager.ManagerRole;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/// Carries out the [AlertPlan] of one receiver during one term. A receiver that is down holds up only its own thread.
+final class AlertSender {
+    private static final System.Logger LOG = System.getLogger(AlertSender.class.getName());
+
+    private static final Duration LOOK = Duration.ofSeconds(3);
+    private static final Duration STORE = Duration.ofSeconds(3);
+
+    private final ManagerRole role;
+    private final long term;
+    private final Id<Secret> secret;
+    private final Supplier<List<Problem>> problems;
+    private final Stopwatch uptime = Stopwatch.started();
+    private final AlertPlan plan;
+
+    AlertSender(ManagerRole role, long term, Secret secret, Supplier<List<Problem>> problems) {
+        this.role = role;
+        this.term = term;
+        this.secret = secret.id();
+        this.problems = problems;
+        plan = new AlertPlan(new Receiver(secret), Duration.ZERO);
+    }
+
+    /// Returns when the term has ended, or the receiver was removed.
+    void run() {
+        try {
+            for (Optional<Receiver> receiver = receiver(); receiver.isPresent(); receiver = receiver()) {
+                look(receiver.get());
+                Thread.sleep(LOOK);
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private Optional<Receiver> receiver() {
+        return role.view().alertSecrets().stream()
+                .filter(own -> own.id().equals(secret) && term > 0 && role.term() == term)
+                .findFirst()
+                .map(Receiver::new);
+    }
+
+    private synchronized void look(Receiver receiver) throws InterruptedException {
+        Optional<AlertMessage> due = plan.next(receiver, problems.get(), uptime.elapsed());
+        if (due.isPresent()) {
+            var _ = deliver(receiver, due.get(), due.get());
+        }
+        store();
+    }
+
+    /// @return why it has not arrived
+    synchronized Optional<String> test() {
+        Optional<Receiver> receiver = receiver();
+        AlertMessage test = AlertMessage.test(Instant.now());
+        try {
+            Optional<String> failure = receiver.isEmpty()
+                    ? Optional.of("the leader has just changed")
+                    : deliver(receiver.get(), test, test.ended());
+            store();
+            return failure;
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return Optional.of("the leader stops");
+        }
+    }
+
+    /// @param remembered what the plan counts as sent
+    private Optional<String> deliver(Receiver receiver, AlertMessage message, AlertMessage remembered)
+            throws InterruptedException {
+        byte[] body = message.body(
+                receiver.format(), role.view().cluster().orElseThrow().id(), Instant.now());
+        Optional<String> failure = Webhooks.send(receiver, body);
+        failure.ifPresentOrElse(
+                why -> plan.failed(why, uptime.elapsed()),
+                () -> plan.sent(remembered, Instant.now(), uptime.elapsed()));
+        if (failure.isPresent()
+                && !failure.get().equals(receiver.secret().spec().labels().get(Receiver.ERROR))) {
+            LOG.log(
+                    WARNING,
+                    () -> "could not send an alert receiver=%s reason=%s".formatted(receiver.name(), failure.get()));
+        }
+        return failure;
+    }
+
+    /// If this fails, the next look tries again; meanwhile only another leader would send something twice.
+    private void store() throws InterruptedException {
+        Optional<Receiver> stale = receiver()
+                .filter(own -> !plan.labels(own).equals(own.secret().spec().labels()));
+        if (stale.isPresent()) {
+            Answer _ = role.submit(
+                    new Command.UpdateSecret(
+                            secret, stale.get().secret().meta().version().index(), plan.labels(stale.get())),
+                    STORE);
+        }
+    }
+}

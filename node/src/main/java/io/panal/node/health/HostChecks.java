@@ -1,0 +1,136 @@
+package io.panal.node.health;
+
+import static java.lang.System.Logger.Level.INFO;
+import static java.lang.System.Logger.Level.WARNING;
+
+import io.panal.core.health.ConditionHistory;
+import io.panal.core.model.Condition;
+import io.panal.core.model.Condition.Kind;
+import io.panal.core.model.Condition.Severity;
+import io.panal.kernel.system.LastingThreads;
+import io.panal.kernel.time.Stopwatch;
+import io.panal.kernel.time.Waits;
+import io.panal.node.manager.ChangeSignal;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+
+/// Looks at this host again and again, on a thread of its own, and keeps what it has found.
+final class HostChecks implements AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(HostChecks.class.getName());
+
+    private static final Duration WHILE_WELL = Duration.ofSeconds(10);
+    private static final Duration WHILE_ILL = Duration.ofSeconds(2);
+    private static final Duration CHECK = Duration.ofSeconds(15);
+    private static final Duration FRESH = Duration.ofSeconds(5);
+
+    /// A look at one thing; it may block.
+    interface Check {
+        List<Condition> look() throws IOException;
+    }
+
+    private final ConditionHistory history = new ConditionHistory();
+    private final Stopwatch uptime = Stopwatch.started();
+    private final Semaphore asked = new Semaphore(0);
+    private final ChangeSignal looked = new ChangeSignal();
+    private final Set<Kind> failing = EnumSet.noneOf(Kind.class);
+    private final Map<Kind, Check> checks;
+    private final Runnable changed;
+    private final Thread thread = LastingThreads.virtual("checks").unstarted(this::run);
+    private volatile List<Condition> conditions = List.of();
+
+    HostChecks(Map<Kind, Check> checks, Runnable changed) {
+        this.checks = checks;
+        this.changed = changed;
+    }
+
+    void start() {
+        thread.start();
+    }
+
+    /// Those of the last look. If a look hangs, [Waits] says so.
+    List<Condition> conditions() {
+        return conditions;
+    }
+
+    void lookSoon() {
+        asked.release();
+    }
+
+    /// Waits some seconds for the end of the next look.
+    void awaitLook() throws InterruptedException {
+        long seen = looked.count();
+        lookSoon();
+        boolean _ = looked.await(seen, FRESH);
+    }
+
+    private void run() {
+        try {
+            while (true) {
+                asked.drainPermits();
+                List<Condition> found = new ArrayList<>();
+                checks.forEach((kind, check) -> found.addAll(look(kind, check)));
+                if (Thread.currentThread().isInterrupted()) {
+                    return;
+                }
+                keep(
+                        found.isEmpty() && history.isEmpty()
+                                ? List.of()
+                                : history.after(found, Instant.now(), uptime.elapsed()));
+                boolean isWell = found.stream().allMatch(own -> own.severity() == Severity.NOTE);
+                boolean _ = asked.tryAcquire((isWell ? WHILE_WELL : WHILE_ILL).toMillis(), TimeUnit.MILLISECONDS);
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /// What cannot be checked twice in a row is not ok.
+    private List<Condition> look(Kind kind, Check check) {
+        try (var _ = Waits.begin("checks", "the check of " + kind.word(), CHECK)) {
+            List<Condition> found = check.look();
+            failing.remove(kind);
+            return found;
+        } catch (IOException | RuntimeException failed) {
+            return failing.add(kind)
+                    ? List.of()
+                    : List.of(Condition.warning(
+                            kind,
+                            "the check of %s fails: %s"
+                                    .formatted(
+                                            kind.word(), failed instanceof IOException ? failed.getMessage() : failed),
+                            "remove that cause"));
+        }
+    }
+
+    private void keep(List<Condition> next) {
+        List<Condition> before = conditions;
+        conditions = next;
+        if (!next.equals(before)) {
+            without(next, before)
+                    .forEach(fresh -> LOG.log(
+                            WARNING, () -> "condition began kind=%s cause=%s".formatted(fresh.key(), fresh.cause())));
+            without(before, next).forEach(gone -> LOG.log(INFO, () -> "condition ended kind=" + gone.key()));
+            changed.run();
+        }
+        looked.signal();
+    }
+
+    private static Stream<Condition> without(List<Condition> all, List<Condition> others) {
+        return all.stream()
+                .filter(own -> others.stream().noneMatch(other -> other.key().equals(own.key())));
+    }
+
+    @Override
+    public void close() {
+        thread.interrupt();
+    }
+}

@@ -1,0 +1,251 @@
+package io.panal.node.health;
+
+import static java.lang.System.Logger.Level.DEBUG;
+
+import io.panal.consensus.log.Member;
+import io.panal.core.agent.Downward.Surroundings;
+import io.panal.core.api.Standing;
+import io.panal.core.health.ConditionHistory;
+import io.panal.core.health.LostLeader;
+import io.panal.core.health.Problem;
+import io.panal.core.health.Problems;
+import io.panal.core.manager.control.Answers;
+import io.panal.core.member.Candidacy;
+import io.panal.core.member.NodeFacts;
+import io.panal.core.model.Condition;
+import io.panal.core.model.Condition.Kind;
+import io.panal.core.model.Id;
+import io.panal.core.store.View;
+import io.panal.http.HttpRefusal;
+import io.panal.kernel.time.Deadline;
+import io.panal.kernel.time.Stopwatch;
+import io.panal.kernel.time.Waits;
+import io.panal.network.dataplane.PeerProbes;
+import io.panal.node.manager.Halt;
+import io.panal.node.manager.HealthLink;
+import io.panal.node.manager.ManagerRole;
+import io.panal.node.manager.ManagerRuntime;
+import io.panal.node.swarm.NodeDescription;
+import io.panal.node.swarm.Swarm;
+import io.panal.node.swarm.SwarmNode;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/// Joins this host's conditions, its membership and the leader's list of problems.
+public final class NodeHealth implements HealthLink, Diagnosis.Source, AutoCloseable {
+    private static final System.Logger LOG = System.getLogger(NodeHealth.class.getName());
+
+    /// Longer than an election.
+    private static final Duration LEADER = Duration.ofSeconds(4);
+
+    private static final Duration TEST = Duration.ofSeconds(40);
+    /// Work that stands still for so long ends the daemon, unless its length depends on the host's data.
+    private static final Duration HOPELESS = Duration.ofMinutes(10);
+
+    private static final int WORKERS_ASKED = 5;
+
+    private final Consumer<String> broken;
+    private final ConditionHistory standing = new ConditionHistory();
+    private final Stopwatch uptime = Stopwatch.started();
+    private volatile Optional<Running> running = Optional.empty();
+    private volatile Surroundings around = Surroundings.NONE;
+
+    private record Running(SwarmNode node, HostChecks checks) {}
+
+    /// @param broken ends the process
+    public NodeHealth(Consumer<String> broken) {
+        this.broken = broken;
+    }
+
+    public void start(WatchedHost host, SwarmNode node) {
+        var checks = new HostChecks(host.checks(node, () -> around), node::reportConditions);
+        running = Optional.of(new Running(node, checks));
+        checks.start();
+    }
+
+    @Override
+    public List<Condition> conditions() {
+        List<Condition> ofHost = running.map(own -> own.checks().conditions()).orElse(List.of());
+        List<Waits.Late> late = Waits.late();
+        return late.isEmpty()
+                ? ofHost
+                : Stream.concat(ofHost.stream(), late.stream().map(this::conditionOf))
+                        .toList();
+    }
+
+    private Condition conditionOf(Waits.Late late) {
+        if (late.longest().compareTo(HOPELESS) > 0
+                && !List.of("membership", "checks").contains(late.worker())) {
+            broken.accept("%s: %s has taken %s".formatted(late.worker(), late.what(), late.longest()));
+        }
+        long seconds = late.limit().toSeconds();
+        Condition found = switch (late.worker()) {
+            case ManagerRuntime.ACTOR ->
+                Condition.critical(
+                        Kind.LEADER,
+                        "a turn of the leader takes more than %d s, and no task is started or replaced meanwhile"
+                                .formatted(seconds),
+                        "undo the last large change, or give the managers more processors and memory; the leader's log says where it works. `systemctl restart panal` there lets another manager lead");
+            case ManagerRuntime.COMMITS ->
+                Condition.critical(
+                        Kind.LEADER,
+                        "a change takes more than %d s to reach the disks of most managers".formatted(seconds),
+                        "check the managers' disks and the network between them");
+            default ->
+                Condition.critical(
+                        Kind.DAEMON,
+                        "in its daemon, %s takes more than %d s (%s)".formatted(late.what(), seconds, late.worker()),
+                        "check that host's load and disks; its log says where the daemon waits. `systemctl restart panal` there keeps the containers running");
+        };
+        return found.withSubject(late.worker()).withSince(late.since());
+    }
+
+    @Override
+    public void surroundingsChanged(Surroundings next) {
+        around = next;
+        running.ifPresent(own -> own.checks().lookSoon());
+    }
+
+    @Override
+    public void managerStarted(ManagerRole role) {
+        var leader = new LeaderHealth(role, this::conditions);
+        role.answerBy(leader::answer);
+        role.onLeaderChange(leader::followReceivers);
+        Runnable _ = role.state().watch((_, _, _) -> leader.followReceivers());
+    }
+
+    @Override
+    public Diagnosis diagnose(boolean isFresh) throws IOException, InterruptedException {
+        Running own = running.orElseThrow();
+        if (isFresh) {
+            own.checks().awaitLook();
+        }
+        Standing _ = own.node().standing();
+        var self = new Problem.Subject("node", own.node().membership().nodeId(), NodeDescription.hostname());
+        Optional<ManagerRole> asked = voter(own.node());
+        Optional<List<Problem>> ofSwarm = asked.isEmpty() ? Optional.empty() : ofSwarm(asked.get());
+        List<Condition> ofRole = ofSwarm.isPresent()
+                ? List.of()
+                : ofRole(own.node(), asked.filter(_ -> voter(own.node()).isPresent()));
+        synchronized (standing) {
+            ofRole = standing.after(ofRole, Instant.now(), uptime.elapsed());
+        }
+        return ofSwarm.isPresent()
+                ? new Diagnosis("swarm", self, Problems.with(ofSwarm.get(), self, conditions()))
+                : new Diagnosis(
+                        "node",
+                        self,
+                        Problems.ofNode(
+                                self,
+                                Stream.concat(conditions().stream(), ofRole.stream())
+                                        .toList()));
+    }
+
+    private static Optional<ManagerRole> voter(SwarmNode node) {
+        return node.manager().filter(role -> role.condition() == NodeFacts.Member.LISTED);
+    }
+
+    /// A leader of release 0.1.0 has no list, so this manager's copy must do.
+    private static Optional<List<Problem>> ofSwarm(ManagerRole role) throws InterruptedException {
+        for (Deadline end = Deadline.after(LEADER); !end.isOver(); Thread.sleep(100)) {
+            try {
+                return role.askLeader(LeaderHealth.PROBLEMS, end.left())
+                        .map(LeaderHealth::read)
+                        .map(answer -> answer.isUnderstood() ? answer.problems() : Problems.of(role.observe()));
+            } catch (IOException lost) {
+                LOG.log(DEBUG, () -> "the leader did not list the problems reason=" + lost.getMessage());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /// Why this node has no list of the swarm, if that is not its role.
+    private static List<Condition> ofRole(SwarmNode node, Optional<ManagerRole> voter) {
+        if (voter.isPresent()) {
+            ManagerRole role = voter.get();
+            return List.of(role.leader()
+                    .flatMap(role.view().nodes()::find)
+                    .map(leader -> Condition.critical(
+                            Kind.LEADER,
+                            "the leader %s does not answer, so nothing is known of the swarm"
+                                    .formatted(leader.hostname()),
+                            "run `panal doctor` there"))
+                    .orElseGet(() -> lostLeader(role)));
+        }
+        Swarm.Membership membership = node.membership();
+        Optional<Halt> halt = node.manager().flatMap(ManagerRole::halt);
+        if (halt.filter(own -> own.cause() == Halt.Cause.FULL_DISK).isPresent()) {
+            return List.of(Condition.critical(
+                    Kind.MEMBERSHIP,
+                    "this manager has no vote: " + halt.get().why(),
+                    "free that disk; the manager then goes on by itself"));
+        }
+        Optional<String> why = switch (membership.state()) {
+            case "error", "locked" -> Optional.of(membership.error());
+            case "pending" -> Optional.of("it is joining a swarm, and no manager has admitted it yet");
+            default -> node.problem();
+        };
+        String cure = membership.state().equals("locked")
+                ? "run `docker swarm unlock`"
+                : "docs/operations.md has each step, under Membership and Damaged files";
+        return why.map(cause -> List.of(Condition.critical(Kind.MEMBERSHIP, cause, cure)))
+                .orElse(List.of());
+    }
+
+    private static Condition lostLeader(ManagerRole role) {
+        View view = role.view();
+        Map<String, Candidacy.Answer> managers = new ConcurrentSkipListMap<>();
+        List<Candidacy.Answer> workers = new CopyOnWriteArrayList<>();
+        try (var scope = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (Member member : role.consensus().members()) {
+                String address = member.address();
+                String name = view.nodes()
+                        .find(new Id<>(member.nodeId()))
+                        .map(node -> "%s (%s)".formatted(node.hostname(), address))
+                        .orElse(address);
+                int colon = address.lastIndexOf(':');
+                if (!member.id().equals(role.consensus().self().id())) {
+                    scope.execute(() -> managers.put(
+                            name,
+                            PeerProbes.knock(
+                                    address.substring(0, colon), Integer.parseInt(address.substring(colon + 1)))));
+                }
+            }
+            view.nodes().all().stream()
+                    .filter(node -> !node.actsAsManager() && !node.isDown())
+                    .limit(WORKERS_ASKED)
+                    .forEach(node -> scope.execute(
+                            () -> workers.add(PeerProbes.knock(node.status().addr(), node.transferPort()))));
+        }
+        return LostLeader.of(managers, workers);
+    }
+
+    @Override
+    public void testAlert(String receiver) throws IOException, InterruptedException {
+        SwarmNode node = running.orElseThrow().node();
+        View _ = node.view();
+        Optional<ManagerRole> role = node.manager();
+        Optional<byte[]> given =
+                role.isEmpty() ? Optional.empty() : role.get().askLeader(LeaderHealth.test(receiver), TEST);
+        LeaderHealth.Reply reply =
+                given.map(LeaderHealth::read).orElseThrow(() -> new HttpRefusal(503, Answers.NO_LEADER.why()));
+        if (!reply.isUnderstood() || !reply.error().isEmpty()) {
+            throw new HttpRefusal(
+                    502, reply.isUnderstood() ? reply.error() : "the leader's release sends no alerts: upgrade it");
+        }
+    }
+
+    @Override
+    public void close() {
+        running.ifPresent(own -> own.checks().close());
+    }
+}

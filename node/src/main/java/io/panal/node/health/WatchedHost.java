@@ -1,0 +1,160 @@
+package io.panal.node.health;
+
+import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.reserve.HostReserve;
+import io.panal.core.agent.Downward.Surroundings;
+import io.panal.core.health.Problems;
+import io.panal.core.model.Condition;
+import io.panal.core.model.Condition.Kind;
+import io.panal.core.text.Durations;
+import io.panal.kernel.system.CgroupShares;
+import io.panal.kernel.system.DiskSpace;
+import io.panal.network.dataplane.Dataplane;
+import io.panal.network.dataplane.PeerProbes;
+import io.panal.node.configuration.DaemonOptions;
+import io.panal.node.swarm.SwarmNode;
+import io.panal.proxy.haproxy.HttpsProxy;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.function.Supplier;
+
+/// The parts of this host that are checked, and the checks that none of them has itself.
+public record WatchedHost(DaemonOptions options, Containers containers, Dataplane dataplane, HttpsProxy proxy) {
+    /// A halted manager goes on with so much.
+    public static final long FREE_BYTES_MIN = 64 << 20;
+    /// A container needs some dozens.
+    private static final long FREE_INODES_MIN = 100;
+    /// With less than one part in so many, the next image may fill a disk.
+    private static final int PARTS = 20;
+
+    Map<Kind, HostChecks.Check> checks(SwarmNode node, Supplier<Surroundings> around) {
+        var reserve = new HostReserve(
+                new CgroupShares(), options.directories().controlGroup(), options.reservedMemoryBytes(), this::tenants);
+        Map<Kind, HostChecks.Check> checks = new LinkedHashMap<>();
+        checks.put(Kind.MEMORY, reserve::memory);
+        checks.put(Kind.PROCESSES, reserve::processes);
+        checks.put(Kind.RUNTIME, containers.runtimeWatch()::look);
+        checks.put(
+                Kind.DISK,
+                () -> disk(
+                        options.directories().data(),
+                        DiskSpace.of(options.directories().data())));
+        checks.put(Kind.CLOCK, () -> clock(around.get().clockAhead()));
+        checks.put(Kind.CERTIFICATES, () -> certificates(node));
+        checks.put(
+                Kind.PORTS,
+                () -> node.portProblem()
+                        .map(why -> List.of(
+                                Condition.warning(Kind.PORTS, why, "on that node, run `systemctl restart panal`")))
+                        .orElse(List.of()));
+        checks.put(Kind.NETWORKS, this::networks);
+        checks.put(Kind.ROUTES, this::routes);
+        var probes = new PeerProbes();
+        checks.put(Kind.PEERS, () -> probes.look(around.get()));
+        return checks;
+    }
+
+    private List<HostReserve.Tenant> tenants() {
+        return containers.list().stream()
+                .filter(container -> container.state().isRunning())
+                .map(container -> new HostReserve.Tenant(
+                        container.plan().name(),
+                        container.isOfTask()
+                                ? container.plan().labels().getOrDefault("com.docker.swarm.service.name", "")
+                                : "",
+                        containers.cgroup(container)))
+                .toList();
+    }
+
+    /// The cure deletes nothing that cannot be made again; `docker system prune` would remove stopped containers.
+    static List<Condition> disk(Path data, DiskSpace space) {
+        String cure = "on that node, remove files or enlarge the disk: `du -xah " + data
+                + " | sort -h | tail` shows the largest";
+        List<Condition> found = new ArrayList<>();
+        if (space.isReadOnly()) {
+            found.add(Condition.critical(
+                    Kind.DISK,
+                    "the disk of %s is read-only".formatted(data),
+                    "`dmesg` on that node says why; repair the file system"));
+        } else if (space.freeBytes() < FREE_BYTES_MIN) {
+            found.add(Condition.critical(
+                    Kind.DISK, "the disk of %s is full: %d MiB free".formatted(data, space.freeBytes() >> 20), cure));
+        } else if (space.freeBytes() < space.bytes() / PARTS) {
+            found.add(Condition.warning(
+                    Kind.DISK,
+                    "the disk of %s is %d %% full".formatted(data, 100 - 100 * space.freeBytes() / space.bytes()),
+                    cure));
+        }
+        if (space.freeInodes() < space.inodes() / PARTS) {
+            String cause = "the disk of %s has %d of %d inodes left: without them no file can be created"
+                    .formatted(data, space.freeInodes(), space.inodes());
+            String few = "on that node, remove small files: `du -x --inodes %s | sort -n | tail` shows where they are"
+                    .formatted(data);
+            found.add((space.freeInodes() < FREE_INODES_MIN
+                            ? Condition.critical(Kind.DISK, cause, few)
+                            : Condition.warning(Kind.DISK, cause, few))
+                    .withSubject("inodes"));
+        }
+        return found;
+    }
+
+    private static List<Condition> clock(Duration ahead) {
+        return ahead.isZero()
+                ? List.of()
+                : List.of(Condition.warning(
+                        Kind.CLOCK,
+                        "its clock is %s %s the leader's"
+                                .formatted(
+                                        Durations.human(ahead.abs().toSeconds()).toLowerCase(Locale.ROOT),
+                                        ahead.isPositive() ? "ahead of" : "behind"),
+                        "on that node, run `timedatectl set-ntp true`"));
+    }
+
+    /// A certificate lasts at least an hour, and is renewed after at most four fifths of its time.
+    private static List<Condition> certificates(SwarmNode node) {
+        List<Condition> found = new ArrayList<>();
+        Instant now = Instant.now();
+        node.measures().ifPresent(own -> {
+            if (own.certificateEnd().isBefore(now.plus(Duration.ofMinutes(10)))
+                    && own.certificateEnd().isAfter(now)) {
+                found.add(Condition.warning(
+                        Kind.CERTIFICATES,
+                        "its certificate expires at %s, and was not renewed".formatted(own.certificateEnd()),
+                        "`docker info` on that node says why"));
+            }
+            node.manager()
+                    .filter(role -> role.term() > 0)
+                    .flatMap(_ -> Problems.ofRoot(own.rootEnd(), now))
+                    .ifPresent(found::add);
+        });
+        return found;
+    }
+
+    private List<Condition> networks() {
+        return dataplane.problems().stream()
+                .map(why -> Condition.warning(
+                                Kind.NETWORKS, why, "remove that cause; `panal network doctor` checks again")
+                        .withSubject(Integer.toHexString(why.hashCode())))
+                .toList();
+    }
+
+    private List<Condition> routes() {
+        List<Condition> found = new ArrayList<>();
+        proxy.problem()
+                .ifPresent(why -> found.add(
+                        Condition.critical(Kind.ROUTES, why, "remove that cause; the node tries again by itself")));
+        proxy.closedPorts()
+                .forEach((route, why) -> found.add(Condition.warning(
+                                Kind.ROUTES,
+                                route + ": " + why,
+                                "write the container's own port into the label, and let the program listen on 0.0.0.0")
+                        .withSubject(route)));
+        return found;
+    }
+}

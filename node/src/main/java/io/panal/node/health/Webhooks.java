@@ -1,0 +1,74 @@
+package io.panal.node.health;
+
+import io.panal.core.codec.Release;
+import io.panal.core.health.Receiver;
+import io.panal.images.outside.Outside;
+import io.panal.images.outside.SettingsException;
+import io.panal.images.outside.WebClient;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.net.http.HttpTimeoutException;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Base64;
+import java.util.Optional;
+
+/// Sends one request to a receiver, by this host's proxies and authorities.
+final class Webhooks {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private Webhooks() {}
+
+    /// @param body JSON; if it is empty, the request is a GET
+    /// @return why it has failed. Everybody who lists secrets reads that, so it has no more of the address than the
+    ///   host
+    static Optional<String> send(Receiver receiver, byte[] body) throws InterruptedException {
+        HttpRequest request;
+        try {
+            request = request(receiver, body);
+        } catch (IllegalArgumentException malformed) {
+            return Optional.of("its secret contains no address that begins with http:// or https://");
+        }
+        String host = request.uri().getHost();
+        try (var client = new WebClient(Outside.ofProcess(), TIMEOUT)) {
+            HttpResponse<InputStream> response = client.send(
+                    request, WebClient.Trust.SYSTEM, HttpResponse.BodyHandlers.ofInputStream(), () -> false);
+            response.body().close();
+            return Optional.of("%s answers with status %d".formatted(host, response.statusCode()))
+                    .filter(_ -> response.statusCode() / 100 != 2);
+        } catch (HttpTimeoutException _) {
+            return Optional.of("%s does not answer within %d s".formatted(host, TIMEOUT.toSeconds()));
+        } catch (SettingsException refused) {
+            return Optional.of(String.valueOf(refused.getMessage()));
+        } catch (ConnectException _) {
+            return Optional.of("the leader cannot connect to " + host);
+        } catch (IOException | RuntimeException broken) {
+            // Its words may quote the server, and the server the request. No receiver may end the daemon.
+            return Optional.of("the connection to %s, or to its proxy, has failed".formatted(host));
+        }
+    }
+
+    private static HttpRequest request(Receiver receiver, byte[] body) {
+        URI address = URI.create(receiver.address());
+        boolean lacksPath = receiver.format() == Receiver.Format.ALERTMANAGER
+                && address.getRawQuery() == null
+                && !receiver.address().endsWith("/alerts");
+        HttpRequest.Builder request = HttpRequest.newBuilder(
+                        lacksPath ? URI.create(receiver.address().replaceFirst("/*$", "/api/v2/alerts")) : address)
+                .timeout(TIMEOUT)
+                .header("User-Agent", "panal/" + Release.CURRENT);
+        Optional.ofNullable(address.getUserInfo())
+                .ifPresent(login -> request.header(
+                        "Authorization",
+                        "Basic " + Base64.getEncoder().encodeToString(login.getBytes(StandardCharsets.UTF_8))));
+        return body.length == 0
+                ? request.build()
+                : request.header("Content-Type", "application/json")
+                        .POST(HttpRequest.BodyPublishers.ofByteArray(body))
+                        .build();
+    }
+}

@@ -1,0 +1,15 @@
+package io.panal.node.manager;
+
+import io.panal.core.agent.Downward.Surroundings;
+import io.panal.core.model.Condition;
+import java.util.List;
+
+/// What a node's roles exchange with the part that watches its health. No method blocks.
+public interface HealthLink {
+    /// What is wrong with this host at this moment.
+    List<Condition> conditions();
+
+    default void surroundingsChanged(Surroundings around) {}
+
+    default void managerStarted(ManagerRole role) {}
+}

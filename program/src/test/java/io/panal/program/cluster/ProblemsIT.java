@@ -1,0 +1,302 @@
+package io.panal.program.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.panal.kernel.time.Stopwatch;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/// Broken states in which all was green once. Each is named with its cause, and goes with the cure that is printed.
+/// The managers are `one`, which leads, `two` and `three`; the worker `small` has 1 GB.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+class ProblemsIT {
+    private static final String SLEEP = "exec sleep 9999";
+    private static final String DAEMON = "$(pgrep -f '^[^ ]*java .*Main daemon')";
+
+    /// Stops one thread until this program ends: ptrace(2), `PTRACE_SEIZE` and `PTRACE_INTERRUPT`.
+    private static final String HOLD = """
+            thread=$(grep -lx manager /proc/%s/task/*/comm | cut -d/ -f5)
+            setsid python3 -c "import ctypes, signal; [ctypes.CDLL(None).ptrace(r, $thread, 0, 0) for r in (0x4206, 0x4207)]; signal.pause()" >/dev/null 2>&1 &
+            """.formatted(DAEMON);
+
+    /// Moves the machine's interface into a gateway that masquerades. Takes its address and the host's.
+    private static final String NAT = """
+            set -e; ip netns add gateway; ip link set eth0 netns gateway
+            ip link add eth0 type veth peer name inner netns gateway
+            ip address add 172.31.9.2/24 dev eth0; ip link set eth0 up
+            ip netns exec gateway sh -ec 'ip address add 172.31.9.1/24 dev inner; ip address add %s/24 dev eth0; ip link set inner up; ip link set eth0 up
+                ip route add default via %s; echo 1 >/proc/sys/net/ipv4/ip_forward
+                nft "table ip nat { chain out { type nat hook postrouting priority 100; oifname eth0 masquerade; }; chain in { type nat hook prerouting priority -100; }; }"'
+            ip route add default via 172.31.9.1
+            """;
+
+    private final Place place = Place.make();
+    private ImageRegistry registry;
+
+    /// @param named what the `doctor` of `two` must say; it blames no other node than that of these words
+    /// @param cure checks the effects, and gets the first command of the printed cure
+    private record Row(String named, Runnable fault, Consumer<String> cure) {
+        @Override
+        public String toString() {
+            return named;
+        }
+    }
+
+    @BeforeAll
+    void join() throws IOException {
+        place.create("one", "two");
+        place.create("--disk-size=512m", "three");
+        place.create("--memory=1g", "small");
+        registry = ImageRegistry.in(place, "busybox");
+        run("one", "docker swarm init");
+        join("two", "manager");
+        join("three", "manager");
+        join("small", "worker");
+    }
+
+    @AfterAll
+    void clear() {
+        try (place) {
+            Optional.ofNullable(registry).ifPresent(ImageRegistry::close);
+        }
+    }
+
+    Stream<Row> rows() {
+        return Stream.of(
+                new Row(
+                        "runtime: node small: containerd does not answer",
+                        () -> run("small", "pkill -STOP -x containerd"),
+                        this::cureContainerd),
+                new Row("leader: node one: a turn of the leader takes more than", () -> run("one", HOLD), _ -> {
+                    run(
+                            "one",
+                            "grep -q 'work is late worker=manager' /var/log/panal.log; found=$?; pkill python3; exit $found");
+                }),
+                new Row(
+                        "memory: node small: out of memory: the kernel has killed",
+                        () -> onSmall(
+                                "hog",
+                                "for n in $(seq 20); do dd if=/dev/zero bs=48M count=1 | sleep 9999 & done; " + SLEEP),
+                        this::cureMemory),
+                new Row(
+                        "processes: node small: processes have run out",
+                        this::useUpProcesses,
+                        command -> run("one", command + " -d")),
+                new Row(
+                        "runtime: node small: the shim of container held.1",
+                        () -> holdShim("held"),
+                        command -> run("small", command)),
+                new Row(
+                        "runtime: node small: the shim of container dead.1",
+                        () -> run("small", "kill -9 " + holdShim("dead")),
+                        _ -> Eventually.asserted(
+                                () -> assertThat(ask("one", "service ps dead")).contains("Failed", "Running"))),
+                new Row(
+                        "disk: node three: the disk of /var/lib/panal is full",
+                        () -> place.inside("three", "cat /dev/zero >/var/lib/panal/ballast"),
+                        this::cureDisk),
+                new Row("peers: node small: it is behind NAT", this::joinBehindNat, this::cureNat));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("rows")
+    void isNamedAndGoesWithItsCure(Row row) {
+        awaitHealth();
+        String daemon = run("small", "echo " + DAEMON);
+
+        row.fault().run();
+        Stopwatch broken = Stopwatch.started();
+        String said = Eventually.holds(row.named(), () -> doctor("two"), text -> text.contains(row.named()));
+        Duration named = broken.elapsed();
+        String node = row.named().split(":", 3)[1];
+        // A busy host may delay any daemon's turn.
+        assertThat(said.lines()
+                        .filter(line -> line.matches("WRONG +\\w+: node .*") && !line.contains("takes more than")))
+                .allMatch(line -> line.contains(node));
+        assertThat(said).doesNotContain("--force");
+
+        row.cure().accept(said.substring(said.indexOf(row.named())).split("`", 3)[1]);
+        Stopwatch cured = Stopwatch.started();
+        awaitHealth();
+        System.out.printf(
+                "named after %d s, gone after %d s: %s%n",
+                named.toSeconds(), cured.elapsed().toSeconds(), row);
+        assertThat(run("small", "echo " + DAEMON)).as("the daemon has survived").isEqualTo(daemon);
+    }
+
+    @AfterEach
+    void removeServices() {
+        ask("one", "service ls -q").lines().forEach(id -> ask("one", "service rm " + id));
+    }
+
+    private void cureContainerd(String command) {
+        assertThat(doctor("small")).contains("WRONG  runtime: node small: containerd does not answer");
+        assertThat(get("small", "/healthz")).contains("HTTP/1.1 503", "containerd does not answer");
+        assertThat(get("one", "/healthz")).contains("HTTP/1.1 200", "node small: containerd does not answer");
+        assertThat(get("one", "/metrics"))
+                .contains("panal_problem_since_seconds{follows=\"\",kind=\"runtime\",object=\"node/small\"");
+        create("spread", "--replicas=4", SLEEP);
+        assertThat(ask("one", "service ps spread --format {{.Node}}").lines())
+                .hasSize(4)
+                .doesNotContain("small", "");
+        assertThat(ask("one", "service why spread")).contains("Problem: node small: containerd does not answer");
+        run("small", command);
+    }
+
+    private void cureMemory(String command) {
+        assertThat(run("small", "cat /proc/%s/oom_score_adj /proc/$(pgrep -n -x sleep)/oom_score_adj".formatted(DAEMON))
+                        .lines())
+                .containsExactly("-500", "0");
+        create("greedy", "--limit-memory=8m --restart-condition=none", "exec dd if=/dev/zero of=/dev/null bs=99M");
+        Eventually.asserted(() -> assertThat(ask("one", "service ps greedy")).contains("out of memory"));
+        ask("one", "service rm greedy");
+        run("one", command + " -d");
+        Eventually.asserted(() ->
+                assertThat(ask("one", "service ps --no-trunc hog")).contains("killed after its grace period (1s)"));
+    }
+
+    private void useUpProcesses() {
+        limitProcesses("700");
+        Eventually.asserted(
+                () -> run("small", "test $(cat /sys/fs/cgroup/{pids/,}panal/pids.max 2>/dev/null) -lt 700"));
+        onSmall("forks", "sh -c 'while :; do sleep 9999 & done'; " + SLEEP);
+    }
+
+    /// From the host, because the machine may be unable to start a shell.
+    private void limitProcesses(String most) {
+        Commands.run(
+                        "bash",
+                        "-c",
+                        "for f in /sys/fs/cgroup/{pids/,}%s/small/pids.max; do [ ! -e $f ] || echo %s >$f; done"
+                                .formatted(place.key(), most))
+                .must();
+    }
+
+    /// The limit falls so suddenly that nothing was kept back.
+    @Test
+    void aServiceIsRemovedAlsoIfRuncCannotStart() {
+        onSmall("last", "for n in $(seq 300); do sleep 9999 & done; echo full; " + SLEEP);
+        Eventually.asserted(() -> assertThat(ask("one", "service logs last")).contains("full"));
+        try {
+            limitProcesses("$(cat ${f%max}current)");
+
+            ask("one", "service rm last");
+
+            Eventually.is("its containers", "", () -> ask("small", "ps -q --filter name=last"));
+        } finally {
+            limitProcesses("4000");
+        }
+    }
+
+    /// @return the id of the container's process
+    private String holdShim(String service) {
+        create(
+                service,
+                "--constraint=node.hostname==small --health-cmd=true --health-interval=2s --restart-delay=1s",
+                SLEEP);
+        String container = Eventually.holds(
+                "a healthy task",
+                () -> ask("small", "ps -q --filter health=healthy --filter name=" + service),
+                id -> !id.isEmpty());
+        String process = ask("small", "inspect -f {{.State.Pid}} " + container);
+        run("small", "kill -STOP $(ps -o ppid= %s)".formatted(process));
+        return process;
+    }
+
+    private void cureDisk(String command) {
+        Eventually.asserted(() -> assertThat(doctor("one"))
+                .contains("manager three runs, but does not vote: the disk of")
+                .doesNotContain("firewalls"));
+        assertThat(doctor("three")).contains("is full").doesNotContain("force-new-cluster", "ok     quorum");
+        assertThat(run("three", command)).contains("ballast");
+        run("three", "rm /var/lib/panal/ballast");
+    }
+
+    private void joinBehindNat() {
+        run("small", "docker swarm leave");
+        run("one", "docker node rm small");
+        run("small", NAT.formatted(place.address("small"), place.host()));
+        join("small", "worker");
+    }
+
+    private void cureNat(String command) {
+        assertThat(ask("one", "network doctor")).contains("behind NAT");
+        run(
+                "small",
+                "ip netns exec gateway nft 'add rule nat in iifname eth0 meta l4proto { tcp, udp } th dport { 4789, 7946 } dnat to 172.31.9.2'");
+        run(
+                "small",
+                command.replace("<token>", ask("one", "swarm join-token -q worker"))
+                        .replace("<manager>", place.address("one")));
+        create("web", "--constraint=node.hostname==small --publish=8080:80", "echo here >/index.html; exec httpd -f");
+        Eventually.is(
+                "the mesh",
+                "here",
+                () -> place.inside("one", "curl -s -m 2 127.0.0.1:8080").out().strip());
+    }
+
+    @Test
+    void aGlobalServiceWithoutANodeIsNotDeployed() {
+        String file =
+                "services: {all: {image: '%s', deploy: {mode: global, placement: {constraints: [node.labels.gpu==yes]}}}}"
+                        .formatted(registry.image("busybox"));
+
+        Ran deployment = place.inside("one", "echo \"%s\" | panal stack deploy -c - none".formatted(file));
+
+        assertThatThrownBy(deployment::must)
+                .hasMessageContainingAll("no node suits it", "node one does not meet node.labels.gpu==yes");
+    }
+
+    private void awaitHealth() {
+        Eventually.asserted(
+                () -> assertThat(doctor("two")).contains("ok     services").doesNotContain("WRONG"));
+    }
+
+    /// Without the checks of the installation, which are about the host of this test.
+    private String doctor(String machine) {
+        var settings = machine.equals("small") ? place.surroundings(machine) : place.byNetwork(machine);
+        return Place.here(settings, List.of("doctor")).said();
+    }
+
+    private String get(String machine, String path) {
+        return run(machine, "curl -si --unix-socket /run/docker.sock http://x" + path);
+    }
+
+    private void onSmall(String name, String script) {
+        create(name, "--constraint=node.hostname==small", script);
+    }
+
+    private void create(String name, String options, String script) {
+        String words = "service create -d --stop-grace-period=1s --name=%s %s %s sh -c"
+                .formatted(name, options, registry.image("busybox"));
+        place.docker(
+                        "one",
+                        Stream.concat(Stream.of(words.split(" ")), Stream.of(script))
+                                .toArray(String[]::new))
+                .must();
+    }
+
+    private void join(String machine, String role) {
+        run(machine, ask("one", "swarm join-token " + role).replaceFirst("(?s).*docker ", "docker "));
+    }
+
+    private String run(String machine, String script) {
+        return place.inside(machine, script).must();
+    }
+
+    private String ask(String machine, String words) {
+        return place.panal(machine, words.split(" ")).said().strip();
+    }
+}
