@@ -213,19 +213,24 @@ class BridgeTest {
                 .containsExactly("eth1", "eth0");
     }
 
+    /// Without their carriers, which the kernel notes up to a second after a change.
+    private static String links() throws IOException {
+        return Hosts.in(1, "ip", "-o", "link").replaceAll("NO-CARRIER,|,LOWER_UP| state \\w+", "");
+    }
+
     @Test
     void aNewDaemonAdoptsBridgesAndConnections() throws IOException {
         serve("web", 8001, in(APP, 2), in(SIDE, 2));
         SocketChannel held = hosts.connect(Hosts.client(), Hosts.address(1), 8001);
         String answer = Hosts.ask(held);
-        String links = Hosts.in(1, "ip", "-o", "link");
+        String links = links();
         dataplane.close();
 
         Dataplane next = hosts.dataplane(1);
         assertThat(next.hostNetworks().matchBridges(ALL)).isEmpty();
 
         assertThat(Hosts.ask(held)).isEqualTo(answer);
-        assertThat(Hosts.in(1, "ip", "-o", "link")).isEqualTo(links);
+        assertThat(links()).isEqualTo(links);
         assertThat(next.tasks())
                 .singleElement()
                 .satisfies(task -> assertThat(task.attachments()).containsExactly(in(APP, 2), in(SIDE, 2)));

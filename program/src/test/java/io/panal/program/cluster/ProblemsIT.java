@@ -156,9 +156,11 @@ class ProblemsIT {
     }
 
     private void cureMemory(String command) {
-        assertThat(run("small", "cat /proc/%s/oom_score_adj /proc/$(pgrep -n -x sleep)/oom_score_adj".formatted(DAEMON))
-                        .lines())
-                .containsExactly("-500", "0");
+        // A daemon without CAP_SYS_RESOURCE keeps 0, and containerd then gives its shims 1.
+        assertThat(run(
+                        "small",
+                        "cat /proc/%s/oom_score_adj /proc/$(pgrep -n -x sleep)/oom_score_adj".formatted(DAEMON)))
+                .isIn("-500\n0", "0\n1");
         create("greedy", "--limit-memory=8m --restart-condition=none", "exec dd if=/dev/zero of=/dev/null bs=99M");
         Eventually.asserted(() -> assertThat(ask("one", "service ps greedy")).contains("out of memory"));
         ask("one", "service rm greedy");
