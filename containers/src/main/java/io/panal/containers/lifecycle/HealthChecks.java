@@ -4,6 +4,7 @@ import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.Health;
 import io.panal.containers.plan.HealthPlan;
 import io.panal.kernel.time.Deadline;
+import io.panal.kernel.time.Stopwatch;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
@@ -92,8 +93,12 @@ final class HealthChecks implements AutoCloseable {
 
     private void ask(TrackedContainer container, HealthPlan plan, Deadline startPeriod, CountDownLatch over) {
         try {
-            while (!over.await(
-                    plan.pause(health(container), !startPeriod.isOver()).toMillis(), TimeUnit.MILLISECONDS)) {
+            Stopwatch age = Stopwatch.started();
+            while (awaitTurn(
+                    container,
+                    plan,
+                    Deadline.after(plan.pause(health(container), !startPeriod.isOver())),
+                    new Watch(age, over))) {
                 boolean isStartPeriod = !startPeriod.isOver();
                 var probe = probe(container, plan);
                 made.increment();
@@ -114,6 +119,36 @@ final class HealthChecks implements AutoCloseable {
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /// @param over counted down when the checks end
+    private record Watch(Stopwatch age, CountDownLatch over) {
+        boolean lasts(Duration time) throws InterruptedException {
+            return !over.await(time.toMillis(), TimeUnit.MILLISECONDS);
+        }
+    }
+
+    /// Waits for the next regular probe. A starting task gets no clients, so it is probed meanwhile; only a success
+    /// counts.
+    ///
+    /// @return false if the checks have ended
+    private boolean awaitTurn(TrackedContainer container, HealthPlan plan, Deadline turn, Watch watch)
+            throws InterruptedException {
+        boolean isEarly = container.plan().origin().owner().isOfService()
+                && plan.startInterval().isZero();
+        while (isEarly && health(container).status() == Health.Status.STARTING) {
+            Duration pause = HealthPlan.earlyPause(watch.age().elapsed());
+            if (pause.compareTo(turn.left()) >= 0 || !watch.lasts(pause)) {
+                break;
+            }
+            var probe = probe(container, plan);
+            made.increment();
+            if (probe.code() == 0 && watch.over().getCount() > 0) {
+                return note(container, health(container).after(probe, plan, true))
+                        && watch.lasts(plan.pause(health(container), false));
+            }
+        }
+        return watch.lasts(turn.left());
     }
 
     /// A container is frozen before its event says so, so this waits for a pause that is under way.

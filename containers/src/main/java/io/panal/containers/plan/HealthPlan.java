@@ -84,6 +84,11 @@ public record HealthPlan(
                 : given(interval, DEFAULT_INTERVAL);
     }
 
+    /// The time until the next probe of a task that has been starting for so long.
+    public static Duration earlyPause(Duration age) {
+        return Duration.ofMillis(Math.clamp(age.toMillis() / 5, 150, DEFAULT_START_INTERVAL.toMillis()));
+    }
+
     /// The end of the container's start period.
     ///
     /// @param startedAt by the host's clock. The clock may have been changed since, so at most a whole period is

@@ -11,6 +11,11 @@ import java.util.List;
 /// For whom a container exists. Only the daemon sets it; labels prove nothing, because images and users can set any.
 @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
 public sealed interface Owner {
+    /// Whether it runs the program of a service.
+    default boolean isOfService() {
+        return this instanceof OfTask || this instanceof Trial;
+    }
+
     /// A client of the Engine API has created it.
     record User() implements Owner {}
 
@@ -21,6 +26,9 @@ public sealed interface Owner {
     ///
     /// @param container id of the task's container
     record PreStart(String container) implements Owner {}
+
+    /// It runs a service's program without a network, on data from a backup.
+    record Trial() implements Owner {}
 
     /// It runs a task of the swarm.
     ///
