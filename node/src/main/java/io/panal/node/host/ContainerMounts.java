@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -69,9 +70,22 @@ final class ContainerMounts {
         }
         // What a command of a build writes there belongs to the image, as with BuildKit.
         for (String target : details.origin().owner() instanceof Owner.Build ? List.<String>of() : image.volumes()) {
-            anonymous(mounts, target);
+            if (!(details.origin().owner().isOfService() && isInNamedVolume(place(target), mounts))) {
+                anonymous(mounts, target);
+            }
         }
         return List.copyOf(mounts.values());
+    }
+
+    /// An anonymous volume ends with its task, so one inside a named volume would take the service's data along.
+    private static boolean isInNamedVolume(String place, Map<String, MountPlan> mounts) {
+        return mounts.entrySet().stream()
+                .filter(above -> place.startsWith(above.getKey() + "/"))
+                .max(Comparator.comparingInt(above -> above.getKey().length()))
+                .filter(above -> above.getValue() instanceof MountPlan.Volume volume
+                        && !volume.anonymous()
+                        && !volume.readOnly())
+                .isPresent();
     }
 
     /// `--volume-driver` matters only if `-v` or the image asks for a volume.
@@ -96,7 +110,7 @@ final class ContainerMounts {
     void discard(List<Container> existing) throws IOException {
         for (Volumes.Volume volume : anonymous) {
             String data = volume.data().toString();
-            if (existing.stream().noneMatch(container -> ContainerVolumes.uses(container, data))) {
+            if (existing.stream().noneMatch(container -> Volumes.uses(container, data))) {
                 volumes.remove(volume.name());
             }
         }
