@@ -22,6 +22,7 @@ import bisect
 import collections
 import concurrent.futures
 import contextlib
+import fcntl
 import http.client
 import http.server
 import itertools
@@ -34,6 +35,7 @@ import shutil
 import signal
 import ssl
 import statistics
+import struct
 import subprocess
 import sys
 import threading
@@ -44,13 +46,14 @@ PORT = 8076
 SWARM = "/var/lib/panal/swarm"
 LOG = f"{SWARM}/raft/log/*"
 # These need all other nodes, so no second fault comes with them.
-ALONE = ("change-address", "clone", "demote-beside-full-disk", "expire", "force-new-cluster")
+ALONE = ("change-address", "clone", "demote-beside-full-disk", "expire", "force-new-cluster", "lose-power")
 # What doctor must say about the target after 30 s. The swarm heals the other faults by itself, or they are none.
-NAMED = {**dict.fromkeys(("power-off", "pause", "isolate", "deaf", "mute", "split", "force-new-cluster"), "is (down|unknown)"),
+NAMED = {**dict.fromkeys(("power-off", "lose-power", "pause", "isolate", "deaf", "mute", "split", "force-new-cluster"), "is (down|unknown)"),
          **dict.fromkeys(("cut-one-link", "lose-packets"), "is down|does not vote|are lost between"),
          **dict.fromkeys(("full-disk", "demote-beside-full-disk"), "is full"),
          "hang-containerd": "containerd does not answer", "drop-tunnel": "open 4789/udp", "wrong-clock": "clock", "clone": "seems to be a clone"}
 LONG = 30
+EXT4_IOC_SHUTDOWN, WITHOUT_FLUSH = 0x8004587D, 2  # Linux, include/uapi/linux/ext4.h
 OK, REFUSED, UNKNOWN = "ok", "refused", "unknown"
 FIRST_PROCESS, DAEMON, CONTAINERD = r"^/bin/sh /run/panal-init ", r"^\S*java .*io\.panal\.program\.Main daemon", r"^\S*containerd "
 BEGAN = time.monotonic()
@@ -503,6 +506,25 @@ class Nemesis:
             yield
         finally:
             target.power("start")
+
+    def fault_lose_power(self, target):
+        """Unlike power-off, it loses the page cache: what was not flushed never reaches the disk. It strikes a new image and a volume filled from it."""
+        name = f"fresh-{self.chance.getrandbits(32):x}"
+        check = f"panal run --rm --network none -v {name}:/v {name} sh -c 'cat /file /v/file | wc -c'"
+        target.shell(f"printf 'FROM busybox\\nRUN mkdir /v && seq 100000 | tee /file >/v/file' | panal build -q -t {name} -")
+        whole = target.shell(check)
+        expect(whole == "1177790", f"the image on {target.name} was not built: {whole}")
+        # Only on a file system of the machine's own: the host's disk must not be shut down.
+        expect(target.shell("findmnt -no SOURCE -T /var/lib/panal").startswith("/dev/loop"), f"{target.name} has no disk of its own")
+        disk = os.open(f"/proc/{target.processes(FIRST_PROCESS)[0]}/root/var/lib/panal", os.O_RDONLY)
+        try:
+            fcntl.ioctl(disk, EXT4_IOC_SHUTDOWN, struct.pack("I", WITHOUT_FLUSH))
+        finally:
+            os.close(disk)
+        yield from self.fault_power_off(target)
+        retry(lambda: target.must("GET", "/info"))
+        expect(target.shell(check) == whole, f"files of the image or the volume {name} on {target.name} were cut by the loss of power")
+        target.shell(f"docker volume rm {name}; panal rmi {name}")
 
     def fault_pause(self, target):
         target.send(signal.SIGSTOP)

@@ -5,10 +5,12 @@ import io.panal.containers.plan.MountPlan;
 import io.panal.containers.specification.VolumeMounts;
 import io.panal.images.archive.FileNames;
 import io.panal.images.archive.TarEntry;
+import io.panal.kernel.disk.DurableFile;
 import io.panal.kernel.system.FileHandle;
 import io.panal.kernel.system.FileTrees;
 import io.panal.kernel.system.HostMounts;
 import io.panal.kernel.system.KernelException;
+import io.panal.kernel.system.OpenFile;
 import io.panal.kernel.system.PrivateRoot;
 import java.io.IOException;
 import java.io.InputStream;
@@ -29,6 +31,8 @@ final class VolumeCopy {
     private static final Path ROOT = Path.of("/");
     private static final String IMAGE = "image";
     private static final String VOLUME = "volume";
+    /// Exists beside a volume's directory until the copy is on the disk.
+    private static final String UNFINISHED = "filling";
 
     /// Finds the directories of the image's layers, topmost first. Called only if a volume needs them.
     interface Layers {
@@ -42,7 +46,9 @@ final class VolumeCopy {
         for (var mount : plan.mounts()) {
             if (mount instanceof MountPlan.Volume volume
                     && volume.copy()
-                    && (!volume.part().isEmpty() || isEmpty(Path.of(volume.source())))) {
+                    && (!volume.part().isEmpty()
+                            || isEmpty(Path.of(volume.source()))
+                            || Files.exists(unfinished(volume).path()))) {
                 fill(volume, layers.directories(), mounts, scratch);
             }
         }
@@ -58,18 +64,32 @@ final class VolumeCopy {
         var data = Path.of(volume.source());
         var from = ROOT.resolve(IMAGE).resolve(inside.get());
         // A class cannot be loaded from the host's directories after the root has changed.
-        var copying = new Copying(from, ROOT.resolve(VOLUME));
+        DurableFile unfinished = unfinished(volume);
+        var copying =
+                new Copying(from, ROOT.resolve(VOLUME), volume.part().isEmpty() && Files.exists(unfinished.path()));
         var use = new Object();
         mounts.take(data, use);
         try {
             // A volume with another file system may already contain files, which are visible only after it is
             // mounted.
-            if (isEmpty(volume)) {
+            if (copying.isRepair || isEmpty(volume)) {
+                boolean isMarked = !volume.anonymous() && volume.part().isEmpty();
+                if (isMarked) {
+                    unfinished.write(new byte[0]);
+                }
                 FileArchive.rehearse();
                 boolean _ = PrivateRoot.after(() -> mountBoth(layers, volume, scratch), scratch, () -> {
                     FileTrees.walk(FileNames.bytes(FileNames.text(from)), copying);
                     return true;
                 });
+                if (copying.hasContent) {
+                    try (OpenFile directory = OpenFile.directory(data)) {
+                        directory.syncFileSystem();
+                    }
+                }
+                if (isMarked) {
+                    unfinished.remove();
+                }
             }
         } finally {
             mounts.release(data, use);
@@ -81,6 +101,10 @@ final class VolumeCopy {
                             "the image's FIFOs, sockets and device nodes were not copied into a new volume; create them in the container volume=%s count=%d"
                                     .formatted(data, copying.skipped));
         }
+    }
+
+    private static DurableFile unfinished(MountPlan.Volume volume) {
+        return new DurableFile(Path.of(volume.source()).resolveSibling(UNFINISHED));
     }
 
     /// The directory that a target leads to, relative to the root and without links; empty if there is none.
@@ -121,9 +145,14 @@ final class VolumeCopy {
         private final Path to;
         /// The copies of files with several names, by device and inode.
         private final Map<List<Long>, Path> linked = new HashMap<>();
-        private long skipped;
+        /// Whether an earlier copy may have left files that are too short.
+        private final boolean isRepair;
 
-        Copying(Path from, Path to) {
+        private long skipped;
+        private boolean hasContent;
+
+        Copying(Path from, Path to, boolean isRepair) {
+            this.isRepair = isRepair;
             this.from = from;
             this.to = to;
         }
@@ -134,6 +163,13 @@ final class VolumeCopy {
             Path below = FileNames.path(name);
             Path target = to.resolve(below);
             TarEntry entry = FileArchive.entry(from.resolve(below), name);
+            hasContent |= path.length > 0;
+            if (isRepair
+                    && file.facts().isRegular()
+                    && Files.isRegularFile(target, LinkOption.NOFOLLOW_LINKS)
+                    && Files.size(target) < file.facts().sizeBytes()) {
+                Files.delete(target);
+            }
             if (file.facts().isDirectory() && Files.isDirectory(target, LinkOption.NOFOLLOW_LINKS)) {
                 FileArchive.own(entry, target);
             } else if (Files.exists(target, LinkOption.NOFOLLOW_LINKS)) {

@@ -244,6 +244,7 @@ public final class ImageImport implements AutoCloseable {
                 .setKey(container)
                 .setName(ImageDocuments.chain(digests).getLast())
                 .build();
+        store.flushLayers();
         try {
             var _ = Containerd.call(
                     () -> Containerd.leased(containerd.snapshots(), lease).commit(commit));
@@ -372,6 +373,7 @@ public final class ImageImport implements AutoCloseable {
         var mounts = Containerd.call(() -> snapshots.prepare(prepare)).getMountsList();
         try {
             apply(layer, unpacked, ApplyRequest.newBuilder().addAllMounts(mounts));
+            store.flushLayers();
             var commit = CommitSnapshotRequest.newBuilder()
                     .setSnapshotter(Containerd.SNAPSHOTTER)
                     .setKey(key)

@@ -15,6 +15,7 @@ import io.panal.images.manifest.ConfigurationDocument;
 import io.panal.images.manifest.Platform;
 import io.panal.kernel.disk.DamagedData;
 import io.panal.kernel.system.FileTrees;
+import io.panal.kernel.system.OpenFile;
 import java.io.FileInputStream;
 import java.io.FileNotFoundException;
 import java.io.IOException;
@@ -61,6 +62,7 @@ public final class ImageStore {
     private final Containerd containerd;
     /// containerd's directory of complete blobs, with files `ALGORITHM/HEXADECIMAL` (1.0 to 2.1).
     private final Path blobs;
+    private final Path snapshots;
 
     private final PartialBlobs partial;
     private final CachedImages cached;
@@ -98,6 +100,7 @@ public final class ImageStore {
         this.mostMemoryBytes = mostMemoryBytes;
         this.containerd = containerd;
         this.blobs = data.resolve("containerd/io.containerd.content.v1.content/blobs");
+        this.snapshots = data.resolve("containerd");
         this.partial = new PartialBlobs(data.resolve("arriving"));
         this.cached = new CachedImages(data.resolve("cached-images"));
         try {
@@ -127,6 +130,17 @@ public final class ImageStore {
             imports.remove(making);
         } finally {
             eviction.unlock();
+        }
+    }
+
+    /// Writes unpacked files to the disk. containerd records a layer without that, so after a power failure its files
+    /// would be empty for good.
+    void flushLayers() throws ContainersException {
+        try (OpenFile directory = OpenFile.directory(snapshots)) {
+            directory.syncFileSystem();
+        } catch (IOException failed) {
+            throw new ContainersException(
+                    ContainersException.Reason.FAILED, "cannot write a layer to the disk: " + failed.getMessage());
         }
     }
 
