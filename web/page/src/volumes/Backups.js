@@ -3,9 +3,13 @@ import { useAnswer } from '../dashboard/answers.js';
 import { Ago, size } from '../dashboard/formats.js';
 import { Answered, Facts, Section } from '../dashboard/Page.js';
 import { Table } from '../dashboard/Table.js';
+import { Button } from '../parts/Button.js';
+import { question } from '../parts/dialogs.js';
 import { html } from '../parts/html.js';
+import { attempt } from '../parts/toasts.js';
 import { engineOf } from '../picture/engine.js';
 import { reasonOf } from '../picture/reasons.js';
+import { ask } from '../server.js';
 import { say } from '../words.js';
 
 /** @typedef {{ cluster: import('../dashboard/Dashboard.js').Cluster, volume: import('./states.js').Volume }} Given */
@@ -17,6 +21,11 @@ export const outcomeOf = (outcome) => outcome && html`<${Ago} at=${outcome.at} /
 /** Each question runs restic, so it is asked only after a backup. @param {Given} given */
 function Snapshots({ cluster, volume }) {
     const answer = useAnswer(`${engineOf(cluster.scope)}/panal/volumes/${volume.name}/snapshots`, [volume.backups.last?.at, volume.node]);
+    /** @param {Snapshot} snapshot */
+    async function restore({ ID, Time }) {
+        const asked = { title: say('volumes.restoreTitle', { name: volume.name }), text: say('volumes.restoreWhat', { time: new Date(Time).toLocaleString() }), action: say('volumes.restore') };
+        if (await question(asked)) await attempt(() => ask('POST', `${engineOf(cluster.scope)}/panal/volumes/${volume.name}/restore?snapshot=${encodeURIComponent(ID)}`));
+    }
     /** @type {import('../dashboard/Table.js').Column<Snapshot>[]} */
     const columns = [
         { label: say('volumes.snapshot'), value: (each) => each.ID, cell: (each) => html`<code>${each.ID.slice(0, 8)}</code>` },
@@ -25,6 +34,7 @@ function Snapshots({ cluster, volume }) {
         { label: say('volumes.method'), isMinor: true, value: (each) => each.Method, cell: (each) => html`<code>${each.Method}</code>` },
         { label: say('volumes.size'), isNumber: true, value: (each) => each.SizeBytes ?? 0, cell: (each) => (each.SizeBytes === undefined ? '–' : size(each.SizeBytes)) },
     ];
+    if (cluster.rights.change && !volume.moves.current) columns.push({ label: say('volumes.action'), value: () => '', cell: (each) => html`<${Button} label=${say('volumes.restore')} onClick=${() => restore(each)} />` });
     /** @param {{ Snapshots: Snapshot[] }} found */
     const table = ({ Snapshots: all }) => html`
         <${Table} label=${say('volumes.snapshots')} rows=${all.toSorted((one, other) => Date.parse(other.Time) - Date.parse(one.Time))} columns=${columns} keyOf=${(/** @type {Snapshot} */ each) => each.ID} empty=${say('volumes.noSnapshots')} />
@@ -34,13 +44,15 @@ function Snapshots({ cluster, volume }) {
 
 /** @param {Given} given */
 export function Backups({ cluster, volume }) {
-    const { repository, schedule, keep, nextAt, last, lastGood } = volume.backups;
+    const { repository, schedule, keep, nextAt, last, lastGood, lastCheck, lastGoodCheck } = volume.backups;
     if (!repository && !schedule && !last) {
         return html`<${Section} title=${say('volumes.backups')}><p class="page-empty card soft">${say(cluster.rights.change ? 'volumes.noRepository' : 'volumes.noBackups')}</p><//>`;
     }
     const facts = [
         [say('volumes.lastGood'), lastGood ? html`<${Ago} at=${lastGood.at} />` : say('volumes.never')],
         [say('volumes.lastTry'), last?.result !== 'good' && outcomeOf(last)],
+        [say('volumes.proven'), lastGoodCheck ? html`<${Ago} at=${lastGoodCheck.at} />` : say('volumes.never')],
+        [say('volumes.lastCheck'), lastCheck?.result !== 'good' && outcomeOf(lastCheck)],
         [say('volumes.schedule'), schedule ? html`<code>${schedule}</code>` : say('volumes.byHand')],
         [say('volumes.next'), nextAt && html`<${Ago} at=${nextAt} />`],
         [say('volumes.keep'), keep ? html`<code>${keep}</code>` : say('volumes.keepAll')],
@@ -48,6 +60,7 @@ export function Backups({ cluster, volume }) {
     ];
     return html`<${Section} title=${say('volumes.backups')}>
             ${last?.result === 'good' && last.text && html`<p class="notice warn">${reasonOf(last.text)}</p>`}
+            ${lastCheck?.result === 'failed' && lastCheck.text && html`<p class="notice warn">${reasonOf(lastCheck.text)}</p>`}
             <${Facts} of=${facts} />
         <//>
         ${repository && lastGood && html`<${Snapshots} cluster=${cluster} volume=${volume} />`}`;

@@ -56,6 +56,7 @@ export function VolumeTable({ cluster, volumes, searchable }) {
         { label: say('volumes.size'), isMinor: true, isNumber: true, value: (volume) => volume.size, cell: (volume) => (volume.size ? size(volume.size) : '–') },
         { label: say('volumes.usedBy'), isMinor: true, value: (volume) => volume.services.join(' '), cell: (volume) => serviceLinks(cluster, volume.services) },
         { label: say('volumes.lastGood'), value: (volume) => Date.parse(volume.backups.lastGood?.at ?? '') || 0, cell: backup },
+        { label: say('volumes.proven'), isMinor: true, value: (volume) => Date.parse(volume.backups.lastGoodCheck?.at ?? '') || 0, cell: ({ backups }) => (backups.lastGoodCheck ? html`<${Ago} at=${backups.lastGoodCheck.at} />` : html`<span class="soft">${say('volumes.never')}</span>`) },
     ];
     const rows = volumes.toSorted((one, other) => troubles(other).length - troubles(one).length || byName(one, other));
     return html`<${Table} label=${say('dashboard.section.volumes')} rows=${rows} columns=${columns} keyOf=${(/** @type {Volume} */ volume) => volume.name} empty=${say('volumes.none')} searchable=${searchable} />`;

@@ -5,7 +5,7 @@
  * @typedef {{
  *   name: string, stack: string, node: string, hostname: string, state: string, notice: string, size: number, createdAt: string, services: string[],
  *   moves: { atDrain: boolean, current: { kind: string, hostname: string, phase: string, done: number, total: number } | null, last: Outcome | null },
- *   backups: { repository: string, schedule: string, keep: string, isRunning: boolean, nextAt: string, dueAt: string, last: Outcome | null, lastGood: Outcome | null },
+ *   backups: { repository: string, schedule: string, keep: string, isRunning: boolean, nextAt: string, dueAt: string, last: Outcome | null, lastGood: Outcome | null, lastCheck: Outcome | null, lastGoodCheck: Outcome | null },
  * }} Volume
  */
 /** @typedef {{ what: string, kind: 'bad' | 'warn', reason: string }} Trouble */

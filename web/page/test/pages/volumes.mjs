@@ -58,6 +58,13 @@ describe('volumes', () => {
         assert.equal(await page.getByRole('group', { name: 'Snapshots' }).locator('tbody tr').count(), 1);
     });
 
+    test('a snapshot is restored', async () => {
+        await click('Restore');
+        await confirm('Restore');
+        // The volume has no command that loads a dump.
+        await sees('io.panal.backup.load');
+    });
+
     test('a volume moves to another node, and a repository that is a directory stays behind', async () => {
         browser.expects(/500.*snapshots/);
         await click('Move');

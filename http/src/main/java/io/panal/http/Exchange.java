@@ -17,6 +17,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
+import io.netty.util.AttributeKey;
 import io.panal.core.api.Query;
 import java.io.IOException;
 import java.io.InputStream;
@@ -35,6 +36,8 @@ import org.jspecify.annotations.Nullable;
 public final class Exchange {
     /// The media type of Docker's JSON bodies.
     public static final String JSON = "application/json";
+
+    private static final AttributeKey<String> REMEMBERED = AttributeKey.valueOf("remembered");
 
     private final Channel channel;
     private final Connection connection;
@@ -109,6 +112,15 @@ public final class Exchange {
     /// The first value of a header; ignores case.
     public Optional<String> header(String name) {
         return Optional.ofNullable(request.headers().get(name));
+    }
+
+    /// What an earlier request on the same connection has stored with [#remember].
+    public Optional<String> remembered() {
+        return Optional.ofNullable(channel.attr(REMEMBERED).get());
+    }
+
+    public void remember(String text) {
+        channel.attr(REMEMBERED).set(text);
     }
 
     /// The client's address; empty on the unix socket.

@@ -56,12 +56,15 @@ import io.panal.node.swarm.SwarmNode;
 import io.panal.node.swarm.SwarmProxies;
 import io.panal.node.swarm.SwarmUsages;
 import io.panal.node.usage.UsageRecorder;
-import io.panal.node.volumes.VolumeCopies;
-import io.panal.node.volumes.VolumeKeeper;
+import io.panal.node.work.KeptVolumes;
+import io.panal.node.work.TaskTrials;
 import io.panal.node.work.TaskWork;
 import io.panal.proxy.haproxy.HttpsProxy;
 import io.panal.volumes.backup.Restic;
 import io.panal.volumes.backup.VolumeBackups;
+import io.panal.volumes.keeper.VolumeCopies;
+import io.panal.volumes.keeper.VolumeInquiries;
+import io.panal.volumes.keeper.VolumeKeeper;
 import java.io.IOException;
 import java.net.ProxySelector;
 import java.nio.channels.FileChannel;
@@ -233,9 +236,10 @@ public final class Daemon {
                             : Substitutes.NONE);
             var taskImages = new TaskImages(images, shared);
             Restic.Setup restic = Restic.Setup.standard(options.directories().run());
-            var backups = new VolumeBackups(opened.containers(), volumes.root().resolve(".backups"), restic);
+            var backups = new VolumeBackups(
+                    opened.containers(), volumes.root().resolve(".backups"), restic, VolumeBackups.SILENCE);
             backups.recover();
-            var keeping = new VolumeKeeper.Parts(volumes, containers, shared, taskImages::ensure, backups);
+            var keeping = new KeptVolumes(volumes, containers, shared, taskImages);
             var usage = new UsageRecorder(opened.containers());
             var proxy = new HttpsProxy(
                     options.directories().run(), options.directories().data(), opened.dataplane());
@@ -250,10 +254,17 @@ public final class Daemon {
                             opened.dataplane(),
                             proxy,
                             taskImages,
-                            new VolumeKeeper(keeping, here.node()),
+                            new VolumeKeeper(
+                                    keeping, backups, here.node(), new TaskTrials(containers, taskImages, here)),
                             here,
                             agent),
-                    new NodeStreams(opened.containers(), opened.dataplane(), tasksSocket(), restic, usage, proxy),
+                    new NodeStreams(
+                            opened.containers(),
+                            opened.dataplane(),
+                            tasksSocket(),
+                            new VolumeInquiries(volumes, restic),
+                            usage,
+                            proxy),
                     attachments,
                     shared,
                     opened.dataplane().listeners(),
@@ -295,7 +306,7 @@ public final class Daemon {
                                     health,
                                     events,
                                     registries),
-                            new Engine.Host(containers, images, volumes, registry, restic));
+                            new Engine.Host(containers, images, volumes, registry, restic, taskImages));
                     HttpServer metrics = new HttpServer(engine.metricsHandler(), ClientLimits.standard(), Map.of());
                     HttpServer tasks =
                             new HttpServer(engine.tasksHandler(), ClientLimits.ofRoot(), Engine.headers(VERSION));

@@ -38,8 +38,8 @@ final class StoredForms {
             life containers.lifecycle.LifeRecord
             health containers.plan.Health
             volume containers.specification.Volumes$About
-            claim node.volumes.VolumeCopies$Claim
-            expiry node.volumes.VolumeCopies$Expiry
+            claim volumes.keeper.VolumeCopies$Claim
+            expiry volumes.keeper.VolumeCopies$Expiry
             network network.local.LocalNetwork
             attachment network.plan.TaskPlan
             arrival core.model.Node$Arrival

@@ -9,7 +9,6 @@ import io.panal.core.model.Task;
 import io.panal.core.model.Volume;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -93,7 +92,9 @@ final class SimulatedVolumes {
     void started(Assignment task) {
         for (Assignment other : running.values()) {
             boolean isSameService = other.service().name().equals(task.service().name());
-            if (isSameService && !Collections.disjoint(other.volumes(), task.volumes())) {
+            if (task.volumes().stream()
+                    .anyMatch(claim ->
+                            other.volumes().contains(claim) && (isSameService || !invariants.isShared(claim.name())))) {
                 throw new InvariantViolation("a volume never has two writers: tasks %s and %s run on %s"
                         .formatted(other.task(), task.task(), machine));
             }
@@ -141,6 +142,7 @@ final class SimulatedVolumes {
                         .orElse(0L),
                 own.filter(Copy::isFrozen).isPresent(),
                 order.role() instanceof VolumeOrder.Own owned && arrived.containsKey(order.volume() + owned.arrival()),
+                false,
                 false);
     }
 

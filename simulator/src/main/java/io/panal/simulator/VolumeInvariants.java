@@ -5,7 +5,9 @@ import io.panal.core.model.Node;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /// The rules about pinned volumes, and what they need to know: the rows that tasks have acknowledged.
 ///
@@ -17,6 +19,8 @@ final class VolumeInvariants {
             new TreeMap<>(Comparator.comparing(Data::volume).thenComparingInt(Data::number));
     private final Map<Id<Node>, SimulatedVolumes> disks = new TreeMap<>();
 
+    private final Set<String> shared = new TreeSet<>();
+
     /// @param number how many times the volume has begun empty, including this time
     record Data(String volume, int number) {}
 
@@ -26,6 +30,15 @@ final class VolumeInvariants {
 
     SimulatedVolumes diskOf(Id<Node> node) {
         return Objects.requireNonNull(disks.get(node));
+    }
+
+    /// A user has let several services write to a volume.
+    void share(String volume) {
+        shared.add(volume);
+    }
+
+    boolean isShared(String volume) {
+        return shared.contains(volume);
     }
 
     /// A user asks to give a volume's data up.

@@ -142,10 +142,10 @@ class PinnedVolumesTest {
         deploy("web", 1, "files");
 
         assertThat(user.places("web")).containsExactly(user.ownerOf("files").name());
-        assertThat(((Answer.Done) deploy("web", 2, "files")).warnings())
-                .singleElement()
+        assertThat(deploy("web", 2, "files"))
+                .isInstanceOf(Answer.Refused.class)
                 .asString()
-                .contains("begins empty");
+                .contains("io.panal.volume.writers=many");
     }
 
     @Test

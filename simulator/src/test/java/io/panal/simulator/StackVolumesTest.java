@@ -2,6 +2,11 @@ package io.panal.simulator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.panal.core.codec.Codec;
+import io.panal.core.manager.control.Command;
+import io.panal.core.model.Deployment;
+import io.panal.core.model.Id;
+import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Volume;
 import io.panal.core.volume.VolumeSettings;
 import java.io.IOException;
@@ -11,10 +16,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import tools.jackson.databind.node.ObjectNode;
 
 /// What the commands of stacks say about pinned volumes.
 class StackVolumesTest {
@@ -45,6 +52,22 @@ class StackVolumesTest {
     }
 
     @Test
+    void aRenameWithTwoReplicasByTheStockClientWaitsAlsoWhenTheFormerServiceIsGone() throws IOException {
+        stack("deploy", DB.formatted("", ""), 0);
+        var user = new VolumeUser(swarm);
+        ObjectNode spec = (ObjectNode)
+                Codec.JSON.tree(VolumeUser.spec("shop_base", "db", 2, "", "shop_data,com.docker.stack.namespace=shop"));
+        spec.putObject("Labels").put("com.docker.stack.namespace", "shop");
+        user.ask(new Command.CreateService(new Id<>("base"), Codec.JSON.bind(spec, ServiceSpec.class), "")
+                .withDeployment(Deployment.unlisted("run")));
+
+        assertThat(client.panal("service", "rm", "shop_db")).isZero();
+        swarm.world().advance(Duration.ofMinutes(1));
+
+        assertThat(user.places("shop_base")).hasSize(2).allMatch(why -> why.contains("several tasks"));
+    }
+
+    @Test
     void aVolumeIsNewOnceAndOutlivesItsStack() throws IOException {
         String file = DB.formatted("", "");
         assertThat(stack("deploy", file, 0)).contains("volume shop_data is new: it starts empty");
@@ -58,7 +81,6 @@ class StackVolumesTest {
     @ParameterizedTest(name = "{0}{1}")
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
             ``                                            | name: other | leaves its data behind: PLACE
-            , deploy: {replicas: 2}                       | ``          | is not pinned to its data: PLACE
             `` | labels: {io.panal.volume.pin: false}                   | is not pinned to its data: PLACE
             , deploy: {update_config: {order: start-first}} | ``        | is updated stop-first
             """)
@@ -68,6 +90,43 @@ class StackVolumesTest {
 
         assertThat(stack("diff", DB.formatted(service, volume), 1))
                 .contains("Warning: service shop_db " + warning.replace("PLACE", place()));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
+            db: {image: db, volumes: ['data:/data'], deploy: {replicas: 2}}   | several tasks
+            base: {image: db, volumes: ['data:/data'], deploy: {replicas: 2}} | several tasks
+            base: {image: db, volumes: ['data:/data']}                        | docker service rm shop_db
+            reader: {image: db, volumes: ['data:/data']}                      | docker service rm shop_db
+            """)
+    void aSecondWriterIsRefused(String service, String advice) throws IOException {
+        String file = "services: {%s}\nvolumes: {data: {}}";
+        stack(
+                "deploy",
+                file.formatted(
+                        "db: {image: db, volumes: ['data:/data']}, reader: {image: db, volumes: ['data:/data:ro']}"),
+                0);
+        client.changes();
+
+        assertThat(stack("deploy", file.formatted(service), 1)).contains(advice, "io.panal.volume.writers=many");
+        assertThat(client.changes()).isEmpty();
+    }
+
+    @Test
+    void theServicesOfOneFileShareVolumesAlsoAfterTheirRemoval() throws IOException {
+        Stream.of("a", "b", "c").forEach(name -> swarm.volumeInvariants().share("shop_" + name + name));
+        String file = """
+                services:
+                  a: {image: db, volumes: ['aa:/data']}
+                  b: {image: db, volumes: ['bb:/data']}
+                  c: {image: db, volumes: ['cc:/data']}
+                  many: {image: db, volumes: ['aa:/a'], deploy: {replicas: 2}}
+                  sum: {image: db, volumes: ['aa:/a', 'bb:/b', 'cc:/c']}
+                volumes: {aa: {}, bb: {}, cc: {}}
+                """;
+        stack("deploy", file, 0);
+        assertThat(client.panal("stack", "rm", "shop")).isZero();
+        stack("deploy", file, 0);
     }
 
     @Test

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Timeout;
 class VolumeChaosTest {
     private static final List<String> VOLUMES = List.of("rows", "files", "shard-1", "shard-2");
     private static final String DRAIN = ",io.panal.volume.move=drain";
+    private static final String SHARED = "files" + DRAIN + ",io.panal.volume.writers=many";
 
     /// `-Dpanal.seeds=FROM-TO` runs other seeds.
     @Test
@@ -52,12 +53,13 @@ class VolumeChaosTest {
             world = new World(seed);
             swarm = seed % 3 == 0 ? SimulatedSwarm.voting(world, 3, 2) : SimulatedSwarm.of(world, 3, 2);
             user = new VolumeUser(swarm);
+            swarm.volumeInvariants().share("files");
         }
 
         private List<ServiceSpec> specs(String image) {
             return List.of(
-                    VolumeUser.spec("db", image, 1, "", "rows" + DRAIN, "files" + DRAIN),
-                    VolumeUser.spec("indexer", image, 1, "", "files" + DRAIN),
+                    VolumeUser.spec("db", image, 1, "", "rows" + DRAIN, SHARED),
+                    VolumeUser.spec("indexer", image, 1, "", SHARED),
                     VolumeUser.spec("shards", image, 2, "", "shard-{{.Task.Slot}}"));
         }
 

@@ -66,7 +66,7 @@ record VolumeUser(SimulatedSwarm swarm) {
 
     Command move(String volume, SimulatedMachine to) {
         return new Command.ChangeVolume(
-                volume, new VolumeRequest.Move(swarm.world().freshName(), to.id()));
+                volume, new VolumeRequest.Move(swarm.world().freshName(), to.id(), false));
     }
 
     Command forget(Volume volume) {

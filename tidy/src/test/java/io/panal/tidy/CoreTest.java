@@ -36,7 +36,10 @@ class CoreTest {
                         "java.nio.channels..",
                         "java.util.concurrent..",
                         "java.util.logging..",
-                        "javax..")
+                        "javax.management..",
+                        "javax.naming..",
+                        "javax.net..",
+                        "javax.sql..")
                 .check(Code.MAIN);
         noClassOfCore()
                 .should()

@@ -12,15 +12,16 @@ public final class SnapshotRows {
 
     /// @param answer has them as `Snapshots`
     public static String table(JsonObject answer) {
-        var text = new StringBuilder("ID\tTIME\tNODE\tMETHOD\tSIZE\n");
+        var text = new StringBuilder("ID\tTIME\tNODE\tMETHOD\tSIZE\tSWARM\n");
         for (JsonObject snapshot : answer.trees("Snapshots")) {
-            text.append("%s\t%s\t%s\t%s\t%s\n"
+            text.append("%s\t%s\t%s\t%s\t%s\t%s\n"
                     .formatted(
                             snapshot.text("ID"),
                             time(snapshot),
                             snapshot.text("Hostname"),
                             snapshot.text("Method"),
-                            snapshot.has("SizeBytes") ? Sizes.decimal(snapshot.number("SizeBytes")) : ""));
+                            snapshot.has("SizeBytes") ? Sizes.decimal(snapshot.number("SizeBytes")) : "",
+                            snapshot.isTrue("IsOwn") ? "this one" : snapshot.text("Swarm")));
         }
         return Columns.align(text.toString());
     }

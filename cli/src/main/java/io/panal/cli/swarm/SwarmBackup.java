@@ -12,12 +12,16 @@ import java.util.List;
 /// `swarm backup`.
 final class SwarmBackup implements Subcommand.Action {
     private static final CommandUsage USAGE = CommandUsage.of(
-            "panal swarm backup", "[OPTIONS]", "Back up the swarm's state with restic", """
+            "panal swarm backup",
+            "[OPTIONS]",
+            "Back up the swarm's state and its built images with restic",
+            """
             --keep string   Snapshots to keep, such as "last=3,daily=7" (default all)
             --schedule string   Repeat it at these times, such as "0 3 * * *"; "" ends that
             --timezone string   Time zone of the schedule (default UTC)
             --to string   Secret with the repository's settings (default that of the schedule)
-            """, CommandUsage.Arity.NONE);
+            """,
+            CommandUsage.Arity.NONE);
 
     private SwarmBackup() {}
 
@@ -34,9 +38,14 @@ final class SwarmBackup implements Subcommand.Action {
             }
         }
         JsonObject saved = session.engine().post("/panal/swarm/backup", request.map());
-        session.out().println("The swarm's state is saved as snapshot %s.".formatted(saved.text("Snapshot")));
+        session.out().println("The swarm's state is saved as snapshot %.8s.".formatted(saved.text("Snapshot")));
         if (!saved.text("Notice").isEmpty()) {
             session.err().println("Warning: " + saved.text("Notice"));
+        }
+        if (saved.isTrue("HasWeakPassword")) {
+            session.err()
+                    .println(
+                            "Warning: a node could guess RESTIC_PASSWORD from the one that it gets. Take 20 random characters or more, as from `openssl rand -hex 16`.");
         }
         if (arguments.has("to")) {
             session.err().print("""

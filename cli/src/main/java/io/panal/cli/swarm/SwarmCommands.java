@@ -1,6 +1,7 @@
 package io.panal.cli.swarm;
 
 import io.panal.cli.command.Subcommand;
+import io.panal.cli.volume.SwarmRecover;
 import java.util.List;
 import java.util.Optional;
 
@@ -14,6 +15,7 @@ public final class SwarmCommands {
             "join",
             "join-token",
             "leave",
+            "recover",
             "restore",
             "unlock",
             "unlock-key",
@@ -35,6 +37,7 @@ public final class SwarmCommands {
                     case "join" -> SwarmJoin.command();
                     case "join-token" -> JoinTokenCommand.command();
                     case "leave" -> SwarmLeave.command();
+                    case "recover" -> SwarmRecover.command();
                     case "restore" -> SwarmRestore.command();
                     case "unlock" -> SwarmUnlock.command();
                     case "unlock-key" -> UnlockKey.command();

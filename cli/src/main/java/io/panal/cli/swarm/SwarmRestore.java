@@ -46,11 +46,11 @@ final class SwarmRestore implements Subcommand.Action {
         }
         JsonObject restored = session.engine().post("/panal/swarm/restore", request.map());
         session.out().print("""
-                        Swarm restored from snapshot %s of %s: current node (%s) is its only manager.
+                Swarm restored from snapshot %s of %s: current node (%s) is its only manager.
 
-                        Nodes return by themselves if this one has the address of a former manager. Remove those that
-                        are lost with 'panal node rm --force', and promote others.
-                        """.formatted(restored.text("ID"), SnapshotRows.time(restored), restored.text("NodeID")));
+                Nodes return by themselves if this one has the address of a former manager. If they are lost,
+                join new ones ('panal swarm join-token worker'), and then run 'panal swarm recover'.
+                """.formatted(restored.text("ID"), SnapshotRows.time(restored), restored.text("NodeID")));
         UnlockKey.print(session, session.engine().get("/swarm/unlockkey").text("UnlockKey"));
         return 0;
     }

@@ -13,6 +13,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /// Shows the progress of a move or a restore, until the services run with the new copy.
 final class TransferWatch {
@@ -25,19 +26,19 @@ final class TransferWatch {
 
     private final Session session;
     private final String name;
-    private final String id;
+    private final Set<String> ids;
     private final String kind;
     private final Display display;
     private final Map<String, String> told = new HashMap<>();
     private Duration answeredAt;
     private Duration underWayAt;
 
-    /// @param id of the transfer
-    /// @param kind `move` or `restore`
-    TransferWatch(Session session, String name, String id, String kind, boolean quiet) {
+    /// @param ids of the transfers
+    /// @param kind `move`, `restore` or `recovery`
+    TransferWatch(Session session, String name, Set<String> ids, String kind, boolean quiet) {
         this.session = session;
         this.name = name;
-        this.id = id;
+        this.ids = ids;
         this.kind = kind;
         this.display = new Display(session.out(), session.isTerminal(), quiet);
         this.answeredAt = session.elapsed();
@@ -74,24 +75,25 @@ final class TransferWatch {
 
     private boolean look(EngineClient engine) throws CommandFailure, IOException {
         List<JsonObject> own = engine.list("/panal/volumes").stream()
-                .filter(volume -> volume.text("Transfer.ID").equals(id)
-                        || volume.text("LastTransfer.ID").equals(id))
+                .filter(volume ->
+                        ids.contains(volume.text("Transfer.ID")) || ids.contains(volume.text("LastTransfer.ID")))
                 .toList();
         if (own.isEmpty()) {
             throw CommandFailure.because(
                     "volume %s was moved again or removed meanwhile: look at `panal volume ls`".formatted(name));
         }
         for (JsonObject volume : own) {
-            if (volume.text("LastTransfer.ID").equals(id)
+            if (ids.contains(volume.text("LastTransfer.ID"))
                     && !volume.text("LastTransfer.Error").isEmpty()) {
                 String where = volume.text("Hostname").isEmpty()
+                                || volume.text("State").equals("node removed")
                         ? ""
                         : "; volume %s stays on %s as it was".formatted(volume.text("Name"), volume.text("Hostname"));
                 throw CommandFailure.because(
                         "the %s failed: %s%s".formatted(kind, volume.text("LastTransfer.Error"), where));
             }
         }
-        if (own.stream().anyMatch(volume -> volume.text("Transfer.ID").equals(id))) {
+        if (own.stream().anyMatch(volume -> ids.contains(volume.text("Transfer.ID")))) {
             own.forEach(this::show);
             underWayAt = session.elapsed();
             return false;
@@ -133,9 +135,7 @@ final class TransferWatch {
             tell(volume.text("Name"), awaited.orElse("ready on " + volume.text("Hostname")));
             open = open.or(() -> awaited.map(why -> "%s, but not in use yet (%s)".formatted(where, why)));
         }
-        boolean isLoading =
-                volumes.stream().anyMatch(volume -> volume.text("Notice").startsWith("loading"));
-        underWayAt = isLoading ? session.elapsed() : underWayAt;
+
         if (open.isPresent() && session.elapsed().minus(underWayAt).compareTo(START_TIMEOUT) > 0) {
             throw CommandFailure.because(open.get() + ": `panal service why SERVICE` says more");
         }
@@ -144,8 +144,8 @@ final class TransferWatch {
                 String own = volume.text("Name");
                 String former = kind.equals("move")
                         ? " Its former node keeps a copy for a day, as %s.moved-*.".formatted(own)
-                        : volume.number("Epoch") > 1
-                                ? " Its former files stay on their node as %s.replaced-*, until you remove that volume there."
+                        : volume.number("Epoch") > 1 && kind.equals("restore")
+                                ? " Its former files stay on their node as %1$s.replaced-*: see `panal volume copies %1$s`."
                                         .formatted(own)
                                 : "";
                 session.out().println("Volume %s is on %s.%s".formatted(own, volume.text("Hostname"), former));

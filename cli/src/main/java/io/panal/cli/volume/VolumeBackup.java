@@ -12,8 +12,9 @@ import io.panal.client.session.CommandFailure;
 import io.panal.core.text.Sizes;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Locale;
 
-/// `volume backup`: begins a backup, and waits for its end.
+/// `volume backup` and `volume verify`: each begins its work, and waits for the end.
 final class VolumeBackup {
     private static final CommandUsage USAGE = CommandUsage.of(
             "panal volume backup",
@@ -28,11 +29,16 @@ final class VolumeBackup {
     private final Session session;
     private final String name;
     private final boolean isQuiet;
+
+    /// `Backup` or `Check`, as in the names of the API.
+    private final String kind;
+
     private final Display display;
     private Duration answeredAt;
     private String told = "";
 
-    private VolumeBackup(Arguments arguments, Session session) {
+    private VolumeBackup(Arguments arguments, Session session, String kind) {
+        this.kind = kind;
         this.session = session;
         name = arguments.operand(0);
         isQuiet = arguments.isOn("quiet");
@@ -42,26 +48,53 @@ final class VolumeBackup {
 
     static Subcommand command() {
         return new Subcommand.Leaf(
-                USAGE, (arguments, session) -> new VolumeBackup(arguments, session).run(arguments.text("to")));
+                USAGE,
+                (arguments, session) -> new VolumeBackup(arguments, session, "Backup").backUp(arguments.text("to")));
     }
 
-    private int run(String secret) throws CommandFailure, IOException {
-        boolean isFirst = !VolumeCommands.volume(session.engine(), name).has("LastGoodBackup");
-        String id = session.engine()
-                .post(
-                        RequestPath.of(VolumeCommands.PATH, name, "/backup")
-                                .with("repository", secret)
-                                .toString(),
-                        null)
-                .text("ID");
+    static Subcommand verify() {
+        var usage = CommandUsage.of(
+                "panal volume verify",
+                "[OPTIONS] VOLUME",
+                "Restore the last backup beside a volume, and try its service on that without a network",
+                """
+            --command string   Command that must succeed in the container (default: the label io.panal.backup.check, or the health check)
+            --from string   Secret with the repository's settings (default: the label io.panal.backup.to)
+            -q, --quiet   Only display the snapshot's ID
+            """,
+                CommandUsage.Arity.ONE);
+        return new Subcommand.Leaf(usage, (arguments, session) -> {
+            new VolumeBackup(arguments, session, "Check")
+                    .run(RequestPath.of(VolumeCommands.PATH, arguments.operand(0), "/verify")
+                            .with("repository", arguments.text("from"))
+                            .with("command", arguments.text("command")));
+            return 0;
+        });
+    }
+
+    private boolean isCheck() {
+        return kind.equals("Check");
+    }
+
+    private String word() {
+        return kind.toLowerCase(Locale.ROOT);
+    }
+
+    private void run(RequestPath request) throws CommandFailure, IOException {
+        String id = session.engine().post(request.toString(), null).text("ID");
         Watch.until(
                 session,
                 () -> hasEnded(id),
                 TransferWatch.INTERRUPTED,
                 () -> session.err()
                         .println(
-                                "\nThe backup continues in the background. `panal volume ls` shows it, and `panal volume cancel %s` ends it."
-                                        .formatted(name)));
+                                "\nThe %s continues in the background. `panal volume ls` shows it, and `panal volume cancel %s` ends it."
+                                        .formatted(word(), name)));
+    }
+
+    private int backUp(String secret) throws CommandFailure, IOException {
+        boolean isFirst = !VolumeCommands.volume(session.engine(), name).has("LastGoodBackup");
+        run(RequestPath.of(VolumeCommands.PATH, name, "/backup").with("repository", secret));
         if (isFirst) {
             session.err()
                     .println(
@@ -84,25 +117,37 @@ final class VolumeBackup {
             return false;
         }
         if (volume.text("Backup.ID").equals(id)) {
-            String step =
-                    "saving %s on %s".formatted(Sizes.decimal(volume.number("SizeBytes")), volume.text("Hostname"));
+            String step = (isCheck() ? "trying its backup" : "saving " + Sizes.decimal(volume.number("SizeBytes")))
+                    + " on " + volume.text("Hostname");
             if (!step.equals(told)) {
                 display.line(name, step);
                 told = step;
             }
             return false;
         }
-        JsonObject end = volume.tree(volume.text("LastGoodBackup.ID").equals(id) ? "LastGoodBackup" : "LastBackup");
+        JsonObject end = volume.tree((volume.text("LastGood" + kind + ".ID").equals(id) ? "LastGood" : "Last") + kind);
         if (!end.text("ID").equals(id)) {
             throw CommandFailure.because(
                     "another backup has followed: look at `panal volume snapshots %s`".formatted(name));
         }
         if (!end.text("Error").isEmpty()) {
             throw CommandFailure.because(
-                    "the backup failed on %s: %s".formatted(volume.text("Hostname"), end.text("Error")));
+                    "the %s failed on %s: %s".formatted(word(), volume.text("Hostname"), end.text("Error")));
         }
         String snapshot = end.text("Snapshot");
-        session.out().println(isQuiet ? snapshot : "Volume %s is saved as snapshot %s.".formatted(name, snapshot));
+        session.out()
+                .println(
+                        isQuiet
+                                ? snapshot
+                                : (isCheck()
+                                                ? "Snapshot %2$s of volume %1$s is proven: its service runs on the restored data."
+                                                : "Volume %s is saved as snapshot %s.")
+                                        .formatted(name, snapshot));
+        if (end.isTrue("IsNearlyEmpty")) {
+            session.err()
+                    .println(
+                            "Warning: the snapshot has next to no data. Check that the service keeps its data where the volume is mounted.");
+        }
         if (!end.text("Warning").isEmpty()) {
             session.err().println("Warning: " + end.text("Warning"));
         }

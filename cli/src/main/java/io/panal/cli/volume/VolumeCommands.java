@@ -14,8 +14,20 @@ import java.util.Optional;
 public final class VolumeCommands {
     static final String PATH = "/panal/volumes/";
 
-    private static final List<String> NAMES =
-            List.of("backup", "cancel", "forget", "inspect", "ls", "move", "restore", "rm", "snapshots");
+    private static final List<String> NAMES = List.of(
+            "adopt",
+            "backup",
+            "cancel",
+            "copies",
+            "forget",
+            "inspect",
+            "ls",
+            "move",
+            "repository",
+            "restore",
+            "rm",
+            "snapshots",
+            "verify");
 
     private VolumeCommands() {}
 
@@ -26,6 +38,10 @@ public final class VolumeCommands {
     private static Optional<Subcommand> find(String name) {
         return Optional.ofNullable(
                 switch (name) {
+                    case "adopt" -> VolumeAdopt.adopt();
+                    case "copies" -> VolumeAdopt.copies();
+                    case "repository" -> VolumeRestore.repository();
+                    case "verify" -> VolumeBackup.verify();
                     case "backup" -> VolumeBackup.command();
                     case "cancel" -> cancel();
                     case "forget" -> VolumeRemove.forget();

@@ -29,7 +29,7 @@ final class VolumeList implements Subcommand.Action {
 
     private static final ListKind LISTING = new ListKind(
             "*volume.volumeContext",
-            "table {{.Name}}\t{{.Node}}\t{{.Status}}\t{{.Size}}\t{{.Services}}\t{{.LastBackup}}",
+            "table {{.Name}}\t{{.Node}}\t{{.Status}}\t{{.Size}}\t{{.Services}}\t{{.LastBackup}}\t{{.Proven}}",
             Map.of(
                     "Name",
                     "NAME",
@@ -43,6 +43,8 @@ final class VolumeList implements Subcommand.Action {
                     "SERVICES",
                     "LastBackup",
                     "LAST BACKUP",
+                    "Proven",
+                    "PROVEN",
                     "Epoch",
                     "EPOCH"));
 
@@ -62,7 +64,8 @@ final class VolumeList implements Subcommand.Action {
             row.put("Status", status(volume));
             row.put("Size", Sizes.decimal(volume.number("SizeBytes")));
             row.put("Services", String.join(", ", volume.texts("Services")));
-            row.put("LastBackup", lastBackup(volume, session.now()));
+            row.put("LastBackup", last("Backup", volume, session.now()));
+            row.put("Proven", last("Check", volume, session.now()));
             row.put("Epoch", volume.number("Epoch"));
             rows.add(row);
         }
@@ -81,13 +84,19 @@ final class VolumeList implements Subcommand.Action {
             case "down" -> "Node down";
             case "expected" -> "Preparing";
             case "ready" ->
-                !volume.text("Notice").isEmpty() ? "Not ready" : volume.has("Backup") ? "Backing up" : "Ready";
+                !volume.text("Notice").isEmpty()
+                        ? "Not ready"
+                        : volume.isTrue("Backup.IsCheck") ? "Verifying" : volume.has("Backup") ? "Backing up" : "Ready";
             case String other -> Text.capital(other);
         };
     }
 
-    private static String lastBackup(JsonObject volume, Instant now) {
-        String good = volume.has("LastGoodBackup") ? Text.ago(volume.text("LastGoodBackup.At"), now) : "Never";
-        return volume.text("LastBackup.Error").isEmpty() ? good : good + " (the latest failed)";
+    /// @param kind `Backup` or `Check`
+    private static String last(String kind, JsonObject volume, Instant now) {
+        JsonObject last = volume.tree("LastGood" + kind);
+        String good = last.has("At")
+                ? Text.ago(last.text("At"), now) + (last.isTrue("IsNearlyEmpty") ? " (empty)" : "")
+                : "Never";
+        return volume.text("Last" + kind + ".Error").isEmpty() ? good : good + " (the latest failed)";
     }
 }

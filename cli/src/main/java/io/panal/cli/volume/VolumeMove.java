@@ -7,6 +7,7 @@ import io.panal.cli.command.Subcommand;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.session.CommandFailure;
 import java.io.IOException;
+import java.util.Set;
 
 /// `volume move`.
 final class VolumeMove implements Subcommand.Action {
@@ -14,7 +15,7 @@ final class VolumeMove implements Subcommand.Action {
             "panal volume move",
             "[OPTIONS] VOLUME NODE",
             "Move a volume and its services to another node",
-            "-d, --detach   Exit immediately instead of waiting for the move\n-q, --quiet   Suppress progress output\n",
+            "-d, --detach   Exit immediately instead of waiting for the move\n-f, --force   Move although a writable bind mount stays behind\n-q, --quiet   Suppress progress output\n",
             CommandUsage.Arity.TWO);
 
     private VolumeMove() {}
@@ -30,13 +31,14 @@ final class VolumeMove implements Subcommand.Action {
                 .post(
                         RequestPath.of(VolumeCommands.PATH, name, "/move")
                                 .with("node", arguments.operand(1))
+                                .with("force", arguments.isOn("force"))
                                 .toString(),
                         null)
                 .text("ID");
         if (arguments.isOn("detach")) {
             session.out().println("Volume %s is moving. `panal volume ls` shows how far it has come.".formatted(name));
         } else {
-            new TransferWatch(session, name, id, "move", arguments.isOn("quiet")).await();
+            new TransferWatch(session, name, Set.of(id), "move", arguments.isOn("quiet")).await();
         }
         return 0;
     }

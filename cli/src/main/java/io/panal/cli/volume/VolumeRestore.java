@@ -2,16 +2,19 @@ package io.panal.cli.volume;
 
 import io.panal.cli.command.Arguments;
 import io.panal.cli.command.CommandUsage;
+import io.panal.cli.command.OptionFiles;
 import io.panal.cli.command.Session;
 import io.panal.cli.command.Subcommand;
 import io.panal.cli.shown.SnapshotRows;
 import io.panal.client.engine.RequestPath;
 import io.panal.client.json.JsonObject;
 import io.panal.client.session.CommandFailure;
+import io.panal.core.volume.Repositories;
 import java.io.IOException;
 import java.util.List;
+import java.util.Set;
 
-/// `volume restore` and `volume snapshots`. The volume need not exist for either.
+/// `volume restore`, `snapshots` and `repository`. The volume need not exist for them.
 final class VolumeRestore {
     private static final String FROM =
             "--from string   Secret with the repository's settings (default: the label io.panal.backup.to)\n";
@@ -21,10 +24,11 @@ final class VolumeRestore {
     static Subcommand restore() {
         var usage = CommandUsage.of(
                 "panal volume restore",
-                "[OPTIONS] VOLUME [SNAPSHOT]",
-                "Replace a volume by its newest backup, or by SNAPSHOT; its former files are set aside",
+                "[OPTIONS] VOLUME [SNAPSHOT|latest]",
+                "Replace a volume by its last good backup, or by SNAPSHOT; its former files are set aside",
                 "--as string   Restore into this other volume\n" + FROM + """
                 --node string   Node that gets the volume (default: its own, if that is up)
+                --only   Leave the other volumes of its service as they are
                 -q, --quiet   Suppress progress output
                 """,
                 new CommandUsage.Arity(1, 2, false));
@@ -35,44 +39,73 @@ final class VolumeRestore {
         String name = arguments.text("as", arguments.operand(0));
         RequestPath path = RequestPath.of(VolumeCommands.PATH, name, "/restore")
                 .with("source", arguments.operand(0))
-                .with("snapshot", arguments.operands().size() > 1 ? arguments.operand(1) : newest(arguments, session))
+                .with("snapshot", arguments.operands().size() > 1 ? arguments.operand(1) : "")
+                .with("only", arguments.isOn("only"))
                 .with("repository", arguments.text("from"))
                 .with("node", arguments.text("node"));
-        String id = session.engine().post(path.toString(), null).text("ID");
-        new TransferWatch(session, name, id, "restore", arguments.isOn("quiet")).await();
+        new TransferWatch(session, name, Set.of(begin(name, path, session)), "restore", arguments.isOn("quiet"))
+                .await();
         return 0;
     }
 
-    /// The client chooses, because the target may see another directory under the repository's path, with older
-    /// snapshots.
-    private static String newest(Arguments arguments, Session session) throws CommandFailure, IOException {
-        String name = arguments.operand(0);
-        String lastGood = arguments.has("from")
-                ? ""
-                : session.engine().list("/panal/volumes").stream()
-                        .filter(volume -> volume.text("Name").equals(name))
-                        .map(volume -> volume.text("LastGoodBackup.Snapshot"))
-                        .findFirst()
-                        .orElse("");
-        List<JsonObject> snapshots =
-                session.engine().get(snapshotsPath(arguments)).trees("Snapshots");
-        if (!lastGood.isEmpty() && snapshots.stream().noneMatch(snapshot -> lastGood.startsWith(snapshot.text("ID")))) {
-            throw CommandFailure.because(
-                    "the repository lacks snapshot %1$s, the last good backup of volume %2$s; a directory stays on the node that made the backup. Name a snapshot: `panal volume restore %2$s %1$s --node NODE` for that node, or one of `panal volume snapshots %2$s`"
-                            .formatted(lastGood, name));
+    /// Says which snapshot the manager has chosen.
+    ///
+    /// @return the transfer's id
+    static String begin(String name, RequestPath path, Session session) throws CommandFailure, IOException {
+        JsonObject begun = session.engine().post(path.toString(), null);
+        List<String> others = begun.texts("Companions");
+        session.out()
+                .println("Restoring snapshot %s of %s into %s%s."
+                        .formatted(
+                                begun.text("Snapshot.ID"),
+                                SnapshotRows.time(begun.tree("Snapshot")),
+                                name,
+                                others.isEmpty() ? "" : ", together with " + String.join(", ", others)));
+        if (begun.has("Newer")) {
+            session.out().flush();
+            session.err()
+                    .println(
+                            "Warning: the repository also has the newer snapshot %s of %s, of which the swarm has no record. If you trust it: `panal volume restore %s %1$s`"
+                                    .formatted(begun.text("Newer.ID"), SnapshotRows.time(begun.tree("Newer")), name));
         }
-        if (snapshots.isEmpty()) {
-            throw CommandFailure.because(
-                    "the repository has no snapshot of volume %s: check its name, and the secret".formatted(name));
-        }
-        JsonObject newest = snapshots.getLast();
-        session.out().println("Restoring snapshot %s of %s.".formatted(newest.text("ID"), SnapshotRows.time(newest)));
-        return newest.text("ID");
+        return begun.text("ID");
+    }
+
+    static Subcommand repository() {
+        var usage = CommandUsage.of(
+                "panal volume repository",
+                "FILE [VOLUME]",
+                "Print the variables with which restic opens the backups of a volume or of the state; FILE is that of the secret",
+                "",
+                new CommandUsage.Arity(1, 2, false));
+        return new Subcommand.Leaf(usage, (arguments, session) -> {
+            String path =
+                    arguments.operands().size() > 1 ? Repositories.pathOf(arguments.operand(1)) : Repositories.STATE;
+            String file = OptionFiles.read(arguments.operand(0));
+            List<String> lines = Repositories.derived(file, path)
+                    .lines()
+                    .filter(line -> line.matches("(RESTIC|AWS)_\\w+=.+"))
+                    .toList();
+            if (lines.stream().filter(line -> line.startsWith("RESTIC_")).count() < 2) {
+                throw CommandFailure.because(
+                        "%s lacks RESTIC_REPOSITORY or RESTIC_PASSWORD: name the file from which the secret was made"
+                                .formatted(arguments.operand(0)));
+            }
+            if (file.lines().anyMatch(line -> line.matches("(CA_CERTIFICATE|SFTP_PRIVATE_KEY)=.+"))) {
+                session.err()
+                        .println(
+                                "restic also needs the file's CA_CERTIFICATE or SFTP_PRIVATE_KEY: decode it with base64 -d, and give it to --cacert or to ssh.");
+            }
+            lines.forEach(line ->
+                    session.out().println("export " + line.replace("'", "'\\''").replaceFirst("=", "='") + "'"));
+            return 0;
+        });
     }
 
     private static String snapshotsPath(Arguments arguments) {
         return RequestPath.of(VolumeCommands.PATH, arguments.operand(0), "/snapshots")
                 .with("repository", arguments.text("from"))
+                .with("node", arguments.text("node"))
                 .toString();
     }
 
@@ -81,7 +114,7 @@ final class VolumeRestore {
                 "panal volume snapshots",
                 "[OPTIONS] VOLUME",
                 "List the backups of a volume",
-                FROM,
+                FROM + "--node string   Node to ask, if the repository is a directory (default: the volume's)\n",
                 CommandUsage.Arity.ONE);
         return new Subcommand.Leaf(usage, (arguments, session) -> {
             session.out().print(SnapshotRows.table(session.engine().get(snapshotsPath(arguments))));

@@ -14,11 +14,26 @@ import java.util.Optional;
 /// @param answer of the daemon to a step that creates an object or updates a service, otherwise empty
 /// @param failure the error if it failed
 record Outcome(DeploymentStep step, JsonObject answer, Optional<IOException> failure) {
+    /// What the request for a service has besides its spec.
+    ///
+    /// @param header registry credentials
+    /// @param deployment the same for all requests of one run
+    record Extras(String header, String deployment, TargetStack target, String service) {
+        String on(RequestPath path) {
+            // The comma keeps an empty list in the request.
+            return (target.uses(service).isEmpty()
+                            ? path
+                            : path.with("deployment", deployment)
+                                    .with("companions", String.join(",", target.sharers(service, true)) + ",")
+                                    .with("neighbours", String.join(",", target.sharers(service, false))))
+                    .toString();
+        }
+    }
+
     /// @param ids of newly created secrets and configs, by kind and name
-    /// @param header registry credentials for a service
-    static Outcome of(DeploymentStep step, EngineClient engine, Map<String, String> ids, String header) {
+    static Outcome of(DeploymentStep step, EngineClient engine, Map<String, String> ids, Extras extras) {
         try {
-            return new Outcome(step, done(step, engine, ids, header), Optional.empty());
+            return new Outcome(step, done(step, engine, ids, extras), Optional.empty());
         } catch (IOException failure) {
             return new Outcome(step, JsonObject.empty(), Optional.of(failure));
         }
@@ -40,8 +55,9 @@ record Outcome(DeploymentStep step, JsonObject answer, Optional<IOException> fai
         return failure.map(FailureKind::of);
     }
 
-    private static JsonObject done(DeploymentStep step, EngineClient engine, Map<String, String> ids, String header)
+    private static JsonObject done(DeploymentStep step, EngineClient engine, Map<String, String> ids, Extras extras)
             throws IOException {
+        String header = extras.header();
         switch (step) {
             case DeploymentStep.Make(ObjectKind kind, JsonObject body, JsonObject _) -> {
                 return engine.post(kind.path() + "/create", body.map());
@@ -51,14 +67,17 @@ record Outcome(DeploymentStep step, JsonObject answer, Optional<IOException> fai
                 engine.post(update(kind.path() + "/", object).toString(), spec.map());
             }
             case DeploymentStep.Create(JsonObject spec) -> {
-                return engine.post("/services/create", named(spec, ids).map(), header);
+                return engine.post(
+                        extras.on(RequestPath.of("/services/create")),
+                        named(spec, ids).map(),
+                        header);
             }
             case DeploymentStep.Update update -> {
                 RequestPath query = update("/services/", update.service());
                 if (header.isEmpty()) {
                     query.with("registryAuthFrom", "spec");
                 }
-                return engine.post(query.toString(), named(update.spec(), ids).map(), header);
+                return engine.post(extras.on(query), named(update.spec(), ids).map(), header);
             }
             case DeploymentStep.RemoveService(JsonObject service) ->
                 engine.delete(RequestPath.of("/services/", service.text("ID")).toString());

@@ -35,6 +35,7 @@ record StackChanges(
         warnings.addAll(volumes.warnings());
         List<String> ofServices = new ArrayList<>(EarlyRefusals.ports(requests, present, changes.services()));
         ofServices.addAll(EarlyRefusals.rights(requests, changes.services()));
+        ofServices.addAll(volumes.refusals());
         return new StackChanges(present, changes, ofServices, warnings, volumes.facts());
     }
 

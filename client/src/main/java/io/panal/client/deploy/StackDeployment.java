@@ -13,6 +13,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 
 /// Deploys a stack.
 ///
@@ -30,6 +31,7 @@ public final class StackDeployment {
     private final boolean prune;
     private final Map<String, String> ids = new HashMap<>();
     private final Set<String> changed = new HashSet<>();
+    private final String id = UUID.randomUUID().toString();
     private String trouble = "";
 
     /// @param prune whether to remove objects that are no longer in the file
@@ -167,7 +169,11 @@ public final class StackDeployment {
                         DeploymentStep.RemoveService _,
                         DeploymentStep.RemovePart _ -> "";
             };
-            works.add(engine -> Outcome.of(step, engine, ids, header));
+            works.add(engine -> Outcome.of(
+                    step,
+                    engine,
+                    ids,
+                    new Outcome.Extras(header, id, target, step.spec().text("Name"))));
         }
         List<Outcome> outcomes = requests.all(works);
         for (Outcome outcome : outcomes) {

@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /// A stack as it should be, as request bodies of the Engine API.
@@ -70,5 +71,28 @@ public record TargetStack(
 
     List<JsonObject> of(ObjectKind kind) {
         return parts.getOrDefault(kind, List.of());
+    }
+
+    /// The other services of the file that mount a volume of a service.
+    ///
+    /// @param bothWrite whether to take those that write to one with it, or the rest
+    List<String> sharers(String service, boolean bothWrite) {
+        return volumes.keySet().stream()
+                .filter(other -> !other.equals(service)
+                        && share(service, other, _ -> true)
+                        && share(service, other, VolumeUse::isWritable) == bothWrite)
+                .sorted()
+                .toList();
+    }
+
+    private boolean share(String one, String other, Predicate<VolumeUse> counts) {
+        return uses(one).stream()
+                .filter(counts)
+                .anyMatch(use ->
+                        uses(other).stream().filter(counts).map(VolumeUse::name).anyMatch(use.name()::equals));
+    }
+
+    List<VolumeUse> uses(String service) {
+        return volumes.getOrDefault(service, List.of());
     }
 }

@@ -7,6 +7,7 @@ import io.panal.compose.stack.StackPlan;
 import io.panal.core.manager.scheduler.Constraint;
 import io.panal.core.model.Node;
 import io.panal.core.model.VolumeUse;
+import io.panal.core.volume.VolumeWriters;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -20,9 +21,10 @@ import java.util.TreeMap;
 ///
 /// @param facts where the volumes of changed services are
 /// @param warnings about services that will wait for a volume or leave its data behind
-record VolumeNotes(Set<String> facts, Set<String> warnings) {
+/// @param refusals what the manager would refuse
+record VolumeNotes(Set<String> facts, Set<String> warnings, Set<String> refusals) {
     static VolumeNotes none() {
-        return new VolumeNotes(new LinkedHashSet<>(), new LinkedHashSet<>());
+        return new VolumeNotes(new LinkedHashSet<>(), new LinkedHashSet<>(), new LinkedHashSet<>());
     }
 
     /// @param volumes by name
@@ -40,10 +42,20 @@ record VolumeNotes(Set<String> facts, Set<String> warnings) {
         ParallelRequests.Work<Optional<Swarm>> reading = VolumeNotes::read;
         requests.all(List.of(reading)).getFirst().ifPresent(swarm -> {
             for (DeploymentStep step : steps) {
-                List<VolumeUse> uses = target.volumes().getOrDefault(step.spec().text("Name"), List.of());
+                List<VolumeUse> uses = target.uses(step.spec().text("Name"));
+                notes.scattered(step, target, swarm);
                 uses.forEach(use -> notes.mounted(step, use, swarm));
                 notes.apart(step, uses, swarm);
-                notes.leftBehind(step, uses, swarm);
+                // A renamed service finds the data under its new name.
+                notes.leftBehind(
+                        step,
+                        step instanceof DeploymentStep.RemoveService
+                                ? target.volumes().values().stream()
+                                        .flatMap(List::stream)
+                                        .toList()
+                                : uses,
+                        swarm);
+                VolumeUse.displaced(places(former(step)), places(step.spec())).forEach(what -> notes.warn(step, what));
             }
         });
         return notes;
@@ -59,6 +71,14 @@ record VolumeNotes(Set<String> facts, Set<String> warnings) {
         return Optional.of(new Swarm(volumes, volumes.isEmpty() ? List.of() : SwarmNodes.list(engine)));
     }
 
+    private static Map<String, String> places(JsonObject spec) {
+        Map<String, String> places = new TreeMap<>();
+        spec.trees("TaskTemplate.ContainerSpec.Mounts").stream()
+                .filter(mount -> mount.text("Type").equals("volume"))
+                .forEach(mount -> places.put(mount.text("Target"), mount.text("Source")));
+        return places;
+    }
+
     private static JsonObject former(DeploymentStep step) {
         return switch (step) {
             case DeploymentStep.Update update -> update.service().tree("Spec");
@@ -70,21 +90,35 @@ record VolumeNotes(Set<String> facts, Set<String> warnings) {
         };
     }
 
+    /// `--prune` must not remove a service whose successor is then refused.
+    private void scattered(DeploymentStep step, TargetStack target, Swarm swarm) {
+        String service = step.spec().text("Name");
+        boolean isNewAndAlone = step instanceof DeploymentStep.Create
+                && target.sharers(service, true).isEmpty()
+                && target.sharers(service, false).isEmpty();
+        for (VolumeUse use : target.uses(service)) {
+            JsonObject volume = swarm.volumes().get(use.name());
+            if (volume != null
+                    && use.isScattered()
+                    && (isNewAndAlone || volume.texts("PinnedServices").contains(service))) {
+                refusals.add(VolumeWriters.severalTasks(service, use.name(), volume.text("Hostname")));
+            }
+        }
+    }
+
     private void mounted(DeploymentStep step, VolumeUse use, Swarm swarm) {
         JsonObject volume = swarm.volumes().get(use.name());
-        if (use.isPinned()
-                && use.isWritable()
-                && step.spec().text("UpdateConfig.Order").equals("start-first")) {
+        if (use.isExclusive() && step.spec().text("UpdateConfig.Order").equals("start-first")) {
             warn(step, "is updated stop-first, not start-first: two tasks would write to volume " + use.name());
         }
         if (volume == null) {
             boolean isNew = !SwarmVolumes.named(former(step)).contains(use.name())
                     && !use.name().contains(StackPlan.UNKNOWN_ID);
-            if (use.isPinned() && isNew) {
+            if (use.isPinned() && isNew && use.labels().containsKey("com.docker.stack.namespace")) {
                 facts.add(
                         "volume %s is new: it starts empty, unless a node has one of this name".formatted(use.name()));
             }
-        } else if (use.isPinned()) {
+        } else if (use.isPinned() || use.mayFollow()) {
             facts.add(SwarmVolumes.place(volume));
             obstacle(step.spec(), volume, swarm).ifPresent(why -> warn(step, "will wait: " + why));
         } else if (VolumeUse.allowsPinning(use.labels())

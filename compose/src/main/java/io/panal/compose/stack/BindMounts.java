@@ -11,6 +11,7 @@ import io.panal.core.model.ContainerSpec.Mount.BindOptions;
 import io.panal.core.model.ContainerSpec.SecretReference;
 import io.panal.core.model.Node;
 import io.panal.core.text.Sizes;
+import io.panal.core.volume.SystemPaths;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,10 +22,6 @@ import java.util.stream.Stream;
 /// An absolute source is a path of whichever node runs the task. A relative one is a path of the client's host: its
 /// files are copied to the nodes, or the service is pinned to the node that has them, or the mount is refused.
 final class BindMounts {
-    /// Paths that describe a node, so that each task is meant to get those of its own.
-    private static final List<String> OF_THE_SYSTEM = List.of(
-            "/proc /sys /dev /run /lib /boot /var/run /var/log /var/lib/docker /etc/localtime /etc/timezone /etc/machine-id"
-                    .split(" ", -1));
 
     private final String name;
     private final ProjectPart service;
@@ -56,8 +53,7 @@ final class BindMounts {
 
     private Mount ofEachNode(ProjectPart mount) {
         String source = source(mount);
-        boolean isMeant =
-                isGlobal() || source.equals("/") || OF_THE_SYSTEM.stream().anyMatch(top -> isInside(source, top));
+        boolean isMeant = isGlobal() || SystemPaths.contain(source);
         if (isMeant || !creates(mount)) {
             return bind(mount, creates(mount));
         }
@@ -123,7 +119,7 @@ final class BindMounts {
                 .flatMap(other -> other.parts("volumes").stream())
                 .filter(other -> other.text("type").orElse("").equals("bind") && !other.says("read_only"))
                 .filter(other -> isInside(source(other), own)
-                        || (isInside(own, source(other)) && !OF_THE_SYSTEM.contains(source(other))))
+                        || (isInside(own, source(other)) && !SystemPaths.ALL.contains(source(other))))
                 .findFirst();
     }
 

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.zip.GZIPInputStream;
 import tools.jackson.databind.json.JsonMapper;
 import tools.jackson.databind.node.ArrayNode;
@@ -60,6 +61,31 @@ public final class ArchiveSave {
             save.image(image);
         }
         save.finish();
+    }
+
+    /// Writes one image as it is stored, so that it keeps its digest when it is loaded.
+    ///
+    /// @param mediaType of its manifest or index
+    public static void saveUnchanged(ImageStore store, StoredImage image, String mediaType, OutputStream out)
+            throws IOException {
+        ArchiveSave save = new ArchiveSave(store, new TarWriter(out));
+        Set<String> blobs = new TreeSet<>(List.of(
+                image.digest(),
+                store.manifest(image).digest(),
+                image.configuration().id()));
+        store.layers(image).forEach(layer -> blobs.add(layer.digest()));
+        for (String digest : blobs) {
+            try (InputStream in = store.open(digest, 0)) {
+                save.file(path(digest), store.size(digest).orElseThrow(), in);
+            }
+        }
+        describe(
+                save.manifests.addObject(),
+                mediaType,
+                image.digest(),
+                store.size(image.digest()).orElseThrow());
+        save.index();
+        save.tar.finish();
     }
 
     private void folder(String name) throws IOException {
@@ -178,12 +204,16 @@ public final class ArchiveSave {
         node.put("size", sizeBytes);
     }
 
-    private void finish() throws IOException {
+    private void index() throws IOException {
         ObjectNode index = JsonMapper.shared().createObjectNode();
         index.put("schemaVersion", 2);
         index.put("mediaType", MediaType.OCI_INDEX);
         index.set("manifests", manifests);
         file("index.json", JsonMapper.shared().writeValueAsBytes(index));
+    }
+
+    private void finish() throws IOException {
+        index();
         file("manifest.json", JsonMapper.shared().writeValueAsBytes(list));
         file("oci-layout", "{\"imageLayoutVersion\": \"1.0.0\"}".getBytes(StandardCharsets.UTF_8));
         if (!repositories.isEmpty()) {

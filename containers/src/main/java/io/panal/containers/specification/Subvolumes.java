@@ -42,18 +42,9 @@ public final class Subvolumes {
     ///
     /// @param snapshot a new name in an existing directory of the same file system
     public static void snapshot(Path subvolume, Path snapshot) throws IOException {
-        snapshot(subvolume, snapshot, true);
-    }
-
-    /// As [#snapshot(Path, Path)], but the snapshot can be changed.
-    public static void writableSnapshot(Path subvolume, Path snapshot) throws IOException {
-        snapshot(subvolume, snapshot, false);
-    }
-
-    private static void snapshot(Path subvolume, Path snapshot, boolean isReadOnly) throws IOException {
         try (OpenFile source = OpenFile.directory(subvolume);
                 OpenFile parent = OpenFile.directory(snapshot.resolveSibling(""))) {
-            Btrfs.snapshot(source, parent, name(snapshot), isReadOnly);
+            Btrfs.snapshot(source, parent, name(snapshot));
         }
     }
 

@@ -1,5 +1,6 @@
 package io.panal.containers.specification;
 
+import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.plan.MountPlan;
 import io.panal.core.codec.Codec;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
 
 /// The local volumes of this host. Each has a directory with its files and a description.
 public final class Volumes {
+    private static final Pattern UNNAMED = Pattern.compile("[0-9a-f]{64}");
     private static final System.Logger LOG = System.getLogger(Volumes.class.getName());
     private static final Pattern ANONYMOUS = Pattern.compile("[0-9a-f]{64}");
     private static final List<String> OPTIONS = List.of("device", "o", "type");
@@ -298,5 +300,22 @@ public final class Volumes {
     public static String nameOf(Path data) {
         Path folder = data.getParent();
         return folder == null ? "" : String.valueOf(folder.getFileName());
+    }
+
+    /// Whether a volume is anonymous.
+    public static boolean isUnnamed(String volume) {
+        return UNNAMED.matcher(volume).matches();
+    }
+
+    /// Whether a container uses the volume whose files are at `data`.
+    public static boolean uses(Container container, String data) {
+        return sources(container).anyMatch(data::equals);
+    }
+
+    /// Where the files of a container's volumes are.
+    public static Stream<String> sources(Container container) {
+        return container.plan().mounts().stream()
+                .flatMap(mount ->
+                        mount instanceof MountPlan.Volume volume ? Stream.of(volume.source()) : Stream.empty());
     }
 }

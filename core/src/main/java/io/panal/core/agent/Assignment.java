@@ -153,6 +153,8 @@ public record Assignment(
     }
 
     /// A task's use of a pinned volume.
+    ///
+    /// @param isWritable whether it is its service's only writer
     public record Claim(String name, boolean isWritable) {}
 
     /// @param labels the service's labels, not its containers'

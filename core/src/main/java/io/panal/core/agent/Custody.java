@@ -13,7 +13,14 @@ public final class Custody {
     /// @param isFrozen whether no container may start with it
     /// @param hasArrival whether the whole copy of the order's transfer waits on this node
     /// @param wasRemoved whether a user removed the copy of the order's epoch with `docker volume rm`
-    public record Held(Volume.Content content, long epoch, boolean isFrozen, boolean hasArrival, boolean wasRemoved) {}
+    /// @param hasVanished whether it had files, and is empty although none of its containers has deleted them
+    public record Held(
+            Volume.Content content,
+            long epoch,
+            boolean isFrozen,
+            boolean hasArrival,
+            boolean wasRemoved,
+            boolean hasVanished) {}
 
     /// A change to make, or the result if none is needed.
     public enum Step {
@@ -46,6 +53,9 @@ public final class Custody {
     private static Step asOwner(VolumeOrder.Own own, long epoch, Held held) {
         if (own.state() == Volume.State.REMOVING) {
             return held.epoch() > 0 ? Step.DELETE : Step.GONE;
+        }
+        if (held.epoch() >= epoch && held.hasVanished()) {
+            return Step.MISSING;
         }
         if (held.epoch() >= epoch) {
             boolean isLast = own.send().filter(VolumeOrder.Send::isLast).isPresent();

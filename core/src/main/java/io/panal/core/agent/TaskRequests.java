@@ -11,11 +11,13 @@ import io.panal.core.model.PortConfig;
 import io.panal.core.model.ServiceExtensions.Hook;
 import io.panal.core.model.TaskSpec;
 import io.panal.core.model.TaskTemplate;
+import io.panal.core.volume.SystemPaths;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import tools.jackson.databind.node.ArrayNode;
@@ -94,6 +96,43 @@ public final class TaskRequests {
                 .setAll((ObjectNode) Codec.JSON.tree(taskHost))
                 .put("Privileged", hook.privileged() || taskHost.rights().privileged())
                 .remove(List.of("Mounts", "PortBindings"));
+        return bound(request);
+    }
+
+    /// The request for a trial of a backup: the task's program and limits, but nothing by which it could reach others.
+    /// Each volume becomes an anonymous one.
+    ///
+    /// @param restored the volumes in whose place the node mounts the backup's data
+    public static CreateContainer ofTrial(CreateContainer task, Set<String> restored) {
+        ObjectNode request = (ObjectNode) Codec.JSON.tree(task.config());
+        request.remove(List.of("Labels", "ExposedPorts"));
+        ObjectNode host = ((ObjectNode) Codec.JSON.tree(task.hostConfig()))
+                .retain(
+                        "ReadonlyRootfs",
+                        "Init",
+                        "GroupAdd",
+                        "CapAdd",
+                        "CapDrop",
+                        "Ulimits",
+                        "SecurityOpt",
+                        "NanoCpus",
+                        "Memory",
+                        "MemorySwap",
+                        "PidsLimit",
+                        "ShmSize",
+                        "Tmpfs")
+                .put("NetworkMode", "none");
+        ArrayNode mounts = host.putArray("Mounts");
+        for (ContainerSpec.Mount mount : task.hostConfig().files().mounts()) {
+            if (mount.type().equals("volume")) {
+                if (!restored.contains(mount.source())) {
+                    mounts.addObject().put("Type", "volume").put("Target", mount.target());
+                }
+            } else if (!mount.isBind() || (mount.readOnly() && !SystemPaths.contain(mount.source()))) {
+                mounts.add(Codec.JSON.tree(mount));
+            }
+        }
+        request.set("HostConfig", host);
         return bound(request);
     }
 

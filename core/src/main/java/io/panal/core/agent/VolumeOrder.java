@@ -35,7 +35,12 @@ public record VolumeOrder(Id<Volume> volume, String name, Map<String, String> la
     /// @param arrival the transfer whose copy is the data; empty if the node creates it
     /// @param users the names of the services that mount the volume
     public record Own(
-            Volume.State state, String arrival, List<String> users, Optional<Send> send, Optional<Backup> backup)
+            Volume.State state,
+            String arrival,
+            List<String> users,
+            Optional<Send> send,
+            Optional<Backup> backup,
+            Optional<Check> check)
             implements Role {
         public Own {
             users = List.copyOf(users);
@@ -47,15 +52,37 @@ public record VolumeOrder(Id<Volume> volume, String name, Map<String, String> la
     /// @param isLast whether nothing may use the volume any more
     public record Send(String transfer, Id<Node> to, boolean isLast) {}
 
-    /// A backup to make.
+    /// A backup to make. Volumes with the same run are frozen together.
     ///
-    /// @param repository the secret's content, base 64; empty if the secret was removed
-    public record Backup(String run, String repository) {}
+    /// @param repository the volume's own, in base 64: see [io.panal.core.volume.Repositories]; empty if its secret
+    ///   was removed
+    /// @param author the swarm's name in its snapshots
+    /// @param keep as in [io.panal.core.volume.VolumeSettings]
+    public record Backup(String run, String repository, String author, Map<String, Integer> keep) {}
+
+    /// A backup to restore beside the volume, and to try. Volumes with the same run are tried together.
+    ///
+    /// @param command for `sh -c`; empty for the health checks
+    public record Check(String run, FromBackup source, String command, Trial trial) {}
+
+    /// Services to run without a network, on data from a backup.
+    ///
+    /// @param volume the name under which they mount that data
+    /// @param load the command that reads a dump; empty if there is none
+    /// @param isAlone whether they may write to other volumes, whose stand-ins are thrown away
+    public record Trial(List<Assignment> services, String volume, String load, boolean isAlone) {
+        public Trial {
+            services = List.copyOf(services);
+        }
+    }
 
     /// The node is the target of a transfer.
     ///
     /// @param images of the volume's services, to pull before they stop
-    public record Receive(String transfer, Volume.Phase phase, Source source, List<TaskImage> images) implements Role {
+    /// @param trial for a backup that may be a dump
+    public record Receive(
+            String transfer, Volume.Phase phase, Source source, List<TaskImage> images, Optional<Trial> trial)
+            implements Role {
         public Receive {
             images = List.copyOf(images);
         }
@@ -73,6 +100,9 @@ public record VolumeOrder(Id<Volume> volume, String name, Map<String, String> la
     /// @param volume the name under which it was saved
     /// @param snapshot its id, or `latest`
     public record FromBackup(String repository, String volume, String snapshot) implements Source {}
+
+    /// @param volume another one of the target, which stays as it is
+    public record FromCopy(String volume) implements Source {}
 
     /// The node was the owner. It keeps its copy unchanged until the new owner has confirmed its own.
     public record Hold() implements Role {}

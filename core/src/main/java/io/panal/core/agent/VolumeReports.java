@@ -8,6 +8,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.TreeMap;
 
 /// All that a node has to say about volumes. Each message replaces the one before.
@@ -84,8 +85,10 @@ public record VolumeReports(List<Report> reports, Map<String, Volume.Content> un
         }
     }
 
-    /// @param run the id of the backup
-    public record Saved(String run, String snapshot) implements News {
+    /// A backup is made, or has passed its check.
+    ///
+    /// @param sizeBytes of its files; empty from release 0.1.0
+    public record Saved(String run, String snapshot, Optional<Long> sizeBytes) implements News {
         public Saved {
             snapshot = cut(snapshot);
         }

@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.node.ArrayNode;
 import tools.jackson.databind.node.JsonNodeFactory;
@@ -27,9 +26,9 @@ import tools.jackson.databind.node.ObjectNode;
 
 /// `/panal/volumes`: the swarm's pinned volumes. Docker has no such requests.
 ///
-/// `POST NAME/move?node=`, `NAME/restore?node=&repository=&source=&snapshot=` and `NAME/backup?repository=` answer
-/// with the `ID` of the work that has begun. The volume shows it as `Transfer` or `Backup`, and then as `LastTransfer`
-/// or `LastBackup`.
+/// `POST NAME/move?node=`, `NAME/backup?repository=` and `NAME/verify?repository=&command=` answer
+/// with the `ID` of the work that has begun. The volume shows it as `Transfer` or `Backup`, and then as `LastTransfer`,
+/// `LastBackup` or `LastCheck`. Restores must ask a repository or nodes first, so the daemon has them.
 final class PinnedVolumeCalls {
     private PinnedVolumeCalls() {}
 
@@ -49,7 +48,7 @@ final class PinnedVolumeCalls {
             case "GET 3" -> ApiResult.Answered.json(200, shown(require(view, path.get(2)), view));
             case "DELETE 3" -> submit(path.get(2), new VolumeRequest.Remove());
             case "POST 4" ->
-                request(ask, path.get(2), path.get(3))
+                request(ask, path.get(3))
                         .map(request -> submit(path.get(2), request))
                         .orElseGet(ask::notMine);
             default -> ask.notMine();
@@ -62,22 +61,18 @@ final class PinnedVolumeCalls {
                         404, "volume %s not found: `panal volume ls` lists the pinned volumes".formatted(name)));
     }
 
-    private static Optional<VolumeRequest> request(Ask ask, String name, String verb) {
+    private static Optional<VolumeRequest> request(Ask ask, String verb) {
         Query query = ask.query();
-        Function<String, Optional<String>> given = key -> query.first(key).filter(text -> !text.isEmpty());
+
         return switch (verb) {
             case "move" ->
                 Optional.of(new VolumeRequest.Move(
                         ask.freshName().get(),
-                        Lookup.node(ask.view(), query.text("node")).id()));
-            case "restore" ->
-                Optional.of(new VolumeRequest.Restore(
-                        ask.freshName().get(),
-                        given.apply("node")
-                                .map(node -> Lookup.node(ask.view(), node).id()),
-                        query.text("repository"),
-                        given.apply("source").orElse(name),
-                        given.apply("snapshot").orElse("latest")));
+                        Lookup.node(ask.view(), query.text("node")).id(),
+                        query.isSet("force")));
+            case "verify" ->
+                Optional.of(new VolumeRequest.Verify(
+                        ask.freshName().get(), query.text("repository"), query.text("command")));
             case "backup" ->
                 Optional.of(new VolumeRequest.BackUp(ask.freshName().get(), query.text("repository")));
             case "cancel" -> Optional.of(new VolumeRequest.Cancel());
@@ -92,8 +87,7 @@ final class PinnedVolumeCalls {
     }
 
     /// `State` is `ready`, `expected`, `missing`, `removing`, `down`, `node removed` or `no node`. `Problem`
-    /// says why
-    /// the data cannot be read, and `Notice` what the owner waits for.
+    /// says why the data cannot be read, and `Notice` what the owner waits for.
     private static ObjectNode shown(Volume volume, View view) {
         ObjectNode node = JsonNodeFactory.instance
                 .objectNode()
@@ -124,6 +118,7 @@ final class PinnedVolumeCalls {
                 .current()
                 .ifPresent(run -> node.putObject("Backup")
                         .put("ID", run.id())
+                        .put("IsCheck", run.check().isPresent())
                         .set("StartedAt", Codec.JSON.tree(run.startedAt())));
         volume.transfers().last().ifPresent(last -> node.set("LastTransfer", shown(last, "NodeID")));
         volume.backups().last().ifPresent(last -> node.set("LastBackup", shown(last, "Snapshot")));
@@ -132,6 +127,14 @@ final class PinnedVolumeCalls {
                 .settledUntil()
                 .flatMap(until -> VolumeSettings.of(volume).schedule().flatMap(cron -> cron.next(until)))
                 .ifPresent(next -> node.set("NextBackupAt", Codec.JSON.tree(next)));
+        volume.backups()
+                .checks()
+                .flatMap(Volume.Checks::last)
+                .ifPresent(last -> node.set("LastCheck", shown(last, "Snapshot")));
+        volume.backups()
+                .checks()
+                .flatMap(Volume.Checks::lastGood)
+                .ifPresent(last -> node.set("LastGoodCheck", shown(last, "Snapshot")));
         VolumeSettings.backupDueAt(volume).ifPresent(due -> node.set("BackupDueAt", Codec.JSON.tree(due)));
         return node;
     }
@@ -169,7 +172,10 @@ final class PinnedVolumeCalls {
                 .objectNode()
                 .put("ID", outcome.id())
                 .put("Error", outcome.error())
-                .put(result, words[0])
+                .put(
+                        "IsNearlyEmpty",
+                        outcome.size().filter(Volume.Size::isNearlyNothing).isPresent())
+                .put(result, result.equals("Snapshot") ? "%.8s".formatted(words[0]) : words[0])
                 .put("Warning", words.length > 1 ? words[1] : "")
                 .set("At", Codec.JSON.tree(outcome.at()));
     }

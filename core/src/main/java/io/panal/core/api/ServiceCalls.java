@@ -5,10 +5,12 @@ import io.panal.core.api.ApiResult.Submit;
 import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Command;
+import io.panal.core.model.Deployment;
 import io.panal.core.model.Id;
 import io.panal.core.model.Network;
 import io.panal.core.model.Service;
 import io.panal.core.model.ServiceSpec;
+import io.panal.core.text.Printable;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -79,8 +81,24 @@ final class ServiceCalls {
         ServiceRules.check(spec);
         var id = new Id<Service>(ask.freshName().get());
         return new Submit(
-                new Command.CreateService(id, spec, ask.request().registryAuth()),
+                new Command.CreateService(id, spec, ask.request().registryAuth()).withDeployment(deployment(ask)),
                 done -> created(done.id(), warnings(body, done)));
+    }
+
+    /// `panal stack deploy` names its run in `deployment`, and in `companions` and `neighbours` the file's services
+    /// that share a volume with this one. For the stock client, the daemon fills in the first.
+    private static Deployment deployment(Ask ask) {
+        return new Deployment(
+                Printable.line(ask.query().text("deployment"), 64),
+                names(ask, "companions"),
+                names(ask, "neighbours"),
+                ask.query().first("companions").isPresent());
+    }
+
+    private static List<String> names(Ask ask, String key) {
+        return Stream.of(ask.query().text(key).split(","))
+                .filter(name -> !name.isEmpty())
+                .toList();
     }
 
     private static Answered created(String id, List<String> warnings) {
@@ -105,11 +123,12 @@ final class ServiceCalls {
         ServiceRules.check(spec);
         return new Submit(
                 new Command.UpdateService(
-                        service.id(),
-                        version,
-                        spec,
-                        rollback.equals("previous"),
-                        ask.request().registryAuth()),
+                                service.id(),
+                                version,
+                                spec,
+                                rollback.equals("previous"),
+                                ask.request().registryAuth())
+                        .withDeployment(deployment(ask)),
                 done -> updated(warnings(body, done)));
     }
 

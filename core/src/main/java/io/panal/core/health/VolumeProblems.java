@@ -42,7 +42,7 @@ final class VolumeProblems {
 
     private Stream<Problem> all() {
         var object = new Problem.Subject("volume", volume.id().value(), volume.name());
-        return Stream.of(place(), transfer(), backup())
+        return Stream.of(place(), transfer(), backup(), shrunk(), check())
                 .flatMap(Optional::stream)
                 .map(what -> Problem.of(object, what).following(owner.filter(NodeProblems::isMissed)));
     }
@@ -59,7 +59,9 @@ final class VolumeProblems {
             return unusable("is on %s, which is down", "start the node; if it is lost for good, see docs/volumes.md");
         }
         if (volume.condition().state() == Volume.State.MISSING) {
-            return unusable("is missing on %s", "bring its directory back; otherwise " + cureOfLoss());
+            return unusable(
+                    "is missing or has become empty on %s",
+                    "mount its disk or bring its directory back; otherwise " + cureOfLoss());
         }
         boolean isStuck = owner.get().spec().availability() == Node.Availability.DRAIN
                 && !VolumeClaims.users(volume.name(), seen.view()).isEmpty();
@@ -141,6 +143,38 @@ final class VolumeProblems {
                         "remove that cause, and " + again))
                 .or(() -> overdue.map(due ->
                         warning("backup", due, "the backup of volume %s is overdue: %s".formatted(name, good), again)));
+    }
+
+    private Optional<Condition> shrunk() {
+        return volume.backups()
+                .lastGood()
+                .flatMap(last -> last.size()
+                        .filter(Volume.Size::isNearlyNothing)
+                        .map(size -> warning(
+                                "size",
+                                last.at(),
+                                "the last backup of volume %s has %d bytes%s"
+                                        .formatted(
+                                                volume.name(),
+                                                size.bytes(),
+                                                size.formerBytes() == 0
+                                                        ? ""
+                                                        : ", and the one before had " + size.formerBytes()),
+                                "check that its service keeps its data where the volume is mounted; `panal volume snapshots %s` lists the older backups"
+                                        .formatted(volume.name()))));
+    }
+
+    private Optional<Condition> check() {
+        return volume.backups()
+                .checks()
+                .flatMap(Volume.Checks::last)
+                .filter(last -> !last.isGood() && !last.error().equals(Volume.Outcome.CANCELLED))
+                .map(last -> warning(
+                        "check",
+                        last.at(),
+                        "the backup of volume %s has failed its check: %s".formatted(volume.name(), last.error()),
+                        "remove that cause, make a new backup, and run `panal volume verify %s`"
+                                .formatted(volume.name())));
     }
 
     private Condition warning(String subject, Instant stamp, String cause, String cure) {

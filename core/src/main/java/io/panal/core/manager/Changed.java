@@ -26,10 +26,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /// Finds out which nodes' orders a committed batch may change.
 final class Changed {
@@ -62,11 +59,7 @@ final class Changed {
             }
         }
         VolumeClaims.mounting(cameOrWent, after).forEach(task -> collector.add(task, after));
-        // The end of a backup lets the next one to its repository begin.
-        collector.repositories.stream()
-                .flatMap(repository -> Stream.concat(
-                        before.volumeSavedTo(repository).stream(), after.volumeSavedTo(repository).stream()))
-                .forEach(volume -> volume.nodes().forEach(collector::mark));
+
         return new Dispatcher.Concern(collector.nodes, collector.networks, collector.everyNode);
     }
 
@@ -80,7 +73,7 @@ final class Changed {
     private static final class Collector {
         private final Map<Id<Node>, List<Id<Task>>> nodes = new LinkedHashMap<>();
         private final Map<Id<Network>, Touched> networks = new LinkedHashMap<>();
-        private final NavigableSet<Id<Secret>> repositories = new TreeSet<>();
+
         private boolean everyNode;
 
         void add(Stored<?> object, View view) {
@@ -100,10 +93,7 @@ final class Changed {
                     mark(guest.node());
                     in(guest.network()).guests().add(guest.id());
                 }
-                case Volume volume -> {
-                    volume.nodes().forEach(this::mark);
-                    volume.backups().current().ifPresent(run -> repositories.add(run.repository()));
-                }
+                case Volume volume -> volume.nodes().forEach(this::mark);
                 case Service service -> {
                     view.mounts()
                             .namesOf(service.id())
@@ -148,8 +138,7 @@ final class Changed {
         }
 
         /// Most changes are a node's own reports of a task's progress. They change its order only if its
-        /// hooks depend
-        /// on which task ran first.
+        /// hooks depend on which task ran first.
         private static boolean hasSameOrder(Task former, Task next, View view) {
             return former.isAssigned()
                     && former.desiredState() == next.desiredState()

@@ -261,7 +261,7 @@ final class Leadership {
         List<Waiting> answers = new ArrayList<>();
         while (!requests.isEmpty() && !turn.isFull()) {
             Asked asked = requests.remove();
-            Answer answer = Control.apply(asked.command(), turn, members.voters());
+            Answer answer = Control.apply(asked.command(), turn, members.voters(), dispatcher.unclaimed());
             if (answer instanceof Answer.Done) {
                 answers.add(new Waiting(asked, answer));
             } else {

@@ -12,6 +12,7 @@ import io.panal.core.manager.scheduler.Scheduler;
 import io.panal.core.manager.turn.Agenda;
 import io.panal.core.manager.turn.Plan;
 import io.panal.core.manager.turn.Turn;
+import io.panal.core.manager.volumes.VolumeHolds;
 import io.panal.core.manager.volumes.VolumeSteps;
 import io.panal.core.model.Certificate;
 import io.panal.core.model.Cluster;
@@ -28,6 +29,7 @@ import io.panal.core.model.Stored;
 import io.panal.core.model.Task;
 import io.panal.core.model.Volume;
 import io.panal.core.store.Change;
+import io.panal.core.store.Mounts;
 import io.panal.core.store.View;
 import io.panal.core.volume.VolumeClaims;
 import java.time.Instant;
@@ -36,6 +38,8 @@ import java.util.List;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /// Runs the steps of a turn in their order. Each step sees the changes of the earlier ones.
 final class TurnSteps {
@@ -78,7 +82,8 @@ final class TurnSteps {
         allocator.tasks();
         allocator.nodes();
         allocator.departed();
-        NavigableSet<Id<Task>> held = Dependencies.hold(turn);
+        NavigableSet<Id<Task>> held = new TreeSet<>(VolumeHolds.of(turn, agenda::askAgain));
+        held.addAll(Dependencies.hold(turn));
         // The rest needs none of the scheduler's changes, so the draft's view need not store them.
         View allocated = turn.view();
         Scheduler.reconcile(turn, held, dispatcher.unclaimed());
@@ -86,7 +91,14 @@ final class TurnSteps {
             retried.forEach(revision ->
                     agenda.askAgain(allocated.revisions().require(revision).serviceId(), turn.now()));
         }
-        turn.draft().changes().forEach(change -> note(change, turn.draft().base(), agenda));
+        for (Change change : turn.draft().changes()) {
+            note(change, turn.draft().base(), agenda);
+            if (change instanceof Change.Put(Volume volume)
+                    && turn.draft().base().volumes().find(volume.id()).isEmpty()) {
+                // Its readers may have started elsewhere.
+                sharers(volume.name(), allocated).forEach(service -> agenda.askAgain(service, turn.now()));
+            }
+        }
         return dispatcher.overdueAt(allocated);
     }
 
@@ -136,7 +148,14 @@ final class TurnSteps {
 
     private static void wake(Stored<?> object, View view, Agenda agenda) {
         switch (object) {
-            case Service service -> agenda.wake(service.id());
+            case Service service -> {
+                agenda.wake(service.id());
+                // Another writer of its volumes may be waiting for it.
+                view.mounts()
+                        .namesOf(service.id())
+                        .flatMap(name -> sharers(name, view))
+                        .forEach(agenda::wake);
+            }
             case Task task -> agenda.wake(task);
             case Revision revision -> agenda.wake(revision.serviceId());
             case Node node -> {
@@ -156,6 +175,12 @@ final class TurnSteps {
             }
             case Secret _, Config _, Guest _, Certificate _, Issuer _ -> {}
         }
+    }
+
+    /// The services that mount a volume, if there are several.
+    private static Stream<Id<Service>> sharers(String volume, View view) {
+        List<Mounts.User> users = view.mounts().usersOf(volume);
+        return users.size() < 2 ? Stream.empty() : users.stream().map(Mounts.User::service);
     }
 
     private static Optional<Volume.Phase> phase(Volume volume) {

@@ -127,6 +127,10 @@ public record ContainerSpec(
             Optional<VolumeOptions> volumeOptions,
             Optional<TmpfsOptions> tmpfsOptions,
             Optional<ImageOptions> imageOptions) {
+        public boolean isBind() {
+            return type.isEmpty() || type.equals("bind");
+        }
+
         /// @param nonRecursive           excludes file systems that are mounted below the source
         /// @param readOnlyNonRecursive   includes them, writable even if the mount is read-only
         /// @param readOnlyForceRecursive fails if the kernel cannot make them read-only too

@@ -15,6 +15,7 @@ import java.util.Optional;
 /// @param endpoint ports and addresses, chosen by the allocator
 /// @param previousSpec the spec to which `rollback` returns
 /// @param rebalance the last moves of its tasks that a user has asked for
+/// @param deployment the last one that has written it; empty if only release 0.1.0 has
 @JsonInclude(Include.NON_EMPTY)
 public record Service(
         Id<Service> id,
@@ -25,7 +26,8 @@ public record Service(
         @JsonInclude(Include.ALWAYS) Endpoint endpoint,
         Optional<UpdateStatus> updateStatus,
         Optional<JobStatus> jobStatus,
-        Optional<Rebalance> rebalance)
+        Optional<Rebalance> rebalance,
+        Optional<Deployment> deployment)
         implements Stored<Service> {
 
     /// @param now the start of a job's first run
@@ -43,6 +45,7 @@ public record Service(
                     case ServiceSpec.Mode.ReplicatedJob _, ServiceSpec.Mode.GlobalJob _ ->
                         Optional.of(new JobStatus(0, Optional.of(now), Optional.empty()));
                 },
+                Optional.empty(),
                 Optional.empty());
     }
 
@@ -58,7 +61,8 @@ public record Service(
                 endpoint,
                 Optional.empty(),
                 jobStatus,
-                rebalanceUnderWay());
+                rebalanceUnderWay(),
+                deployment);
     }
 
     /// A user returned to the previous spec. The other spec is kept, so that the user can return to it.
@@ -72,7 +76,8 @@ public record Service(
                 endpoint,
                 Optional.of(status),
                 jobStatus,
-                rebalance);
+                rebalance,
+                deployment);
     }
 
     /// The updater returned to the previous spec after a failed update. The failed spec is not kept.
@@ -86,20 +91,55 @@ public record Service(
                 endpoint,
                 Optional.of(status),
                 jobStatus,
-                rebalance);
+                rebalance,
+                deployment);
     }
 
     public Service endowed(Endpoint given) {
-        return new Service(id, meta, spec, revision, previousSpec, given, updateStatus, jobStatus, rebalance);
+        return new Service(
+                id, meta, spec, revision, previousSpec, given, updateStatus, jobStatus, rebalance, deployment);
     }
 
     public Service updating(UpdateStatus status) {
-        return new Service(id, meta, spec, revision, previousSpec, endpoint, Optional.of(status), jobStatus, rebalance);
+        return new Service(
+                id,
+                meta,
+                spec,
+                revision,
+                previousSpec,
+                endpoint,
+                Optional.of(status),
+                jobStatus,
+                rebalance,
+                deployment);
     }
 
     public Service rebalancing(Rebalance next) {
         return new Service(
-                id, meta, spec, revision, previousSpec, endpoint, updateStatus, jobStatus, Optional.of(next));
+                id,
+                meta,
+                spec,
+                revision,
+                previousSpec,
+                endpoint,
+                updateStatus,
+                jobStatus,
+                Optional.of(next),
+                deployment);
+    }
+
+    public Service withDeployment(Deployment next) {
+        return new Service(
+                id,
+                meta,
+                spec,
+                revision,
+                previousSpec,
+                endpoint,
+                updateStatus,
+                jobStatus,
+                rebalance,
+                Optional.of(next));
     }
 
     public Optional<Rebalance> rebalanceUnderWay() {
@@ -109,7 +149,16 @@ public record Service(
     /// Runs the job again from the beginning.
     public Service iterated(JobStatus next) {
         return new Service(
-                id, meta, spec, revision, previousSpec, endpoint, updateStatus, Optional.of(next), rebalance);
+                id,
+                meta,
+                spec,
+                revision,
+                previousSpec,
+                endpoint,
+                updateStatus,
+                Optional.of(next),
+                rebalance,
+                deployment);
     }
 
     /// Makes a new job wait for the first time of its schedule.
@@ -119,7 +168,8 @@ public record Service(
 
     @Override
     public Service stamped(Meta stamp) {
-        return new Service(id, stamp, spec, revision, previousSpec, endpoint, updateStatus, jobStatus, rebalance);
+        return new Service(
+                id, stamp, spec, revision, previousSpec, endpoint, updateStatus, jobStatus, rebalance, deployment);
     }
 
     /// @param spec for which ports and addresses were allocated; if it differs from the service's spec, they must

@@ -121,53 +121,111 @@ public record Volume(
         public static final Progress NONE = new Progress(0, 0, false);
     }
 
-    /// A snapshot in a repository of restic.
+    /// Where a restore takes the data from: a snapshot in a repository of restic, or a copy that the target has.
     ///
-    /// @param repository the secret with its address and password
-    /// @param volume the name under which it was saved
-    /// @param snapshot its id, or `latest`
-    public record Backup(Id<Secret> repository, String volume, String snapshot) {}
+    /// @param repository the secret with its address and password; empty for a copy
+    /// @param volume the name under which it was saved, or that of the copy
+    /// @param snapshot its id; empty for a copy
+    /// @param isAlone whether the user has accepted that the service's other volumes stay as they are
+    public record Backup(Optional<Id<Secret>> repository, String volume, String snapshot, boolean isAlone) {}
 
     /// The end of a transfer or a backup.
     ///
     /// @param error empty if it succeeded
     /// @param result the id of a transfer's target, or of a backup's snapshot, which a blank and a warning may
     ///   follow
-    public record Outcome(String id, Instant at, String error, String result) {
+    /// @param size of a backup's files
+    public record Outcome(String id, Instant at, String error, String result, Optional<Size> size) {
         /// The error of what a user has cancelled.
         public static final String CANCELLED = "it was cancelled";
+
+        public Outcome(String id, Instant at, String error, String result) {
+            this(id, at, error, result, Optional.empty());
+        }
+
+        /// The first word of the result.
+        public String snapshot() {
+            return result.split(" ", 2)[0];
+        }
 
         public boolean isGood() {
             return error.isEmpty();
         }
     }
 
-    /// @param settledUntil the time of day up to which scheduled backups were started; empty without a schedule
-    public record Backups(
-            Optional<Run> current, Optional<Outcome> last, Optional<Outcome> lastGood, Optional<Instant> settledUntil) {
-        static final Backups NONE = new Backups(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
-
-        public Backups running(Run run) {
-            return new Backups(Optional.of(run), last, lastGood, settledUntil);
-        }
-
-        public Backups ended(Outcome outcome) {
-            return new Backups(
-                    Optional.empty(),
-                    Optional.of(outcome),
-                    outcome.isGood() ? Optional.of(outcome) : lastGood,
-                    settledUntil);
-        }
-
-        public Backups settled(Optional<Instant> until) {
-            return new Backups(current, last, lastGood, until);
+    /// @param formerBytes those of the good backup before it; 0 if there was none
+    /// @param isMeant whether it was saved for its own sake, and not only beside another volume
+    /// @param isDump whether it is of a dump, which cannot be compared with files
+    public record Size(long bytes, long formerBytes, boolean isMeant, boolean isDump) {
+        public boolean isNearlyNothing() {
+            return bytes == 0 ? isMeant || formerBytes > 0 : bytes < formerBytes / 100;
         }
     }
 
-    /// A backup that the owner is making.
+    /// @param current a backup, or the check of one
+    /// @param settledUntil the time of day up to which scheduled backups were started; empty without a schedule
+    public record Backups(
+            Optional<Run> current,
+            Optional<Outcome> last,
+            Optional<Outcome> lastGood,
+            Optional<Instant> settledUntil,
+            Optional<Checks> checks) {
+        static final Backups NONE =
+                new Backups(Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+
+        public Backups running(Run run) {
+            return new Backups(Optional.of(run), last, lastGood, settledUntil, checks);
+        }
+
+        /// The end of the current run.
+        public Backups ended(Outcome outcome) {
+            return current.flatMap(Run::check).isPresent()
+                    ? checked(outcome)
+                    : new Backups(
+                            Optional.empty(),
+                            Optional.of(outcome),
+                            outcome.isGood() ? Optional.of(outcome) : lastGood,
+                            settledUntil,
+                            checks);
+        }
+
+        public Backups checked(Outcome outcome) {
+            var next = new Checks(
+                    Optional.of(outcome),
+                    outcome.isGood() ? Optional.of(outcome) : checks.flatMap(Checks::lastGood),
+                    checks.flatMap(Checks::settledUntil));
+            return new Backups(Optional.empty(), last, lastGood, settledUntil, Optional.of(next));
+        }
+
+        public Backups settled(Optional<Instant> until) {
+            return new Backups(current, last, lastGood, until, checks);
+        }
+
+        public Backups checksSettled(Optional<Instant> until) {
+            return until.equals(checks.flatMap(Checks::settledUntil))
+                    ? this
+                    : new Backups(
+                            current,
+                            last,
+                            lastGood,
+                            settledUntil,
+                            Optional.of(
+                                    new Checks(checks.flatMap(Checks::last), checks.flatMap(Checks::lastGood), until)));
+        }
+    }
+
+    /// How `panal volume verify` has ended; as in [Backups].
+    public record Checks(Optional<Outcome> last, Optional<Outcome> lastGood, Optional<Instant> settledUntil) {}
+
+    /// A backup that the owner is making or checking.
     ///
+    /// @param id the same for all volumes that are saved together
     /// @param repository the secret with the repository's address and password
-    public record Run(String id, Id<Secret> repository, Instant startedAt) {}
+    /// @param origin the volume for which it was asked, whose labels apply to companions without their own
+    public record Run(String id, Id<Secret> repository, Instant startedAt, String origin, Optional<Check> check) {}
+
+    /// @param command for `sh -c` in the service's container; empty for its health check
+    public record Check(String snapshot, String command) {}
 
     /// A volume that has no owner yet.
     public static Volume named(Id<Volume> id, String name, Map<String, String> labels) {

@@ -18,10 +18,19 @@ import java.util.stream.Stream;
 /// @param isOfSlot whether the name contains the slot's number
 /// @param isPinned whether the slot's tasks must run where the volume is. They need not if the service has several
 ///     tasks that mount this name, which then get a volume on each node, as in Docker; or if the label [#PIN] says so
+/// @param mayFollow whether it only reads, and so runs where the volume is if another service has pinned that
 public record VolumeUse(
-        String name, Map<String, String> labels, boolean isWritable, boolean isOfSlot, boolean isPinned) {
+        String name,
+        Map<String, String> labels,
+        boolean isWritable,
+        boolean isOfSlot,
+        boolean isPinned,
+        boolean mayFollow) {
     /// The label of a volume that switches pinning off, with the value `false`.
     public static final String PIN = "io.panal.volume.pin";
+
+    /// The label of a volume that allows several writers, with the value `many`. They all run on its node.
+    public static final String WRITERS = "io.panal.volume.writers";
 
     private static final Pattern NAME = Pattern.compile("[a-zA-Z0-9][a-zA-Z0-9_.-]+");
 
@@ -55,6 +64,19 @@ public record VolumeUse(
         return bySlot(service).stream().flatMap(List::stream);
     }
 
+    /// Says which volumes a service now mounts at another path. Each sentence continues "service NAME ...".
+    ///
+    /// @param former the volumes' names by their paths in the container
+    public static List<String> displaced(Map<String, String> former, Map<String, String> next) {
+        return former.entrySet().stream()
+                .filter(was -> !was.getValue().isEmpty()
+                        && next.containsValue(was.getValue())
+                        && !was.getValue().equals(next.get(was.getKey())))
+                .map(was -> "leaves its data behind if it looks for it in %s: volume %s is now mounted elsewhere"
+                        .formatted(was.getKey(), was.getValue()))
+                .toList();
+    }
+
     /// Whether the text is a valid name for a volume.
     public static boolean isName(String name) {
         return NAME.matcher(name).matches();
@@ -63,6 +85,21 @@ public record VolumeUse(
     /// Whether the labels of a volume allow it to be pinned.
     public static boolean allowsPinning(Map<String, String> labels) {
         return Booleans.parse(labels.getOrDefault(PIN, "true")).orElse(true);
+    }
+
+    /// Whether the labels of a volume allow several tasks to write to it at once.
+    public static boolean allowsWriters(Map<String, String> labels) {
+        return labels.getOrDefault(WRITERS, "").equals("many");
+    }
+
+    /// Whether several tasks write under this name, each on its own node, without a label that asks for that.
+    public boolean isScattered() {
+        return isWritable && !isPinned && allowsPinning(labels) && !allowsWriters(labels);
+    }
+
+    /// Whether no other task of its service may have the volume while this one runs.
+    public boolean isExclusive() {
+        return isPinned && isWritable && !allowsWriters(labels);
     }
 
     private static boolean isNamedAndLocal(ContainerSpec.Mount mount) {
@@ -83,8 +120,10 @@ public record VolumeUse(
         Optional<String> common = mount.source().contains("{{")
                 ? TaskTemplate.ofSlot(service, 0).expand(mount.source())
                 : Optional.of(mount.source());
-        boolean isPinned = allowsPinning(labels)
-                && (common.isEmpty() || hasOneTask(service.spec().mode()));
+        boolean isMovable =
+                allowsPinning(labels) && (hasSlots || service.spec().mode() instanceof ServiceSpec.Mode.ReplicatedJob);
+        boolean isPinned =
+                isMovable && (common.isEmpty() || hasOneTask(service.spec().mode()) || allowsWriters(labels));
         return common.or(() -> TaskTemplate.ofSlot(service, hasSlots ? slot : 0).expand(mount.source()))
                 .filter(VolumeUse::isName)
                 .map(name -> new VolumeUse(
@@ -92,7 +131,8 @@ public record VolumeUse(
                         filled(labels, service, hasSlots ? slot : 0),
                         !mount.readOnly(),
                         common.isEmpty(),
-                        isPinned));
+                        isPinned,
+                        isMovable && mount.readOnly()));
     }
 
     /// A pinned volume outlives its tasks, so placeholders of a task or node stay as they are.

@@ -13,15 +13,18 @@ final class Entitlement {
     private Entitlement() {}
 
     /// Whether the node has a task, to run or to prepare, that uses the image with this digest; or receives the
-    /// volume of such a task.
+    /// volume of such a task, or checks its backup. A manager needs all for the swarm's backup.
     static boolean covers(View view, Id<Node> node, String image) {
         return view.tasksOn(node).stream().anyMatch(task -> isToCome(task) && isOf(view.revisionOf(task), image))
                 || view.volumesOn(node).stream()
                         .filter(volume -> volume.transfer()
-                                .filter(own -> own.target().equals(node))
-                                .isPresent())
+                                        .filter(own -> own.target().equals(node))
+                                        .isPresent()
+                                || volume.backups().current().isPresent())
                         .flatMap(volume -> VolumeClaims.users(volume.name(), view).stream())
-                        .anyMatch(service -> isOf(view.revisions().require(service.revision()), image));
+                        .anyMatch(service -> isOf(view.revisions().require(service.revision()), image))
+                || (view.nodes().find(node).filter(Node::isManager).isPresent()
+                        && NeededImages.of(view).contains(image));
     }
 
     private static boolean isToCome(Task task) {

@@ -146,14 +146,6 @@ final class Indexes {
                                 BY_NODE,
                                 volume -> volume.nodes().stream().map(Id::value).toList()),
                         new Index<>(
-                                BY_FILE,
-                                volume -> volume
-                                        .backups()
-                                        .current()
-                                        .map(run -> run.repository().value())
-                                        .stream()
-                                        .toList()),
-                        new Index<>(
                                 BY_TRANSFER,
                                 volume -> volume.transfer().map(Volume.Transfer::id).stream()
                                         .toList()))));

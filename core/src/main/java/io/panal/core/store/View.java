@@ -158,13 +158,6 @@ public final class View {
         return volumes().under(Indexes.BY_TRANSFER, transfer);
     }
 
-    /// Of the volumes with a backup to a repository, the one whose turn it is: that which has waited longest.
-    public Optional<Volume> volumeSavedTo(Id<Secret> repository) {
-        return volumes().under(Indexes.BY_FILE, repository.value()).stream()
-                .min(Comparator.comparing(
-                        volume -> volume.backups().current().orElseThrow().startedAt()));
-    }
-
     /// The services that mount a named local volume, pinned or not.
     public Collection<Service> servicesMounting(String volume) {
         List<Service> found = new ArrayList<>();

@@ -24,6 +24,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /// Which tasks and services are bound to which volumes.
 public final class VolumeClaims {
@@ -48,7 +50,12 @@ public final class VolumeClaims {
         List<VolumeUse> uses = uses(task, view);
         return uses.isEmpty() || (uses.size() == 1 && uses.getFirst().isPinned())
                 ? uses
-                : uses.stream().filter(VolumeUse::isPinned).toList();
+                : uses.stream().filter(use -> isBound(use, view)).toList();
+    }
+
+    private static boolean isBound(VolumeUse use, View view) {
+        return use.isPinned()
+                || (use.mayFollow() && view.volumeNamed(use.name()).isPresent());
     }
 
     /// All mounts of named local volumes of a task; none if its service was removed.
@@ -75,12 +82,12 @@ public final class VolumeClaims {
     /// The services whose tasks run where the volume is.
     public static List<Service> users(String volume, View view) {
         return view.mounts().usersOf(volume).stream()
-                .filter(user -> usesOf(volume, user, view).stream().anyMatch(VolumeUse::isPinned))
+                .filter(user -> usesOf(volume, user, view).stream().anyMatch(use -> isBound(use, view)))
                 .map(user -> view.services().require(user.service()))
                 .toList();
     }
 
-    private static List<VolumeUse> usesOf(String volume, Mounts.User user, View view) {
+    static List<VolumeUse> usesOf(String volume, Mounts.User user, View view) {
         List<List<VolumeUse>> bySlot = view.mounts().bySlot(user.service());
         List<VolumeUse> found = new ArrayList<>();
         user.slots().forEach(slot -> found.addAll(bySlot.get(slot - 1)));
@@ -91,7 +98,7 @@ public final class VolumeClaims {
     /// The tasks of a service that must run where the volume is, including ended ones.
     public static List<Task> pinnedTo(String volume, Mounts.User user, View view) {
         List<VolumeUse> uses = usesOf(volume, user, view);
-        uses.removeIf(use -> !use.isPinned());
+        uses.removeIf(use -> !isBound(use, view));
         List<Task> tasks = new ArrayList<>();
         if (uses.stream().anyMatch(use -> !use.isOfSlot())) {
             tasks.addAll(view.tasksOf(user.service()));
@@ -128,6 +135,24 @@ public final class VolumeClaims {
 
     /// The group of a volume, which contains the volume itself.
     public static Group group(String volume, View view) {
+        return group(volume, use -> isBound(use, view), view);
+    }
+
+    /// The volumes whose files fit only to those of the same moment, because one task writes to several. A dump is
+    /// complete by itself.
+    ///
+    /// @return begins with the volume itself
+    public static List<String> savedTogether(String volume, View view) {
+        Group group = group(
+                volume,
+                use -> use.isPinned() && use.isWritable() && !use.labels().containsKey(VolumeSettings.BACKUP + "dump"),
+                view);
+        return Stream.concat(Stream.of(volume), group.names().stream())
+                .distinct()
+                .toList();
+    }
+
+    private static Group group(String volume, Predicate<VolumeUse> connects, View view) {
         NavigableSet<String> names = new TreeSet<>(List.of(volume));
         NavigableMap<String, Service> slots = new TreeMap<>();
         Deque<String> open = new ArrayDeque<>(names);
@@ -137,7 +162,7 @@ public final class VolumeClaims {
                 Service service = view.services().require(user.service());
                 for (int slot : user.slots()) {
                     List<String> own = view.mounts().bySlot(service.id()).get(slot - 1).stream()
-                            .filter(VolumeUse::isPinned)
+                            .filter(connects)
                             .map(VolumeUse::name)
                             .toList();
                     if (own.contains(next)) {

@@ -32,8 +32,10 @@ public record VolumeSettings(
         Optional<Method> method,
         String dump,
         String load,
-        Map<String, Integer> keep) {
+        Map<String, Integer> keep,
+        Extras extras) {
     public static final String MOVE = "io.panal.volume.move";
+    public static final String FLUSH = "io.panal.volume.flush";
     public static final String BACKUP = "io.panal.backup.";
 
     public static final String REPOSITORY = BACKUP + "to";
@@ -42,10 +44,16 @@ public record VolumeSettings(
     public static final String NOT_PINNED = "only a pinned volume is backed up, and this service does not pin it:"
             + " use a named local volume, and one replica or {{.Task.Slot}} in the name";
 
-    private static final List<String> BACKUP_KEYS = List.of("to", "schedule", "timezone", "by", "dump", "load", "keep");
+    private static final List<String> BACKUP_KEYS =
+            List.of("to", "schedule", "timezone", "by", "dump", "load", "keep", "verify", "check");
     private static final Pattern KEEP = Pattern.compile("(last|hourly|daily|weekly|monthly|yearly)=([1-9][0-9]{0,5})");
-    private static final VolumeSettings NONE =
-            new VolumeSettings(false, "", Optional.empty(), Optional.empty(), "", "", Map.of());
+    private static final VolumeSettings NONE = new VolumeSettings(
+            false, "", Optional.empty(), Optional.empty(), "", "", Map.of(), new Extras("", Optional.empty(), ""));
+
+    /// @param flush the shell command that runs before the last round of a copy; empty if there is none
+    /// @param verification when the last backup is checked
+    /// @param check the shell command that succeeds on a good backup; empty for the service's health check
+    public record Extras(String flush, Optional<Cron> verification, String check) {}
 
     /// How a backup becomes consistent.
     public enum Method {
@@ -82,14 +90,19 @@ public record VolumeSettings(
         if (!List.of("never", "drain").contains(move)) {
             throw new Malformed(MOVE, "write never or drain");
         }
+        if (!List.of("one", "many").contains(labels.getOrDefault(VolumeUse.WRITERS, "one"))) {
+            throw new Malformed(VolumeUse.WRITERS, "write one or many");
+        }
         return new VolumeSettings(
                 move.equals("drain"),
                 backup(labels, "to"),
-                schedule(labels),
+                schedule(labels, "schedule"),
                 method(labels),
                 backup(labels, "dump"),
                 backup(labels, "load"),
-                keep(backup(labels, "keep")));
+                keep(backup(labels, "keep")),
+                new Extras(
+                        labels.getOrDefault(FLUSH, "").strip(), schedule(labels, "verify"), backup(labels, "check")));
     }
 
     /// Labels that cannot be read say nothing: the leader that accepted them may have known newer time zones.
@@ -140,14 +153,19 @@ public record VolumeSettings(
                         .allMatch(name -> Objects.equals(one.get(name), other.get(name)));
     }
 
+    /// Whether the label is one of these settings.
+    public static boolean isSetting(String label) {
+        return label.startsWith("io.panal.volume.") || label.startsWith(BACKUP);
+    }
+
     private static String backup(Map<String, String> labels, String key) {
         return labels.getOrDefault(BACKUP + key, "").strip();
     }
 
     private static void refuseUnknown(String label) {
         if (label.startsWith("io.panal.volume.")
-                && !List.of(VolumeUse.PIN, MOVE).contains(label)) {
-            throw new Malformed(label, "it is unknown; after io.panal.volume. write pin or move");
+                && !List.of(VolumeUse.PIN, VolumeUse.WRITERS, MOVE, FLUSH).contains(label)) {
+            throw new Malformed(label, "it is unknown; after io.panal.volume. write pin, writers, move or flush");
         }
         if (label.startsWith(BACKUP) && !BACKUP_KEYS.contains(label.substring(BACKUP.length()))) {
             throw new Malformed(
@@ -155,17 +173,17 @@ public record VolumeSettings(
         }
     }
 
-    private static Optional<Cron> schedule(Map<String, String> labels) {
-        if (backup(labels, "schedule").isEmpty()) {
+    private static Optional<Cron> schedule(Map<String, String> labels, String key) {
+        if (backup(labels, key).isEmpty()) {
             return Optional.empty();
         }
         if (backup(labels, "to").isEmpty()) {
-            throw new Malformed(BACKUP + "schedule", "name the repository's secret too, in " + BACKUP + "to");
+            throw new Malformed(BACKUP + key, "name the repository's secret too, in " + BACKUP + "to");
         }
         try {
-            return Optional.of(Cron.of(backup(labels, "schedule"), backup(labels, "timezone")));
+            return Optional.of(Cron.of(backup(labels, key), backup(labels, "timezone")));
         } catch (Cron.Malformed wrong) {
-            throw new Malformed(BACKUP + "schedule", String.valueOf(wrong.getMessage()));
+            throw new Malformed(BACKUP + key, String.valueOf(wrong.getMessage()));
         }
     }
 
@@ -198,5 +216,10 @@ public record VolumeSettings(
             keep.putIfAbsent("last", 3);
         }
         return keep;
+    }
+
+    /// Whether its backups are dumps.
+    public boolean isDump() {
+        return method.equals(Optional.of(Method.DUMP));
     }
 }

@@ -3,7 +3,9 @@ package io.panal.core.volume;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Volume;
+import io.panal.core.model.VolumeUse;
 import io.panal.core.store.View;
+import java.util.List;
 import java.util.Optional;
 
 /// Says why a volume cannot be used, and what to do.
@@ -23,7 +25,10 @@ public final class VolumeWaits {
             return Optional.of(lost(volume, "is on %s, which is down: wait for the node, or"));
         }
         return switch (volume.condition().state()) {
-            case MISSING -> Optional.of(lost(volume, "is missing on %s: bring its directory back, or"));
+            case MISSING ->
+                Optional.of(lost(
+                        volume,
+                        "is missing or has become empty on %s: mount its disk or bring its directory back, or"));
             case REMOVING -> Optional.of("volume %s is being removed".formatted(volume.name()));
             case EXPECTED, PRESENT -> Optional.empty();
         };
@@ -70,6 +75,12 @@ public final class VolumeWaits {
                         one.home().hostname(),
                         other.name(),
                         other.home().hostname());
+    }
+
+    /// Several nodes have files under the name of a volume that is not pinned yet.
+    public static String ambiguous(String name, List<Node> holders) {
+        return "volume %1$s has files on %2$d nodes: see them with `panal volume copies %1$s`, and choose one with `panal volume adopt %1$s NODE`; or give it the label %3$s=false"
+                .formatted(name, holders.size(), VolumeUse.PIN);
     }
 
     /// The node's id if it is not in the swarm.

@@ -24,6 +24,7 @@ class CustodyTest {
                         List.of(),
                         Optional.of(new VolumeOrder.Send("next", new Id<>("target"), true))
                                 .filter(_ -> words.contains("leaving")),
+                        Optional.empty(),
                         Optional.empty());
         };
     }
@@ -46,6 +47,7 @@ class CustodyTest {
             present         | NOTHING | 0 | removed | GONE
             present         | FILLED  | 3 | -       | KEPT
             present         | FILLED  | 4 | -       | KEPT
+            present         | EMPTY   | 3 | vanished | MISSING
             present         | FILLED  | 3 | frozen  | THAW
             present leaving | FILLED  | 3 | -       | FREEZE
             missing         | FILLED  | 3 | -       | KEPT
@@ -59,8 +61,13 @@ class CustodyTest {
             """)
     void onlyACopyOfThePresentEpochIsUsedAndNoOtherIsDeleted(
             String order, Volume.Content content, long epoch, String mark, Custody.Step step) {
-        var held =
-                new Custody.Held(content, epoch, mark.equals("frozen"), mark.equals("arrived"), mark.equals("removed"));
+        var held = new Custody.Held(
+                content,
+                epoch,
+                mark.equals("frozen"),
+                mark.equals("arrived"),
+                mark.equals("removed"),
+                mark.equals("vanished"));
 
         assertThat(Custody.next(new VolumeOrder(new Id<>("id"), "rows", Map.of(), 3, role(order)), held))
                 .isEqualTo(step);

@@ -33,7 +33,8 @@ class ManagerDigestTest {
 
     private void update(Id<Service> id, ServiceSpec spec, boolean rollback, String digest) {
         cluster.ask(new Command.UpdateService(
-                id, cluster.service(id).meta().version().index(), spec, rollback, "", digest));
+                        id, cluster.service(id).meta().version().index(), spec, rollback, "")
+                .withManagerDigest(digest));
         cluster.advance(Duration.ofSeconds(20));
     }
 

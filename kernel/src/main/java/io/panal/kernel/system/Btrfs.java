@@ -50,11 +50,11 @@ public final class Btrfs {
         }
     }
 
-    public static void snapshot(OpenFile subvolume, OpenFile directory, byte[] name, boolean isReadOnly)
-            throws KernelException {
+    /// Takes a read-only snapshot.
+    public static void snapshot(OpenFile subvolume, OpenFile directory, byte[] name) throws KernelException {
         ByteBuffer argument = argument()
                 .putLong(0, subvolume.descriptor())
-                .putLong(16, isReadOnly ? READ_ONLY : 0)
+                .putLong(16, READ_ONLY)
                 .put(56, name);
         directory.control("take a snapshot", SNAPSHOT_CREATE_V2, argument);
     }

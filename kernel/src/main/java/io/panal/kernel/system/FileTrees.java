@@ -4,6 +4,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -114,16 +115,32 @@ public final class FileTrees {
         try {
             walk(FileHandle.bytes(tree), (path, file) -> {
                 sum[0] = plus(sum[0], file);
-                int depth = 1;
-                for (byte each : path) {
-                    depth += each == '/' ? 1 : 0;
-                }
-                return depth <= DEEPEST;
+                return depth(path) <= DEEPEST;
             });
         } catch (KernelException refused) {
             refused.unless(KernelException.ENOENT);
         }
         return sum[0];
+    }
+
+    /// When a regular file of a tree was last modified; the epoch if it has none.
+    public static Instant modifiedAt(Path tree) throws IOException {
+        Instant[] latest = {Instant.EPOCH};
+        walk(FileHandle.bytes(tree), (path, file) -> {
+            if (file.facts().isRegular() && file.facts().modified().isAfter(latest[0])) {
+                latest[0] = file.facts().modified();
+            }
+            return depth(path) <= DEEPEST;
+        });
+        return latest[0];
+    }
+
+    private static int depth(byte[] path) {
+        int depth = 1;
+        for (byte each : path) {
+            depth += each == '/' ? 1 : 0;
+        }
+        return depth;
     }
 
     /// A few sparse files would overflow the sum.

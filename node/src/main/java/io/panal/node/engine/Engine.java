@@ -16,6 +16,7 @@ import io.panal.network.local.InvalidNetworkException;
 import io.panal.node.engine.build.BuildCalls;
 import io.panal.node.engine.build.BuildkitBuilds;
 import io.panal.node.engine.cluster.BackupCalls;
+import io.panal.node.engine.cluster.BuiltImages;
 import io.panal.node.engine.cluster.ClusterCalls;
 import io.panal.node.engine.cluster.InvitationCalls;
 import io.panal.node.engine.cluster.ManagerDigests;
@@ -23,6 +24,7 @@ import io.panal.node.engine.cluster.MembershipCalls;
 import io.panal.node.engine.cluster.MovedTags;
 import io.panal.node.engine.cluster.ProxyCalls;
 import io.panal.node.engine.cluster.RemoteTasks;
+import io.panal.node.engine.cluster.RestoreCalls;
 import io.panal.node.engine.cluster.ServiceLogCalls;
 import io.panal.node.engine.cluster.SwarmRegistryCalls;
 import io.panal.node.engine.cluster.UsageCalls;
@@ -69,6 +71,7 @@ import io.panal.node.swarm.Swarm;
 import io.panal.node.swarm.TaskLogs;
 import io.panal.node.usage.NodeUsages;
 import io.panal.node.usage.SwarmUsage;
+import io.panal.node.work.TaskWork;
 import io.panal.volumes.backup.Restic;
 import java.io.IOException;
 import java.time.Clock;
@@ -97,7 +100,8 @@ public final class Engine implements Handler, AutoCloseable {
             LocalImages images,
             Volumes volumes,
             SwarmRegistry registry,
-            Restic.Setup restic) {}
+            Restic.Setup restic,
+            TaskWork.ImageSource taskImages) {}
 
     private final Router router;
     private final Containers containers;
@@ -128,7 +132,15 @@ public final class Engine implements Handler, AutoCloseable {
         new ProxyCalls(parts.swarm(), parts.proxies()).routes(router);
         invitations = new InvitationCalls(parts.swarm(), shared.networks().listeners());
         invitations.routes(router);
-        backups = new BackupCalls(parts.swarm(), host.restic());
+        backups = new BackupCalls(
+                parts.swarm(),
+                host.restic(),
+                new BuiltImages(
+                        host.images(),
+                        host.taskImages(),
+                        registries::has,
+                        parts.facts().dataRoot().resolve("archives")));
+        new RestoreCalls(parts.swarm(), host.restic()).routes(router);
         backups.routes(router);
         var attached = new AttachedNetworks(shared.networks(), parts.swarm());
         var containerJson = new ContainerJson(shared.containers(), attached, Clock.systemUTC());

@@ -11,12 +11,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /// The volumes of containers. Anonymous volumes are removed with their container.
 public final class ContainerVolumes {
-    private static final Pattern UNNAMED = Pattern.compile("[0-9a-f]{64}");
 
     private final Volumes volumes;
     private final EventFeed events;
@@ -57,7 +54,7 @@ public final class ContainerVolumes {
 
     private void publish(String action, String name) {
         events.publishVolume(action, name);
-        pins.filter(_ -> !isUnnamed(name)).ifPresent(Pins::changed);
+        pins.filter(_ -> !Volumes.isUnnamed(name)).ifPresent(Pins::changed);
     }
 
     public ContainerVolumes(Volumes volumes, EventFeed events) {
@@ -74,11 +71,6 @@ public final class ContainerVolumes {
         return volumes.dataRoot();
     }
 
-    /// Whether a volume is anonymous.
-    public static boolean isUnnamed(String volume) {
-        return UNNAMED.matcher(volume).matches();
-    }
-
     /// Returns the volume with this name. Creates it and publishes an event if it is missing; an existing volume
     /// keeps its labels.
     public Volumes.Volume ensure(Volumes.Wish wish, Map<String, String> labels) throws IOException {
@@ -89,7 +81,7 @@ public final class ContainerVolumes {
         String name = wish.name();
         boolean known = volumes.find(name).isPresent();
         Map<String, String> all = new TreeMap<>(labels);
-        if (isUnnamed(name)) {
+        if (Volumes.isUnnamed(name)) {
             all.put("com.docker.volume.anonymous", "");
         }
         Volumes.Volume volume = volumes.ensure(wish, all);
@@ -112,21 +104,9 @@ public final class ContainerVolumes {
         for (MountPlan mount : gone.plan().mounts()) {
             if (mount instanceof MountPlan.Volume volume
                     && volume.anonymous()
-                    && others.get().stream().noneMatch(other -> uses(other, volume.source()))) {
+                    && others.get().stream().noneMatch(other -> Volumes.uses(other, volume.source()))) {
                 remove(Volumes.nameOf(Path.of(volume.source())));
             }
         }
-    }
-
-    /// Whether a container uses the volume whose files are at `data`.
-    public static boolean uses(Container container, String data) {
-        return sources(container).anyMatch(data::equals);
-    }
-
-    /// Where the files of a container's volumes are.
-    public static Stream<String> sources(Container container) {
-        return container.plan().mounts().stream()
-                .flatMap(mount ->
-                        mount instanceof MountPlan.Volume volume ? Stream.of(volume.source()) : Stream.empty());
     }
 }

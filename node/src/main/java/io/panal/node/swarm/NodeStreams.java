@@ -2,10 +2,11 @@ package io.panal.node.swarm;
 
 import io.panal.consensus.link.ByteStream;
 import io.panal.containers.lifecycle.Containers;
+import io.panal.core.codec.Codec;
 import io.panal.network.dataplane.Dataplane;
 import io.panal.node.usage.UsageRecorder;
 import io.panal.proxy.haproxy.HttpsProxy;
-import io.panal.volumes.backup.Restic;
+import io.panal.volumes.keeper.VolumeInquiries;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -16,7 +17,7 @@ public record NodeStreams(
         Containers containers,
         Dataplane dataplane,
         Path engine,
-        Restic.Setup restic,
+        VolumeInquiries volumes,
         UsageRecorder usage,
         HttpsProxy proxy)
         implements WorkerRole.Streams {
@@ -26,7 +27,11 @@ public record NodeStreams(
             case SwarmLogs.KIND -> SwarmLogs.answer(containers, request, stream);
             case SwarmNetworks.KIND -> SwarmNetworks.answer(dataplane, request, stream);
             case SwarmEngines.KIND -> SwarmEngines.answer(engine, stream);
-            case NodeSnapshots.KIND -> NodeSnapshots.answer(restic, request, stream);
+            case VolumeInquiries.KIND -> {
+                stream.send(
+                        Codec.BINARY.write(volumes.answer(Codec.BINARY.read(request, VolumeInquiries.Question.class))));
+                stream.end();
+            }
             case SwarmUsages.KIND -> SwarmUsages.answer(usage, request, stream);
             case SwarmProxies.KIND -> SwarmProxies.answer(proxy, request, stream);
             default -> throw new IOException("this node does not know streams of kind " + kind);

@@ -8,10 +8,9 @@ import io.panal.core.manager.control.Command;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
-import io.panal.core.model.Secret;
 import io.panal.core.store.View;
 import io.panal.kernel.time.Histogram;
-import io.panal.volumes.backup.Backup;
+import io.panal.volumes.keeper.VolumeInquiries;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
@@ -62,8 +61,8 @@ public interface Swarm {
         return Optional.empty();
     }
 
-    /// Asks a node for a volume's snapshots in a repository. Call it only on a manager.
-    default List<Backup> snapshotsOn(Id<Node> node, Secret repository, String volume)
+    /// Asks a node about a volume. Call it only on a manager.
+    default VolumeInquiries.Answer askAboutVolume(Id<Node> node, VolumeInquiries.Question question)
             throws IOException, InterruptedException {
         throw new IOException("this node cannot ask node " + node);
     }

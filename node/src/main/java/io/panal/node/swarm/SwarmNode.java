@@ -11,13 +11,13 @@ import io.panal.core.agent.AgentEvent;
 import io.panal.core.agent.Upward;
 import io.panal.core.api.KeyMaker;
 import io.panal.core.api.Standing;
+import io.panal.core.codec.Codec;
 import io.panal.core.manager.control.Answer;
 import io.panal.core.manager.control.Answers;
 import io.panal.core.manager.control.Command;
 import io.panal.core.member.Next;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
-import io.panal.core.model.Secret;
 import io.panal.core.store.View;
 import io.panal.http.HttpRefusal;
 import io.panal.network.dataplane.NodeListeners;
@@ -30,12 +30,11 @@ import io.panal.node.sharing.SharedImages;
 import io.panal.node.swarm.SwarmMembership.State;
 import io.panal.node.work.TaskDirectories;
 import io.panal.node.work.TaskWork;
-import io.panal.volumes.backup.Backup;
+import io.panal.volumes.keeper.VolumeInquiries;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -340,9 +339,11 @@ public final class SwarmNode implements Swarm, AutoCloseable {
     }
 
     @Override
-    public List<Backup> snapshotsOn(Id<Node> node, Secret repository, String volume)
+    public VolumeInquiries.Answer askAboutVolume(Id<Node> node, VolumeInquiries.Question question)
             throws IOException, InterruptedException {
-        return NodeSnapshots.ask(this, node, repository, volume);
+        try (ByteStream stream = open(node, VolumeInquiries.KIND, Codec.BINARY.write(question))) {
+            return NodeAnswers.receive(stream, VolumeInquiries.Answer.class);
+        }
     }
 
     /// Opens a stream from this manager to a node of the swarm.

@@ -9,6 +9,7 @@ import io.panal.core.model.Volume;
 import io.panal.core.store.Batch;
 import io.panal.core.store.Change;
 import io.panal.core.store.View;
+import io.panal.core.volume.Repositories;
 import io.panal.http.HttpRefusal;
 import io.panal.node.manager.Ids;
 import io.panal.node.manager.ManagerRole;
@@ -19,7 +20,9 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /// `panal swarm restore`: makes this node the only manager of a swarm with a saved state.
 ///
@@ -85,19 +88,30 @@ record SwarmRestoration(SwarmMembership membership, View saved) {
         return own;
     }
 
-    /// The saved state with this node, and without the moves and restores that were under way: they may have ended
-    /// since, and a restore would replace the volume's newer data once more.
+    /// The saved state with this node; no other is ready before it has connected. The moves and restores that were
+    /// under way end: they may have ended since, and a restore would replace the volume's newer data once more.
     private View continued(Node self) {
         Instant now = Instant.now();
         List<Change> changes = new ArrayList<>();
         if (saved.nodes().find(self.id()).isEmpty()) {
             changes.add(new Change.Put(self));
         }
+        saved.nodes().all().stream()
+                .filter(node -> !node.id().equals(self.id()) && !node.isDown())
+                .forEach(node -> changes.add(new Change.Put(node.heard(Node.State.UNKNOWN, ""))));
+        Cluster cluster = saved.cluster().orElseThrow();
+        Map<String, String> labels = new TreeMap<>(cluster.spec().labels());
+        labels.put(Repositories.AUTHOR, Repositories.author(cluster) + "." + now.getEpochSecond());
+        changes.add(new Change.Put(cluster.respecified(cluster.spec().withLabels(labels))));
         for (Volume volume : saved.volumes().all()) {
             Volume still = volume.transfer().isEmpty()
                     ? volume
                     : volume.transferEnded("the swarm was restored from a backup: try again", now);
-            changes.add(new Change.Put(still.restored()));
+            Volume.Backups backups = volume.backups()
+                    .current()
+                    .map(run -> volume.backups().ended(new Volume.Outcome(run.id(), now, Volume.Outcome.CANCELLED, "")))
+                    .orElse(volume.backups());
+            changes.add(new Change.Put(still.withBackups(backups).restored()));
         }
         return saved.after(new Batch(now, changes));
     }

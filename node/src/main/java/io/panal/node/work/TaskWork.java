@@ -33,8 +33,8 @@ import io.panal.network.local.LocalNetworks;
 import io.panal.network.plan.TaskNetwork;
 import io.panal.node.host.ContainerCreation;
 import io.panal.node.host.ContainerServices;
-import io.panal.node.volumes.VolumeKeeper;
 import io.panal.proxy.haproxy.HttpsProxy;
+import io.panal.volumes.keeper.VolumeKeeper;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -457,6 +457,7 @@ public final class TaskWork implements AutoCloseable {
             if (!container.isEmpty()) {
                 taskByContainer.remove(container);
                 hooks.forget(container);
+                volumes.beforeRemoval(container);
                 containers.removeWithVolumes(container, true);
             }
             network.detach(task.value());

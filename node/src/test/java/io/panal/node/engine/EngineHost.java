@@ -14,6 +14,7 @@ import io.panal.containers.specification.Volumes;
 import io.panal.containers.store.Containerd;
 import io.panal.containers.store.ContainerdProcess;
 import io.panal.core.agent.Report;
+import io.panal.core.agent.TaskImage;
 import io.panal.core.health.Problem;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
@@ -122,7 +123,8 @@ final class EngineHost implements AutoCloseable {
                         new LocalImages(containers.images(), registries, Substitutes.NONE),
                         volumes,
                         registry,
-                        Restic.Setup.standard(directory.resolve("run"))));
+                        Restic.Setup.standard(directory.resolve("run")),
+                        TaskImage::reference));
         server = new HttpServer(engine, ClientLimits.ofRoot(), Engine.headers("0.1.0"));
         server.listenUnix(socket());
         docker = new StockDocker("unix://" + socket());

@@ -9,7 +9,9 @@ import io.panal.core.volume.VolumeSettings;
 import io.panal.kernel.system.HostMounts;
 import io.panal.volumes.backup.Backup;
 import io.panal.volumes.backup.Repository;
+import io.panal.volumes.backup.RepositorySeries;
 import io.panal.volumes.backup.Restic;
+import io.panal.volumes.backup.Saved;
 import io.panal.volumes.backup.VolumeBackups;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -21,6 +23,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.BeforeAll;
@@ -37,7 +40,7 @@ class VolumeBackupsTest extends OnOneEngine {
             find . -printf '%p %y %m %U:%G %n %l %T@\\n' | sort; cksum file holes
             python3 -c 'import os; print(os.getxattr("file", "user.a"))'""";
 
-    private static Repository repository;
+    private static String repository;
     private static VolumeBackups backups;
 
     @BeforeAll
@@ -46,13 +49,14 @@ class VolumeBackupsTest extends OnOneEngine {
         backups = backups(setup(RESTIC, 45));
     }
 
-    private static Repository repository(String place, String password) throws IOException {
-        return Repository.of("secret s", """
+    /// In base 64.
+    private static String repository(String place, String password) {
+        return Base64.getEncoder().encodeToString("""
                 RESTIC_REPOSITORY=%s
                 RESTIC_PASSWORD=%s
                 AWS_ACCESS_KEY_ID=a
                 AWS_SECRET_ACCESS_KEY=b
-                """.formatted(place, password));
+                """.formatted(place, password).getBytes(StandardCharsets.UTF_8));
     }
 
     private static Restic.Setup setup(String program, int silentSeconds) {
@@ -61,7 +65,7 @@ class VolumeBackupsTest extends OnOneEngine {
     }
 
     private static VolumeBackups backups(Restic.Setup setup) {
-        return new VolumeBackups(host.containers, host.directory.resolve("work"), setup);
+        return new VolumeBackups(host.containers, host.directory.resolve("work"), setup, Duration.ofSeconds(5));
     }
 
     private static VolumeSettings settings(String... pairs) {
@@ -91,23 +95,36 @@ class VolumeBackupsTest extends OnOneEngine {
         return said;
     }
 
-    private static Path restored(String volume, VolumeSettings settings) throws Exception {
-        return restored(backups, volume, settings);
+    private static Saved backUp(Path data, VolumeSettings settings) throws Exception {
+        return backUp(backups, data, repository, settings);
     }
 
-    private static Path restored(VolumeBackups by, String volume, VolumeSettings settings) throws Exception {
+    private static Saved backUp(VolumeBackups by, Path data, String to, VolumeSettings settings) throws Exception {
+        return by.backUp(List.of(new VolumeBackups.Part(
+                        data, settings, new VolumeOrder.Backup("run", to, "ours", settings.keep()))))
+                .getFirst();
+    }
+
+    private static Path restored(String volume) throws Exception {
+        return restored(backups, volume, snapshots(volume).getLast().id());
+    }
+
+    private static Path restored(VolumeBackups by, String volume, String snapshot) throws Exception {
         Path staging = Files.createTempDirectory(host.directory, "staging");
-        String secret = "RESTIC_REPOSITORY=%s/repository\nRESTIC_PASSWORD=the right one".formatted(host.directory);
-        var source = new VolumeOrder.FromBackup(
-                Base64.getEncoder().encodeToString(secret.getBytes(StandardCharsets.UTF_8)), volume, "latest");
-        by.restore(source, settings, staging, (_, _) -> {});
+        by.restores((_, _) -> {
+                    throw new IOException("no trial");
+                })
+                .restore(
+                        new VolumeOrder.FromBackup(repository, volume, snapshot),
+                        Optional.of(new VolumeOrder.Trial(List.of(), volume, "cat", true)),
+                        staging,
+                        (_, _) -> {});
         return staging.resolve("_data");
     }
 
     private static List<Backup> snapshots(String volume) throws Exception {
-        try (var restic = new Restic(repository, setup(RESTIC, 45))) {
-            return VolumeBackups.list(restic, volume);
-        }
+        return new RepositorySeries(Repository.decoded("secret s", repository), setup(RESTIC, 45))
+                .list(VolumeBackups.tag(volume));
     }
 
     private static boolean isPaused(String name) {
@@ -125,12 +142,11 @@ class VolumeBackupsTest extends OnOneEngine {
                 chown 70:71 file ..; chmod 4750 file; chmod 750 ..""");
         host.await("z", "exec", "busy", "ls", "/v/n");
 
-        assertThat(backups.backUp(data, repository, settings("by", "pause")).notice())
-                .isEmpty();
+        assertThat(backUp(data, settings("by", "pause")).notice()).isEmpty();
 
         assertThat(isPaused("busy")).isFalse();
         host.docker.run("rm", "-f", "busy");
-        Path copy = restored("busy", settings());
+        Path copy = restored("busy");
         assertThat(shell(copy.resolve("m"), DESCRIBE)).isEqualTo(shell(data.resolve("m"), DESCRIBE));
         assertThat(shell(copy, "stat -c '%a %u:%g' .; du -m m/holes")).matches("750 70:71\n[01]\t.*\n");
         assertThat(Files.readAllLines(copy.resolve("n/a")).size()
@@ -140,49 +156,55 @@ class VolumeBackupsTest extends OnOneEngine {
     }
 
     @Test
-    void onlyAWholeDumpIsKeptAndItWaitsUntilItIsLoaded() throws Exception {
+    void onlyAWholeDumpIsKeptAndOneThatHangsEnds() throws Exception {
         Path data = running("base", "exec sleep 1000");
         host.await("(healthy)", "ps", "--filter", "name=base");
-        assertThatThrownBy(
-                        () -> backups.backUp(data, repository, settings("dump", "seq 99999; echo broke >&2; exit 4")))
+        assertThatThrownBy(() -> backUp(data, settings("dump", "seq 99999; echo broke >&2; exit 4")))
                 .hasMessageContainingAll("status 4", "broke");
-        String id =
-                backups.backUp(data, repository, settings("dump", "seq 300000")).snapshot();
+        String id = backUp(data, settings("dump", "seq 300000")).snapshot();
         assertThat(snapshots("base")).extracting(Backup::id).containsExactly(id);
 
-        assertThatThrownBy(() -> restored("base", settings())).hasMessageContaining("io.panal.backup.load");
-        Path copy = restored("base", settings("load", "true"));
-        assertThat(copy).isEmptyDirectory();
-        Files.move(copy.resolveSibling("dump"), data.resolveSibling("dump"));
-
-        assertThatThrownBy(() -> backups.load(data, settings("load", "exit 1"))).hasMessageContaining("status 1");
-        assertThatThrownBy(() -> backups.backUp(data, repository, settings())).hasMessageContaining("not loaded yet");
-        backups.load(data, settings("load", "cat >/v/rows"));
-        assertThat(Files.readAllLines(data.resolve("rows"))).hasSize(300_000);
-        assertThat(backups.notice(data, Map.of(), () -> {})).isEmpty();
+        assertThatThrownBy(() -> backUp(data, settings("dump", "echo first; sleep 1000")))
+                .hasMessageContaining("5s");
+        assertThat(host.docker.run("top", "base").out()).containsOnlyOnce("sleep 1000");
     }
 
     @Test
     void retentionCountsTheSnapshotsOfOneVolumeAndPassesTheLockOfAKilledRestic() throws Exception {
         Path empty = Files.createDirectories(host.directory.resolve("volumes/empty/_data"));
         Path other = Files.createDirectories(host.directory.resolve("volumes/other/_data"));
-        backups.backUp(other, repository, settings("by", "live"));
-        backups.backUp(empty, repository, settings("by", "live"));
+        Files.writeString(empty.resolve("row"), "1");
+        backUp(other, settings("by", "live"));
+        backUp(empty, settings("by", "live"));
         shell(host.directory, """
                 mkfifo never; exec 3<>never
                 RESTIC_PASSWORD='the right one' %s -r repository --no-cache backup --stdin <&3 &
                 until ls repository/locks | grep -qv tmp; do sleep 0.05; done
                 kill -9 $!; wait $! || rm never""".formatted(RESTIC));
 
-        var saved = backups.backUp(empty, repository, settings("by", "live", "keep", "last=1"));
+        var saved = backUp(empty, settings("by", "live", "keep", "last=1"));
 
         assertThat(saved.notice()).isEmpty();
         assertThat(snapshots("empty")).extracting(Backup::id).containsExactly(saved.snapshot());
-        assertThat(restored("other", settings())).isEmptyDirectory();
+        assertThat(restored("other")).isEmptyDirectory();
         assertThatThrownBy(() ->
-                        backups.backUp(empty, repository(host.directory + "/repository", "a wrong one"), settings()))
+                        backUp(backups, empty, repository(host.directory + "/repository", "a wrong one"), settings()))
                 .hasMessageContaining("correct RESTIC_PASSWORD")
                 .hasMessageNotContaining("a wrong one");
+    }
+
+    @Test
+    void anotherSwarmNeitherDeletesSnapshotsNorAnEmptyOneTheGoodOnes() throws Exception {
+        Path data = Files.createDirectories(host.directory.resolve("volumes/drilled/_data"));
+        VolumeSettings settings = settings("by", "live", "keep", "last=1");
+        Files.writeString(data.resolve("row"), "production");
+        String good = backUp(data, settings).snapshot();
+        backups.backUp(List.of(new VolumeBackups.Part(
+                data, settings, new VolumeOrder.Backup("drill", repository, "theirs", settings.keep()))));
+        Files.delete(data.resolve("row"));
+        assertThat(backUp(data, settings).sizeBytes()).isZero();
+        assertThat(snapshots("drilled")).extracting(Backup::author).containsExactly("ours", "theirs", "ours");
+        assertThat(restored(backups, "drilled", good).resolve("row")).hasContent("production");
     }
 
     @Test
@@ -192,16 +214,17 @@ class VolumeBackupsTest extends OnOneEngine {
                 cd disk/tree; btrfs subvolume create _data; echo row >_data/file; btrfs subvolume create _data/inner""");
         Path disk = host.directory.resolve("disk");
         try {
-            var there = new VolumeBackups(host.containers, disk.resolve("work"), setup(RESTIC, 45));
+            var there =
+                    new VolumeBackups(host.containers, disk.resolve("work"), setup(RESTIC, 45), VolumeBackups.SILENCE);
             Path data = disk.resolve("tree/_data");
-            assertThatThrownBy(() -> there.backUp(data, repository, settings()))
+            assertThatThrownBy(() -> backUp(there, data, repository, settings()))
                     .hasMessageContaining("subvolume inner");
             Files.delete(data.resolve("inner"));
 
-            there.backUp(data, repository, settings());
+            backUp(there, data, repository, settings());
 
             assertThat(disk.resolve("work")).isEmptyDirectory();
-            assertThat(restored("tree", settings()).resolve("file")).hasContent("row");
+            assertThat(restored("tree").resolve("file")).hasContent("row");
         } finally {
             HostMounts.unmount(disk);
         }
@@ -217,11 +240,12 @@ class VolumeBackupsTest extends OnOneEngine {
         // In restic's place: it has seen a directory, which is a link by the time that it reads a file in it.
         Path reader = Files.writeString(host.directory.resolve("reader"), """
                 #!/bin/sh
-                case $* in *--tag*) cat _data/marker _data/swapped/marker >%s/read; exit 1; esac
+                case $* in *snapshots*) echo [];; *--tag*) cat _data/marker _data/swapped/marker >%s/read; exit 1; esac
                 """.formatted(host.directory));
         shell(host.directory, "chmod +x reader");
 
-        assertThatThrownBy(() -> backups(setup(reader.toString(), 45)).backUp(data, repository, settings("by", "live")))
+        assertThatThrownBy(
+                        () -> backUp(backups(setup(reader.toString(), 45)), data, repository, settings("by", "live")))
                 .isInstanceOf(IOException.class);
 
         assertThat(host.directory.resolve("read")).hasContent("volume");
@@ -232,12 +256,13 @@ class VolumeBackupsTest extends OnOneEngine {
         Path program = Files.writeString(host.directory.resolve("forger"), """
                 #!/bin/sh
                 case $* in
-                *--tag*) echo '[{"short_id":"1","time":"2026-01-01T00:00:00Z","tags":["method=%s","bytes=0"]}]';;
+                *--tag*) case $RESTIC_REPOSITORY in *+?) echo "Fatal: unable to open config file: no such file" >&2; exit 1; esac
+                    echo '[{"id":"12345678","time":"2026-01-01T00:00:00Z","tags":["method=%s","bytes=0"]}]';;
                 *--target*) for target; do :; done; cd "$target"; %s; true;;
                 esac
                 """.formatted(method, script));
         shell(host.directory, "chmod +x forger");
-        return restored(backups(setup(program.toString(), 45)), "forged", settings("load", "cat"));
+        return restored(backups(setup(program.toString(), 45)), "forged", "12345678");
     }
 
     @Test
@@ -299,10 +324,10 @@ class VolumeBackupsTest extends OnOneEngine {
     @Test
     void aRepositoryThatDoesNotAnswerEndsTheBackupAndItsRestic() throws Exception {
         try (var silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            Repository away = repository("s3:http://127.0.0.1:%d/bucket".formatted(silent.getLocalPort()), "p");
+            String away = repository("s3:http://127.0.0.1:%d/bucket".formatted(silent.getLocalPort()), "p");
 
             assertThatThrownBy(() ->
-                            backups(setup(RESTIC, 1)).backUp(host.directory.resolve("none/_data"), away, settings()))
+                            backUp(backups(setup(RESTIC, 1)), host.directory.resolve("none/_data"), away, settings()))
                     .hasMessageContaining("does not answer");
         }
         assertThat(ProcessHandle.current().children())

@@ -3,6 +3,7 @@ package io.panal.node.swarm;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.panal.core.codec.Codec;
+import io.panal.volumes.keeper.VolumeInquiries;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -15,7 +16,7 @@ class NodeAnswersTest {
     void aMalformedListOfSnapshotsIsTheNodesFailure(String json) {
         byte[] content = Codec.BINARY.write(Codec.JSON.read(json.getBytes(StandardCharsets.UTF_8), JsonNode.class));
 
-        assertThatThrownBy(() -> NodeAnswers.read(content, NodeSnapshots.Answer.class))
+        assertThatThrownBy(() -> NodeAnswers.read(content, VolumeInquiries.Answer.class))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("malformed");
     }

@@ -5,20 +5,31 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /// One snapshot in a repository.
 ///
-/// @param id the first eight digits of restic's id
+/// @param id restic's, 64 hexadecimal digits
 /// @param tags `name=value`
 public record Backup(String id, Instant time, String host, List<String> tags) {
     static final String METHOD = "method=";
     static final String BYTES = "bytes=";
+    static final String AUTHOR = "swarm=";
+    static final String MOMENT = "run=";
+    static final String COMPANION = "with=";
+    /// Not in the repository: a list gives it to those of the file's own repository, which release 0.1.0 has used.
+    static final String FORMER = "former=";
 
     public Backup {
         Objects.requireNonNull(id, "a snapshot needs an id");
         Objects.requireNonNull(time, "a snapshot needs a time");
         Objects.requireNonNull(host, "a snapshot needs a host");
         tags = List.copyOf(tags);
+    }
+
+    /// The id as restic shows it.
+    public String brief() {
+        return "%.8s".formatted(id);
     }
 
     /// How it was made consistent: `dump`, `pause`, `snapshot` or `live`.
@@ -31,17 +42,56 @@ public record Backup(String id, Instant time, String host, List<String> tags) {
         return tag(BYTES).filter(text -> text.matches("\\d{1,18}")).map(Long::valueOf);
     }
 
-    Optional<String> tag(String prefix) {
-        return tags.stream()
-                .filter(tag -> tag.startsWith(prefix))
-                .map(tag -> tag.substring(prefix.length()))
-                .findFirst();
+    /// See [io.panal.core.volume.Repositories#author]; empty for a volume's snapshot of release 0.1.0.
+    public String author() {
+        return tag(AUTHOR).orElse("");
     }
 
-    /// @param wanted an id, which may be longer than eight digits; empty or `latest` for the newest
+    /// The other volumes that were saved at the same moment.
+    public List<String> companions() {
+        return tags(COMPANION).toList();
+    }
+
+    public boolean isOfSameMoment(Backup other) {
+        return tag(MOMENT).isPresent() && tag(MOMENT).equals(other.tag(MOMENT));
+    }
+
+    /// Whether only the password of the user's file opens it.
+    public boolean isFormer() {
+        return tag(FORMER).isPresent();
+    }
+
+    Backup asFormer() {
+        return new Backup(
+                id, time, host, Stream.concat(tags.stream(), Stream.of(FORMER)).toList());
+    }
+
+    Optional<String> tag(String prefix) {
+        return tags(prefix).findFirst();
+    }
+
+    Stream<String> tags(String prefix) {
+        return tags.stream().filter(tag -> tag.startsWith(prefix)).map(tag -> tag.substring(prefix.length()));
+    }
+
+    /// @param wanted at least eight digits of an id
+    /// @return empty also if several begin so
     public static Optional<Backup> among(List<Backup> backups, String wanted) {
+        List<Backup> found = backups.stream()
+                .filter(backup -> wanted.length() >= 8 && backup.id().startsWith(wanted))
+                .toList();
+        return found.size() == 1 ? Optional.of(found.getFirst()) : Optional.empty();
+    }
+
+    /// The newest, unless they come from several swarms.
+    public static Optional<Backup> newest(List<Backup> backups) {
         return backups.stream()
-                .filter(backup -> wanted.isEmpty() || wanted.equals("latest") || wanted.startsWith(backup.id()))
-                .max(Comparator.comparing(Backup::time));
+                                .map(Backup::author)
+                                .filter(name -> !name.isEmpty())
+                                .distinct()
+                                .count()
+                        > 1
+                ? Optional.empty()
+                : backups.stream().max(Comparator.comparing(Backup::time));
     }
 }

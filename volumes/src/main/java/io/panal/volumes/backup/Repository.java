@@ -1,6 +1,7 @@
 package io.panal.volumes.backup;
 
 import io.panal.core.model.Secret;
+import io.panal.core.volume.Repositories;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -11,29 +12,18 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /// Where backups are kept, and how to get in: the lines `KEY=VALUE` of a secret.
 public final class Repository {
     /// The file for the complaints of ssh, because restic often ends before it has passed them on.
     static final String SSH_LOG = "ssh.log";
 
-    private static final String LOCATION = "RESTIC_REPOSITORY";
-    private static final String PASSWORD = "RESTIC_PASSWORD";
+    private static final String LOCATION = Repositories.LOCATION;
+    private static final String PASSWORD = Repositories.PASSWORD;
     private static final String PRIVATE_KEY = "SFTP_PRIVATE_KEY";
     private static final String HOST_KEY = "SFTP_HOST_KEY";
     private static final String CERTIFICATE = "CA_CERTIFICATE";
-
-    /// Other variables would let a secret run programs, as `RESTIC_PASSWORD_COMMAND` and `LD_PRELOAD` do.
-    private static final List<String> KEYS = List.of(
-            LOCATION,
-            PASSWORD,
-            "AWS_ACCESS_KEY_ID",
-            "AWS_SECRET_ACCESS_KEY",
-            "AWS_SESSION_TOKEN",
-            "AWS_DEFAULT_REGION",
-            CERTIFICATE,
-            PRIVATE_KEY,
-            HOST_KEY);
 
     private static final Pattern SFTP = Pattern.compile(
             "sftp://(?<user>\\w[\\w.-]*)@(?<host>\\w[\\w.-]*|\\[[0-9a-fA-F:]+])(:(?<port>\\d{1,5}))?/.+");
@@ -69,9 +59,9 @@ public final class Repository {
                 continue;
             }
             String[] parts = line.split("=", 2);
-            if (parts.length < 2 || !KEYS.contains(parts[0]) || line.contains("\0")) {
+            if (parts.length < 2 || !Repositories.KEYS.contains(parts[0]) || line.contains("\0")) {
                 throw new IOException("line %d of %s is not KEY=VALUE with a known key: use only %s"
-                        .formatted(number, origin, String.join(", ", KEYS)));
+                        .formatted(number, origin, String.join(", ", Repositories.KEYS)));
             }
             if (parts[1].matches("\".*\"|'.*'")) {
                 throw new IOException("%s in %s is in quotes, which would become a part of it: remove them"
@@ -113,6 +103,36 @@ public final class Repository {
 
     private String value(String key) {
         return values.getOrDefault(key, "");
+    }
+
+    /// One of those that are derived from this one; see [Repositories].
+    public Repository derived(String path) throws IOException {
+        return of(
+                origin,
+                Repositories.derived(
+                        values.entrySet().stream()
+                                .map(each -> each.getKey() + "=" + each.getValue())
+                                .collect(Collectors.joining("\n")),
+                        path));
+    }
+
+    /// The repository beside this one that a further swarm gets.
+    ///
+    /// @param number from 1, which is this one
+    Repository numbered(int number) {
+        Map<String, String> other = new TreeMap<>(values);
+        other.put(LOCATION, value(LOCATION) + (number == 1 ? "" : "+" + number));
+        return new Repository(origin, other);
+    }
+
+    /// The variables with which `restic copy` reads this repository.
+    Map<String, String> asSource() {
+        return Map.of("RESTIC_FROM_REPOSITORY", value(LOCATION), "RESTIC_FROM_PASSWORD", value(PASSWORD));
+    }
+
+    /// Whether a node that has a derived password could find this one by trying.
+    public boolean hasWeakPassword() {
+        return value(PASSWORD).length() < 20;
     }
 
     /// Whether it is a directory of the node that runs restic.

@@ -6,6 +6,7 @@ import io.panal.kernel.disk.DurableFile;
 import io.panal.kernel.system.FileTrees;
 import io.panal.kernel.time.Deadline;
 import io.panal.kernel.time.StallDeadline;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
@@ -18,15 +19,16 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.locks.ReentrantLock;
+import java.util.TreeMap;
 import java.util.function.LongConsumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import tools.jackson.databind.JsonNode;
 
 /// Uses one repository through restic 0.14 or later. Each failure is a sentence for the user; an interrupt cancels.
-public final class Restic implements AutoCloseable {
-    /// What a backup or restore leaves free on a node's disk.
+public final class Restic implements Closeable {
+    /// What a restore leaves free on a node's disk.
     static final long RESERVE_BYTES = 64 << 20;
 
     private static final Duration LOOK = Duration.ofMillis(200);
@@ -39,10 +41,7 @@ public final class Restic implements AutoCloseable {
     private static final long FILE_BYTES = Runtime.getRuntime().maxMemory() / 4;
     private static final int INCOMPLETE = 3;
     private static final int NOT_INSTALLED = 127;
-    private static final Pattern SAVED = Pattern.compile("\"snapshot_id\":\"([0-9a-f]{8})");
-
-    /// Two `restic init` at once both succeed, and then nobody can open the repository.
-    private static final ReentrantLock CREATING = new ReentrantLock();
+    private static final Pattern SAVED = Pattern.compile("\"snapshot_id\":\"([0-9a-f]{8,64})");
 
     private final Repository repository;
     private final Setup setup;
@@ -52,11 +51,11 @@ public final class Restic implements AutoCloseable {
     /// @param program restic's name or path
     /// @param secrets a directory in memory, for files with keys
     /// @param silence how long a repository may fail to answer
-    /// @param locked how long to wait for the lock of another restic
+    /// @param locked how long to wait for the lock of another restic, before it counts as that of a dead node
     public record Setup(String program, Path secrets, Duration silence, Duration locked) {
         /// @param run the daemon's directory in memory
         public static Setup standard(Path run) {
-            return new Setup("restic", run.resolve("backups"), Duration.ofSeconds(45), Duration.ofMinutes(5));
+            return new Setup("restic", run.resolve("backups"), Duration.ofSeconds(45), Duration.ofSeconds(15));
         }
 
         /// Deletes the keys that a killed daemon has left.
@@ -67,7 +66,7 @@ public final class Restic implements AutoCloseable {
 
     /// Writes the data of a backup.
     @FunctionalInterface
-    interface Content {
+    public interface Content {
         void writeTo(OutputStream to) throws IOException;
     }
 
@@ -102,18 +101,53 @@ public final class Restic implements AutoCloseable {
                 .orElse("");
     }
 
-    /// Creates the repository unless it exists, and checks the password.
+    /// Creates the repository unless it exists, and checks the password. Two `restic init` at once both succeed, and
+    /// then nobody can open it: so only one node may work on a repository.
     void create() throws IOException, InterruptedException {
-        if (exists()) {
-            return;
-        }
-        CREATING.lockInterruptibly();
-        try {
-            if (!exists()) {
+        for (int attempt = 1; !exists(); attempt++) {
+            try {
                 String _ = briefly(List.of("init"), Deadline.after(setup.silence()));
+                return;
+            } catch (Failure failure) {
+                // Another repository's restic may just have created the bucket.
+                if (attempt == 2 || failure.trouble != Trouble.OTHER) {
+                    throw failure;
+                }
             }
-        } finally {
-            CREATING.unlock();
+        }
+    }
+
+    /// As [#list]; empty if the repository does not exist.
+    Optional<List<Backup>> listIfPresent(String tag) throws IOException, InterruptedException {
+        try {
+            return Optional.of(list(tag));
+        } catch (Failure failure) {
+            if (failure.trouble != Trouble.MISSING) {
+                throw failure;
+            }
+            return Optional.empty();
+        }
+    }
+
+    /// Copies a snapshot from a repository with the same login.
+    void copy(Repository from, Backup backup) throws IOException, InterruptedException {
+        Map<String, String> environment = new TreeMap<>(repository.environment());
+        environment.putAll(from.asSource());
+        String _ = unlocked(() -> {
+            try (var restic = new ResticProcess(
+                    command(List.of("copy", "--no-lock", backup.id())), environment, own, ANSWER_BYTES)) {
+                watch(restic);
+                return result(restic);
+            }
+        });
+    }
+
+    /// Deletes snapshots, and then their data.
+    void forget(List<Backup> backups) throws IOException, InterruptedException {
+        if (!backups.isEmpty()) {
+            String _ = unlocked(() -> runWatched(Stream.concat(
+                            Stream.of("forget", "--prune"), backups.stream().map(Backup::id))
+                    .toList()));
         }
     }
 
@@ -151,7 +185,7 @@ public final class Restic implements AutoCloseable {
                 .read(answer.getBytes(StandardCharsets.UTF_8), JsonNode.class)
                 .valueStream()
                 .map(each -> new Backup(
-                        each.path("short_id").asString(),
+                        each.path("id").asString(),
                         OffsetDateTime.parse(each.path("time").asString()).toInstant(),
                         each.path("hostname").asString(""),
                         each.path("tags").valueStream().map(JsonNode::asString).toList()))
@@ -165,17 +199,26 @@ public final class Restic implements AutoCloseable {
     /// Reads all files each time, because a write through `mmap` may leave a file's times as they were.
     ///
     /// @param isLive whether files may vanish meanwhile
-    /// @return the snapshot's id
+    /// @return the snapshot's whole id, of which restic 0.14 prints only the beginning
     String save(Path source, List<String> tags, boolean isLive) throws IOException, InterruptedException {
+        String printed = store(source, tags, isLive);
+        return printed.length() > 8
+                ? printed
+                : Backup.among(list(String.join(",", tags)), printed)
+                        .map(Backup::id)
+                        .orElse(printed);
+    }
+
+    private String store(Path source, List<String> tags, boolean isLive) throws IOException, InterruptedException {
         List<String> words = saving(tags, "--force", String.valueOf(source.getFileName()));
-        return unlocked(setup.locked(), () -> {
+        return unlocked(() -> {
             try (ResticProcess restic = start(words, source.resolveSibling(""))) {
                 watch(restic);
                 if (restic.status() == INCOMPLETE && isLive && restic.hasOnlyVanished()) {
                     return savedId(restic.output());
                 }
                 if (restic.status() == INCOMPLETE) {
-                    String _ = unlocked(setup.locked(), () -> runWatched(List.of("forget", savedId(restic.output()))));
+                    String _ = unlocked(() -> runWatched(List.of("forget", savedId(restic.output()))));
                     throw new IOException(
                             "restic could not read all files, so no backup was kept: check this node's disk"
                                     + quoted(restic.errors()));
@@ -189,7 +232,7 @@ public final class Restic implements AutoCloseable {
     ///
     /// @param content may be called again
     String save(String name, Content content, List<String> tags) throws IOException, InterruptedException {
-        return unlocked(setup.locked(), () -> {
+        return unlocked(() -> {
             try (ResticProcess restic = start(saving(tags, "--stdin", "--stdin-filename", name), own)) {
                 restic.feed(content);
                 watch(restic);
@@ -221,7 +264,7 @@ public final class Restic implements AutoCloseable {
         }
         List<String> words = new ArrayList<>(List.of("forget", "--prune", "--tag", tag, "--group-by", ""));
         rules.forEach((unit, count) -> words.add("--keep-%s=%d".formatted(unit, count)));
-        String _ = unlocked(setup.locked().dividedBy(10), () -> runWatched(words));
+        String _ = unlocked(() -> runWatched(words));
     }
 
     /// Writes a snapshot's file or directory into a directory, and reads it again to compare it.
@@ -251,7 +294,7 @@ public final class Restic implements AutoCloseable {
         if (needed > free - RESERVE_BYTES) {
             throw new IOException(
                     "snapshot %s needs %s, and this node has %s free: free some space. If its files have holes, install restic 0.15 or later, which does not fill them"
-                            .formatted(backup.id(), Sizes.decimal(needed), Sizes.decimal(free)));
+                            .formatted(backup.brief(), Sizes.decimal(needed), Sizes.decimal(free)));
         }
     }
 
@@ -280,21 +323,19 @@ public final class Restic implements AutoCloseable {
         String make() throws IOException, InterruptedException;
     }
 
-    /// Repeats what a lock prevents. `restic unlock` removes only the locks of this host's dead processes, and
-    /// those
-    /// that nobody has renewed for 30 minutes.
-    private String unlocked(Duration timeout, Attempt attempt) throws IOException, InterruptedException {
-        Deadline deadline = Deadline.after(timeout);
-        for (boolean isFirst = true; ; isFirst = false) {
+    /// Repeats what a lock prevents. A swarm orders one piece of work on a repository at a time, so a lock that stays
+    /// is that of a node which has died. `restic unlock` alone would keep that for 30 minutes.
+    private String unlocked(Attempt attempt) throws IOException, InterruptedException {
+        for (int failures = 0; ; failures++) {
             try {
                 return attempt.make();
             } catch (Failure failure) {
-                if (failure.trouble != Trouble.LOCKED || (!isFirst && deadline.isOver())) {
+                if (failure.trouble != Trouble.LOCKED || failures == 3) {
                     throw failure;
                 }
             }
-            Thread.sleep(isFirst ? Duration.ZERO : AGAIN.multipliedBy(3));
-            String _ = runWatched(List.of("unlock"));
+            Thread.sleep(failures == 1 ? setup.locked() : Duration.ZERO);
+            String _ = runWatched(failures < 2 ? List.of("unlock") : List.of("unlock", "--remove-all"));
         }
     }
 
@@ -382,10 +423,13 @@ public final class Restic implements AutoCloseable {
     }
 
     private ResticProcess start(List<String> words, Path directory, long mostBytes) throws IOException {
-        List<String> command = new ArrayList<>(List.of(setup.program(), "--no-cache", "--quiet"));
-        command.addAll(options);
-        command.addAll(words);
-        return new ResticProcess(command, repository.environment(), directory, mostBytes);
+        return new ResticProcess(command(words), repository.environment(), directory, mostBytes);
+    }
+
+    private List<String> command(List<String> words) {
+        return Stream.of(List.of(setup.program(), "--no-cache", "--quiet"), options, words)
+                .flatMap(List::stream)
+                .toList();
     }
 
     @Override

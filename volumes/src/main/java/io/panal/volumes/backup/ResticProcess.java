@@ -118,8 +118,7 @@ final class ResticProcess implements AutoCloseable {
     }
 
     /// Writes restic's input on another thread. If that fails, restic never sees the input's end, which it
-    /// would take
-    /// for the end of the data.
+    /// would take for the end of the data.
     void feed(Restic.Content content) {
         pipes.add(Thread.ofPlatform().daemon().start(() -> {
             OutputStream input = process.getOutputStream();

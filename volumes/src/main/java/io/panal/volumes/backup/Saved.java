@@ -8,7 +8,8 @@ import java.util.Map;
 /// A backup that has succeeded.
 ///
 /// @param notice what failed afterwards; empty if nothing
-public record Saved(String snapshot, String notice) {
+/// @param sizeBytes of a volume's files; 0 for the state
+public record Saved(String snapshot, String notice, long sizeBytes) {
     private static final System.Logger LOG = System.getLogger(Saved.class.getName());
 
     /// As the result of a volume's backup in the swarm's state.
@@ -16,17 +17,22 @@ public record Saved(String snapshot, String notice) {
         return (snapshot + " " + notice).strip();
     }
 
-    /// Deletes older snapshots. If that fails, the new one is good nevertheless.
-    static Saved retaining(Restic restic, String snapshot, String tag, Map<String, Integer> keep)
-            throws InterruptedException {
+    /// Deletes the swarm's older snapshots. If that fails, the new one is good nevertheless.
+    ///
+    /// @param tags that all of them have, separated by commas
+    Saved retaining(Restic restic, String tags, Map<String, Integer> keep) throws InterruptedException {
         try {
-            restic.retain(tag, keep);
-            return new Saved(snapshot, "");
+            restic.retain(tags, keep);
+            return this;
         } catch (IOException failed) {
             LOG.log(
                     WARNING,
-                    () -> "could not delete old snapshots tag=%s reason=%s".formatted(tag, failed.getMessage()));
-            return new Saved(snapshot, "old snapshots stay until the next backup, because " + failed.getMessage());
+                    () -> "could not delete old snapshots tags=%s reason=%s".formatted(tags, failed.getMessage()));
+            return noting("old snapshots stay until the next backup, because " + failed.getMessage());
         }
+    }
+
+    public Saved noting(String more) {
+        return new Saved(snapshot, notice.isEmpty() ? more : notice + "; " + more, sizeBytes);
     }
 }

@@ -3,67 +3,131 @@ package io.panal.volumes.backup;
 import io.panal.core.codec.Codec;
 import io.panal.core.store.Snapshot;
 import io.panal.core.store.View;
+import io.panal.core.volume.Repositories;
+import io.panal.kernel.system.FileTrees;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.StreamWriteFeature;
 
-/// Saves the swarm's state in a repository, and reads it back.
+/// Saves the swarm's state and the images that no registry has, and reads them back.
 ///
-/// The state contains all secrets, the authority's key and the unlock key, so it goes through pipes and never into a
-/// file. Only the repository's password protects it.
+/// The state contains all secrets, the authority's key and the unlock key, so it goes through pipes and never into
+/// a file. Only the repository's password protects it.
 public final class SwarmBackups {
     private static final String TAG = "swarm";
-    private static final String OF_SWARM = "swarm=";
     private static final String FILE = "swarm-state";
+    private static final String IMAGES = "image";
+    private static final String IMAGE = "image=";
+    private static final String ARCHIVE = "image.tar";
 
-    private SwarmBackups() {}
+    private final RepositorySeries series;
+
+    /// An image to save.
+    ///
+    /// @param name with its digest
+    /// @param archive writes what [ImageReader] reads
+    public record Image(String name, Restic.Content archive) {}
+
+    /// Receives the images of a backup.
+    public interface ImageReader {
+        void read(String name, Path archive) throws IOException;
+    }
+
+    /// @param file the user's
+    public SwarmBackups(Repository file, Restic.Setup setup) throws IOException {
+        series = new RepositorySeries(file.derived(Repositories.STATE), Optional.of(file), setup);
+    }
 
     /// @param keep the rules of retention, for this swarm's snapshots
-    public static Saved save(Restic restic, View view, Map<String, Integer> keep)
+    public Saved save(View view, List<Image> images, Map<String, Integer> keep)
             throws IOException, InterruptedException {
-        String own = OF_SWARM + view.cluster().orElseThrow().id();
-        restic.create();
-        Restic.Content state = to -> {
-            try (JsonGenerator generator = Codec.BINARY
-                    .writer()
-                    .without(StreamWriteFeature.AUTO_CLOSE_TARGET)
-                    .createGenerator(to)) {
-                Snapshot.write(view, generator);
+        String author = Repositories.author(view.cluster().orElseThrow());
+        List<String> tags = new ArrayList<>(List.of(TAG, Backup.AUTHOR + author));
+        try (Restic restic = series.open(TAG, author)) {
+            List<Backup> present = images.isEmpty() ? List.of() : restic.list(IMAGES);
+            for (Image image : images) {
+                tags.add(IMAGE + image.name());
+                if (present.stream().noneMatch(own -> own.tags().contains(IMAGE + image.name()))) {
+                    String _ = restic.save(ARCHIVE, image.archive(), List.of(IMAGES, IMAGE + image.name()));
+                }
             }
-        };
-        return Saved.retaining(restic, restic.save(FILE, state, List.of(TAG, own)), own, keep);
+            Saved saved = new Saved(restic.save(FILE, to -> write(view, to), tags), "", 0)
+                    .retaining(restic, TAG + "," + Backup.AUTHOR + author, keep);
+            if (!keep.isEmpty() && saved.notice().isEmpty()) {
+                Set<String> needed = restic.list(TAG).stream()
+                        .flatMap(state -> state.tags(IMAGE))
+                        .collect(Collectors.toSet());
+                restic.forget(restic.list(IMAGES).stream()
+                        .filter(own -> own.tags(IMAGE).noneMatch(needed::contains))
+                        .toList());
+            }
+            return saved;
+        }
+    }
+
+    private static void write(View view, OutputStream to) throws IOException {
+        try (JsonGenerator generator = Codec.BINARY
+                .writer()
+                .without(StreamWriteFeature.AUTO_CLOSE_TARGET)
+                .createGenerator(to)) {
+            Snapshot.write(view, generator);
+        }
     }
 
     /// Oldest first.
-    public static List<Backup> list(Restic restic) throws IOException, InterruptedException {
-        return restic.list(TAG);
+    public List<Backup> list() throws IOException, InterruptedException {
+        return series.list(TAG);
     }
 
+    /// Workers could write to the repository of release 0.1.0, so its snapshots count only if there are no others.
+    ///
     /// @param wanted an id; empty for the newest
-    public static Backup find(Restic restic, String wanted) throws IOException, InterruptedException {
-        List<Backup> all = list(restic);
-        if (wanted.isEmpty()
-                && all.stream().map(each -> each.tag(OF_SWARM)).distinct().count() > 1) {
-            throw new IOException(
-                    "the repository has backups of several swarms: name a snapshot. `panal swarm restore --list` shows them");
-        }
-        return Backup.among(all, wanted)
+    public Backup find(String wanted) throws IOException, InterruptedException {
+        List<Backup> all = list();
+        List<Backup> apart = all.stream().filter(backup -> !backup.isFormer()).toList();
+        return (wanted.isEmpty() ? Backup.newest(apart.isEmpty() ? all : apart) : Backup.among(all, wanted))
                 .orElseThrow(() -> new IOException(
                         all.isEmpty()
                                 ? "the repository has no backup of a swarm: check RESTIC_REPOSITORY"
-                                : "the repository has no such snapshot: `panal swarm restore --list` shows them"));
+                                : (wanted.isEmpty()
+                                                ? "the repository has backups of several swarms, as after a drill: name a snapshot."
+                                                : "the repository has no such snapshot:")
+                                        + " `panal swarm restore --list FILE` shows them"));
     }
 
-    public static View read(Restic restic, Backup backup) throws IOException, InterruptedException {
-        try {
-            return Snapshot.read(restic.read(backup, FILE));
+    /// Reads a state, and gives its images to a reader.
+    ///
+    /// @param scratch a new directory for one image at a time
+    public View read(Backup backup, ImageReader images, Path scratch) throws IOException, InterruptedException {
+        try (var restic = new Restic(series.find(TAG, backup.id()).repository(), series.setup())) {
+            View view = Snapshot.read(restic.read(backup, FILE));
+            List<String> wanted = backup.tags(IMAGE).toList();
+            for (Backup image : wanted.isEmpty() ? List.<Backup>of() : restic.list(IMAGES)) {
+                Optional<String> name = image.tag(IMAGE).filter(wanted::contains);
+                if (name.isPresent()) {
+                    try {
+                        restic.restore(image, Files.createDirectories(scratch), _ -> {});
+                        images.read(name.get(), scratch.resolve(ARCHIVE));
+                    } finally {
+                        FileTrees.delete(scratch);
+                    }
+                }
+            }
+            return view;
         } catch (JacksonException | IllegalStateException | Codec.Malformed unreadable) {
             throw new IOException(
                     "cannot read snapshot %s: name an older one, or install the release of Panal that made it"
-                            .formatted(backup.id()),
+                            .formatted(backup.brief()),
                     unreadable);
         }
     }

@@ -20,12 +20,10 @@ enum Trouble {
     FULL(
             "no space left on device|quota exceeded|SSH_FX_NO_SPACE",
             "or this node's disk is full: free some space, and try again"),
-    LOCKED(
-            "repository is already locked",
-            "is locked by another restic: try again later. The lock of a node that has died expires after 30 minutes"),
+    LOCKED("repository is already locked", "is locked by another restic: end that, and try again"),
     MISSING(
             "bucket does not exist|unable to open config file: .*(does not exist|no such file)",
-            "does not exist: check RESTIC_REPOSITORY. A directory exists only on the node that made the backup"),
+            "does not exist: check RESTIC_REPOSITORY. It exists after the first backup; a directory only on the node that made it, which --node names"),
     SILENT(
             "dial tcp|timeout|deadline exceeded|connection reset|unable to start the sftp session|ssh command exited|connection lost",
             "does not answer: check its server and the network from this node, and try again"),

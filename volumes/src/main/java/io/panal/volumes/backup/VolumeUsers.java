@@ -37,10 +37,19 @@ final class VolumeUsers {
     }
 
     List<Container> of(Path data) {
+        return of(List.of(data));
+    }
+
+    private List<Container> of(List<Path> volumes) {
         return containers.list().stream()
                 .filter(container -> container.state() instanceof ContainerState.Running)
-                .filter(container -> mounts(container, data).findAny().isPresent())
+                .filter(container -> mountsAny(container, volumes))
                 .toList();
+    }
+
+    private static boolean mountsAny(Container container, List<Path> volumes) {
+        return volumes.stream()
+                .anyMatch(data -> mounts(container, data).findAny().isPresent());
     }
 
     static Stream<MountPlan.Volume> mounts(Container container, Path data) {
@@ -54,11 +63,11 @@ final class VolumeUsers {
         return container.state() instanceof ContainerState.Running running && running.paused();
     }
 
-    /// Runs work while no user of the volume runs. Their health checks rest meanwhile, and a container that a user
+    /// Runs work while no user of the volumes runs. Their health checks rest meanwhile, and a container that a user
     /// has paused stays so.
     ///
     /// @throws IOException also if a container started, stopped or was thawed during the work
-    void whileFrozen(Path data, Work work) throws IOException, InterruptedException {
+    void whileFrozen(List<Path> data, Work work) throws IOException, InterruptedException {
         pausing.lockInterruptibly();
         try {
             thaw();
@@ -91,9 +100,9 @@ final class VolumeUsers {
     }
 
     /// Also of stopped containers, so that a short run shows.
-    private List<ContainerState> states(Path data) {
+    private List<ContainerState> states(List<Path> data) {
         return containers.list().stream()
-                .filter(container -> mounts(container, data).findAny().isPresent())
+                .filter(container -> mountsAny(container, data))
                 .map(Container::state)
                 .toList();
     }

@@ -47,7 +47,7 @@ final class FileReceiving {
     }
 
     /// Compares the copy with the source's entries, and checks that the disk has room for the rest.
-    void compare() throws IOException {
+    void compare(Space space) throws IOException {
         Subvolumes.create(tree.top());
         var comparison = new Comparison(wire.in.readBoolean(), tree.fileSystem() == OpenFile.FileSystem.BTRFS);
         privileged.clear();
@@ -59,9 +59,9 @@ final class FileReceiving {
             comparison.add(Entry.read(wire.in));
         }
         long totalBytes = wire.in.readLong();
-        if (!Space.isFree(tree.top(), totalBytes - comparison.presentBytes)) {
+        if (!space.isFree(tree.top(), totalBytes - comparison.presentBytes)) {
             // Files that rsync is about to delete count too.
-            Space.require(tree.top(), totalBytes - tree.walk((_, _) -> {}));
+            space.require(tree.top(), totalBytes - tree.walk((_, _) -> {}));
         }
         arrival.expect(totalBytes, Math.max(0, totalBytes - comparison.presentBytes));
         wire.out.writeBoolean(comparison.isMissing);

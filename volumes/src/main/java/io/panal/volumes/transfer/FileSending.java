@@ -28,7 +28,7 @@ final class FileSending implements AutoCloseable {
     private final KnownSums whileStopped = new KnownSums();
     private final Wire wire;
     private final Pass pass;
-    private final Tree tree;
+    private Tree tree;
     private final KnownSums settled;
     private final OpenFile.FileSystem fileSystem;
     private long entries;
@@ -70,7 +70,7 @@ final class FileSending implements AutoCloseable {
             }
         }
         Request.RSYNC.write(wire);
-        String own = Rsync.sending(pass, root, tree.top()).attempt(wire, _ -> {});
+        String own = Rsync.sending(pass, root, tree).attempt(wire, _ -> {});
         String failure = (own + " " + Wire.printable(wire.in.readUTF().getBytes(UTF_8))).strip();
         // rsync can break off when files change under it; the next round goes on from there.
         failures = failure.isEmpty() ? 0 : failures + 1;
@@ -78,6 +78,45 @@ final class FileSending implements AutoCloseable {
             throw new IOException(failure);
         }
         return isMissing;
+    }
+
+    /// Has both sides note the directories that hold still, if the volume has many files.
+    SettledTrees settle() throws IOException {
+        if (entries < SettledTrees.ENTRIES_MIN || fileSystem == OpenFile.FileSystem.OTHER) {
+            return SettledTrees.NONE;
+        }
+        Request.SETTLE.write(wire);
+        wire.out.flush();
+        SettledTrees found = SettledTrees.of(tree, (path, file) -> {
+            boolean isUnread = file.facts().isRegular()
+                    && file.facts().sizeBytes() > Blocks.CHUNK_BYTES
+                    && known(file).isEmpty();
+            return isUnread || isYoung(file) ? Optional.empty() : Optional.of(Tree.sumOf(path, file, this::sum));
+        });
+        wire.in.readBoolean();
+        return found;
+    }
+
+    /// Agrees with the target on the directories that the next rounds leave out.
+    void skip(SettledTrees earlier) throws IOException {
+        Request.SKIP.write(wire);
+        wire.out.writeBoolean(!earlier.byPath().isEmpty());
+        wire.out.flush();
+        SettledTrees own = earlier.unchanged(new Tree(tree.top()));
+        tree = new Tree(tree.top(), own.equalIn(SettledTrees.read(wire.in)));
+        own.only(tree.skipped()).write(wire.out);
+    }
+
+    /// The sum of what is not left out.
+    Sum treeSum() throws IOException {
+        return tree.sum(this::sum);
+    }
+
+    private static boolean isYoung(FileHandle file) {
+        return Instant.EPOCH
+                .plusNanos(file.inode().changedNanos())
+                .plus(SETTLING)
+                .isAfter(Instant.now());
     }
 
     /// Whether rsync broke off in the newest round.
@@ -88,6 +127,7 @@ final class FileSending implements AutoCloseable {
     private void offer(boolean isRepair) throws IOException {
         Request.OFFER.write(wire);
         wire.out.writeBoolean(isRepair);
+        entries = 0;
         long totalBytes = tree.walk((path, file) -> {
             long size = file.facts().sizeBytes();
             // A large file is read only once, while it is patched.
@@ -116,7 +156,7 @@ final class FileSending implements AutoCloseable {
     }
 
     /// The sum of a regular file, which is read unless the sum is known.
-    Sum sum(FileHandle file) throws IOException {
+    private Sum sum(FileHandle file) throws IOException {
         Optional<Sum> known = known(file);
         if (known.isPresent()) {
             return known.get();
@@ -138,8 +178,7 @@ final class FileSending implements AutoCloseable {
         if (pass == Pass.LAST) {
             return Optional.of(whileStopped);
         }
-        Instant changed = Instant.EPOCH.plusNanos(file.inode().changedNanos());
-        if (fileSystem == OpenFile.FileSystem.OTHER || changed.plus(SETTLING).isAfter(Instant.now())) {
+        if (fileSystem == OpenFile.FileSystem.OTHER || isYoung(file)) {
             return Optional.empty();
         }
         content.writeBack();

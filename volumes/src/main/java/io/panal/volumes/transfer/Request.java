@@ -11,18 +11,20 @@ enum Request {
     PATCH(2),
     /// Run rsync, for names, links and attributes.
     RSYNC(3),
-    /// Name the snapshot that you have, and receive a newer one.
-    SNAPSHOT(4),
-    /// Make the copy from the newest snapshot.
-    ADOPT(5),
+
     /// Send the sum of your tree.
     VERIFY(6),
     /// Write all to the disk.
     FLUSH(7),
     /// The pass is over.
-    FINISH(8);
+    FINISH(8),
+    /// Note the sums of the directories that hold still.
+    SETTLE(9),
+    /// Name those that have not changed since, and leave out the ones that I then name.
+    SKIP(10);
 
-    static final int VERSION = 1;
+    /// A target also understands a source of version 1, which is release 0.1.0.
+    static final int VERSION = 2;
 
     private final int code;
 

@@ -30,12 +30,15 @@ final class Rsync {
         }
     }
 
-    static Program sending(Pass pass, Path root, Path data) throws IOException {
+    static Program sending(Pass pass, Path root, Tree tree) throws IOException {
         List<String> command = new ArrayList<>(List.of("sh", "-c", CLIENT, "sh", "-aHAXXSW"));
         command.addAll(List.of("--filter=+x user.*", "--filter=+x security.capability", "--filter=-x *"));
+        // The target deletes nothing that is excluded.
+        tree.skipped().forEach(path -> command.add("--filter=- %s/*".formatted(path.isEmpty() ? "" : "/" + path)));
         command.addAll(options(pass));
         command.addAll(List.of("/data/", "target:/data/"));
-        return new Program("rsync on the source", Sandbox.reading(root, data).around(command), harmless(pass));
+        return new Program(
+                "rsync on the source", Sandbox.reading(root, tree.top()).around(command), harmless(pass));
     }
 
     /// The target takes no options from the source. These are what the client of rsync 3.2 would pass through ssh.

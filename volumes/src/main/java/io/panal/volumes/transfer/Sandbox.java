@@ -36,11 +36,6 @@ record Sandbox(Path root, Path data, String mountOptions, String capabilities) {
         return new Sandbox(root, data, "rw", "+chown,+dac_override,+fowner,+fsetid,+mknod,+setfcap");
     }
 
-    /// `btrfs receive` finds the parent snapshot by a search that the kernel allows only to administrators.
-    Sandbox forBtrfs() {
-        return new Sandbox(root, data, mountOptions, capabilities + ",+sys_admin");
-    }
-
     /// The command line that runs `command` inside.
     List<String> around(List<String> command) throws IOException {
         Files.createDirectories(root.resolve("data"));

@@ -2,28 +2,52 @@ package io.panal.volumes.transfer;
 
 import io.panal.core.text.Sizes;
 import java.io.IOException;
+import java.nio.file.FileStore;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Locale;
 
-/// Whether the target's disk has room for a copy.
-final class Space {
-    /// A copy must not take the last bytes, which the daemon needs for its own files.
-    private static final long RESERVE_BYTES = 16 << 20;
+/// Whether a disk has room for a copy.
+public enum Space {
+    /// Another node's. A copy must not take the last bytes, which the daemon needs for its own files.
+    OF_TARGET("the target's disk", "free some space there (docker system prune), or choose another node"),
+    /// The volume's own.
+    OF_SOURCE("the volume's disk", "free some space there (docker system prune)");
 
-    private static final String ADVICE = "free some space there (docker system prune), or choose another node";
+    private static final long TARGETS_RESERVE_BYTES = 16 << 20;
 
-    private Space() {}
+    private final String disk;
+    private final String advice;
 
-    static boolean isFree(Path staging, long bytes) throws IOException {
-        return bytes <= Files.getFileStore(staging).getUsableSpace() - RESERVE_BYTES;
+    Space(String disk, String advice) {
+        this.disk = disk;
+        this.advice = advice;
     }
 
-    static void require(Path staging, long bytes) throws IOException {
+    /// The bytes that a temporary copy leaves free for the services that run: a tenth of the disk, and at most 4 GiB.
+    public static long reserveBeside(FileStore disk) throws IOException {
+        return Math.min(disk.getTotalSpace() / 10, 4L << 30);
+    }
+
+    private long reserve(FileStore store) throws IOException {
+        return this == OF_TARGET ? TARGETS_RESERVE_BYTES : reserveBeside(store);
+    }
+
+    boolean isFree(Path staging, long bytes) throws IOException {
+        FileStore store = Files.getFileStore(staging);
+        return bytes <= store.getUsableSpace() - reserve(store);
+    }
+
+    void require(Path staging, long bytes) throws IOException {
         if (bytes > 0 && !isFree(staging, bytes)) {
-            long free = Files.getFileStore(staging).getUsableSpace();
-            throw new CopyRefusedException("the target's disk has %s free, and the copy needs %s: %s"
-                    .formatted(Sizes.decimal(free), Sizes.decimal(bytes + RESERVE_BYTES), ADVICE));
+            FileStore store = Files.getFileStore(staging);
+            throw new CopyRefusedException("%s has %s free, and the copy needs %s and leaves %s free: %s"
+                    .formatted(
+                            disk,
+                            Sizes.decimal(store.getUsableSpace()),
+                            Sizes.decimal(bytes),
+                            Sizes.decimal(reserve(store)),
+                            advice));
         }
     }
 
@@ -33,7 +57,7 @@ final class Space {
         return words.contains("no space left on device") || words.contains("disk quota exceeded");
     }
 
-    static CopyRefusedException usedUp() {
-        return new CopyRefusedException("the target's disk became full during the copy: " + ADVICE);
+    CopyRefusedException usedUp() {
+        return new CopyRefusedException("%s became full during the copy: %s".formatted(disk, advice));
     }
 }

@@ -14,13 +14,20 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /// The files of a volume or of its copy. No path through it follows a link. Each character of a path is a byte.
-record Tree(Path top) {
+///
+/// @param skipped directories whose content no walk visits
+record Tree(Path top, Set<String> skipped) {
     /// The memory that it takes to remember a file with several names.
     static final int LINKED_BYTES = 112;
 
     private static final int DEEPEST = 128;
+
+    Tree(Path top) {
+        this(top, Set.of());
+    }
 
     interface Visitor {
         void visit(byte[] path, FileHandle file) throws IOException;
@@ -53,7 +60,7 @@ record Tree(Path top) {
                     file.facts().isDirectory() ? 1 : Math.max(1, file.inode().links());
             bytes[0] += file.inode().allocatedBytes() / names;
             visitor.visit(path, file);
-            return true;
+            return skipped.isEmpty() || !file.facts().isDirectory() || !skipped.contains(new String(path, ISO_8859_1));
         });
         return bytes[0];
     }
@@ -69,13 +76,13 @@ record Tree(Path top) {
         var budget = new ListBudget();
         Sum[] total = {Sum.ZERO};
         walk((path, file) -> {
-            Sum metadata = Entry.Metadata.of(path, file).sum();
-            total[0] = total[0].plus(file.facts().isRegular() ? metadata.with(contents.of(file)) : metadata);
+            Sum own = sumOf(path, file, contents);
+            total[0] = total[0].plus(own);
             if (!file.facts().isDirectory() && file.inode().links() > 1) {
                 budget.spendBytes(linked.containsKey(file.inode().number()) ? 0 : LINKED_BYTES);
                 linked.merge(
                         file.inode().number(),
-                        new Names(1, metadata),
+                        new Names(1, Entry.Metadata.of(path, file).sum()),
                         (one, other) -> new Names(one.count() + 1, one.sum().plus(other.sum())));
             }
         });
@@ -84,6 +91,12 @@ record Tree(Path top) {
                 .filter(names -> names.count() > 1)
                 .map(names -> names.sum().with(Sum.ZERO))
                 .reduce(total[0], Sum::plus);
+    }
+
+    /// The sum of one name with its metadata and content.
+    static Sum sumOf(byte[] path, FileHandle file, Contents contents) throws IOException {
+        Sum metadata = Entry.Metadata.of(path, file).sum();
+        return file.facts().isRegular() ? metadata.with(contents.of(file)) : metadata;
     }
 
     /// @return empty also if a directory of the path is a link, or no directory

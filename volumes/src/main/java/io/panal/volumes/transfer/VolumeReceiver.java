@@ -1,14 +1,21 @@
 package io.panal.volumes.transfer;
 
 import io.panal.containers.specification.Subvolumes;
+import io.panal.kernel.disk.DurableFile;
 import io.panal.kernel.system.OpenFile;
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 
 /// The target of one pass: it does what a [VolumeSender] asks, inside a staging directory.
 public final class VolumeReceiver {
@@ -18,11 +25,12 @@ public final class VolumeReceiver {
     private final Wire wire;
     private final Path staging;
     private final Path notes;
-    private final Tree tree;
+    private final Space space;
     private final Arrival arrival;
-    private Optional<Path> snapshot = Optional.empty();
+    private Tree tree;
 
-    private VolumeReceiver(Pass pass, Wire wire, Path staging, Progress progress) {
+    private VolumeReceiver(Pass pass, Wire wire, Path staging, Progress progress, Space space) {
+        this.space = space;
         this.pass = pass;
         this.wire = wire;
         this.staging = staging;
@@ -32,7 +40,7 @@ public final class VolumeReceiver {
     }
 
     /// Makes `_data` in `staging`; only after the last pass is it complete. Until then `incoming` beside it
-    /// holds sums and snapshots, so delete `staging` with [Subvolumes#delete]. A failure closes the socket.
+    /// holds sums, so delete `staging` with [Subvolumes#delete]. A failure closes the socket.
     ///
     /// An interrupt or the socket's closing cancels the pass. When this method returns or throws, nothing writes.
     ///
@@ -46,15 +54,25 @@ public final class VolumeReceiver {
 
     static void receive(Pass pass, Wire wire, Path staging, Progress progress)
             throws IOException, InterruptedException {
+        receive(pass, wire, staging, progress, Space.OF_TARGET);
+    }
+
+    /// For a copy beside its volume, whose users need room too.
+    static void receiveHere(Pass pass, Wire wire, Path staging) throws IOException, InterruptedException {
+        receive(pass, wire, staging, (_, _) -> {}, Space.OF_SOURCE);
+    }
+
+    private static void receive(Pass pass, Wire wire, Path staging, Progress progress, Space space)
+            throws IOException, InterruptedException {
         Path place = staging.toAbsolutePath().normalize();
         wire.run(() -> {
             if (!IN_USE.add(place)) {
                 throw new IOException("an earlier copy to %s has not ended yet".formatted(place));
             }
             try (var blocks = new Blocks()) {
-                new VolumeReceiver(pass, wire, place, progress).serve(blocks);
+                new VolumeReceiver(pass, wire, place, progress, space).serve(blocks);
             } catch (IOException failure) {
-                throw Space.isNamedIn(String.valueOf(failure.getMessage())) ? Space.usedUp() : failure;
+                throw Space.isNamedIn(String.valueOf(failure.getMessage())) ? space.usedUp() : failure;
             } finally {
                 IN_USE.remove(place);
             }
@@ -64,15 +82,19 @@ public final class VolumeReceiver {
     private void serve(Blocks blocks) throws IOException, InterruptedException {
         greet();
         StoredSums sums = StoredSums.take(notes.resolve("sums"), blocks);
-        var files = new FileReceiving(wire, tree, blocks, sums, arrival);
+        Supplier<FileReceiving> fresh = () -> new FileReceiving(wire, tree, blocks, sums, arrival);
+        FileReceiving files = fresh.get();
         for (Request request = Request.OFFER; request != Request.FINISH; ) {
             request = Request.read(wire);
             switch (request) {
-                case OFFER -> files.compare();
+                case OFFER -> files.compare(space);
                 case PATCH -> files.patch();
                 case RSYNC -> files.rsync(pass, notes.resolve("root"));
-                case SNAPSHOT -> snapshot = Optional.of(new Snapshots(notes).receive(wire, arrival));
-                case ADOPT -> adopt(sums);
+                case SETTLE -> settle(sums);
+                case SKIP -> {
+                    skip();
+                    files = fresh.get();
+                }
                 case VERIFY ->
                     tree.sum(wire.in.readBoolean() ? sums::of : _ -> Sum.ZERO).write(wire.out);
                 case FLUSH -> flush();
@@ -83,30 +105,45 @@ public final class VolumeReceiver {
     }
 
     private void greet() throws IOException {
-        if (wire.in.readInt() != Request.VERSION) {
+        if (!List.of(1, Request.VERSION).contains(wire.in.readInt())) {
             throw new CopyRefusedException("the two nodes copy volumes in different ways: upgrade Panal on the older");
         }
         if (!wire.in.readUTF().equals(pass.name())) {
             throw new IOException("the two nodes are at different steps of the move");
         }
         Rsync.require("target");
-        wire.out.writeBoolean(Snapshots.isPossibleIn(Files.createDirectories(notes)));
+        Files.createDirectories(notes);
+        // A source of version 1 would otherwise send snapshots of btrfs.
+        wire.out.writeBoolean(false);
         wire.out.flush();
     }
 
-    /// A received snapshot that is made writable is damaged as a parent, so the volume is a snapshot of it.
-    private void adopt(StoredSums sums) throws IOException {
-        sums.clear();
-        Subvolumes.delete(tree.top());
-        Subvolumes.writableSnapshot(
-                snapshot.orElseThrow(() -> new IOException("the source has sent no snapshot")), tree.top());
+    private void settle(StoredSums sums) throws IOException {
+        var bytes = new ByteArrayOutputStream();
+        SettledTrees.of(new Tree(tree.top()), (path, file) -> Optional.of(Tree.sumOf(path, file, sums::of)))
+                .write(new DataOutputStream(bytes));
+        settled().save(bytes.toByteArray());
+        wire.out.writeBoolean(true);
+    }
+
+    private void skip() throws IOException {
+        Optional<byte[]> noted = wire.in.readBoolean() ? settled().load() : Optional.empty();
+        SettledTrees own = noted.isEmpty()
+                ? SettledTrees.NONE
+                : SettledTrees.read(new DataInputStream(new ByteArrayInputStream(noted.get())))
+                        .unchanged(new Tree(tree.top()));
+        own.write(wire.out);
+        wire.out.flush();
+        tree = new Tree(tree.top(), own.equalIn(SettledTrees.read(wire.in)));
+    }
+
+    private DurableFile settled() {
+        return new DurableFile(notes.resolve("settled"));
     }
 
     private void flush() throws IOException {
         sync();
-        if (snapshot.isPresent()) {
-            new Snapshots(notes).keep(snapshot.get());
-        }
+
         wire.out.writeBoolean(true);
     }
 

@@ -11,6 +11,7 @@ import java.nio.channels.Pipe;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.locks.ReentrantLock;
 
@@ -26,11 +27,24 @@ public final class VolumeSender implements Closeable {
     private final ReentrantLock running = new ReentrantLock();
     private final Tree tree;
     private final Path scratch;
+    private final Optional<Flush> flush;
+    private SettledTrees still = SettledTrees.NONE;
+
+    /// Makes the volume's users write out what they would otherwise write when they stop.
+    public interface Flush {
+        void run() throws IOException, InterruptedException;
+    }
 
     /// @param scratch an own directory on the volume's file system; it need not exist
     public VolumeSender(Path data, Path scratch) {
+        this(data, scratch, Optional.empty());
+    }
+
+    /// @param flush runs before the last round of the first pass
+    public VolumeSender(Path data, Path scratch, Optional<Flush> flush) {
         this.tree = new Tree(data);
         this.scratch = scratch;
+        this.flush = flush;
     }
 
     /// Sends to a [VolumeReceiver], and returns when that has finished the pass. A failure closes the socket.
@@ -41,12 +55,12 @@ public final class VolumeSender implements Closeable {
         send(pass, Wire.over(to, Wire.TIMEOUT));
     }
 
-    /// The same on this host: makes `_data` in `staging`.
+    /// The same on this host: makes `_data` in `staging`, and leaves [Space#reserveBeside] free.
     public void copyTo(Pass pass, Path staging) throws IOException, InterruptedException {
         Pipe there = Pipe.open();
         Pipe back = Pipe.open();
         var receiving = new FutureTask<>(() -> {
-            VolumeReceiver.receive(pass, Wire.over(there.source(), back.sink()), staging, (_, _) -> {});
+            VolumeReceiver.receiveHere(pass, Wire.over(there.source(), back.sink()), staging);
             return staging;
         });
         // The receiver's failure arrives through the wire.
@@ -85,24 +99,23 @@ public final class VolumeSender implements Closeable {
         wire.out.writeInt(Request.VERSION);
         wire.out.writeUTF(pass.name());
         wire.out.flush();
-        boolean isBtrfs =
-                wire.in.readBoolean() && Subvolumes.isSubvolume(tree.top()) && Snapshots.isPossibleIn(tree.top());
+        wire.in.readBoolean();
         try (var files = new FileSending(wire, pass, tree, settled)) {
             switch (pass) {
-                case FIRST -> first(wire, files, isBtrfs);
-                case LAST -> last(wire, files, isBtrfs);
+                case FIRST -> first(wire, files);
+                case LAST -> last(wire, files);
             }
         }
         ask(Request.FINISH, wire);
     }
 
     /// Each round sends what has changed during the one before, as long as rounds get shorter.
-    private void first(Wire wire, FileSending files, boolean isBtrfs) throws IOException, InterruptedException {
+    private void first(Wire wire, FileSending files) throws IOException, InterruptedException {
         Duration before = Duration.ZERO;
         boolean isOver = false;
         for (int round = 1; !isOver || files.isBrokenOff(); round++) {
             Stopwatch watch = Stopwatch.started();
-            boolean hasSent = (isBtrfs && sendSnapshot(wire)) || files.round(false, scratch.resolve("root"));
+            boolean hasSent = files.round(false, scratch.resolve("root"));
             ask(Request.FLUSH, wire);
             Duration took = watch.elapsed();
             // The second round reads all that the first has sent, so its time says nothing.
@@ -110,45 +123,40 @@ public final class VolumeSender implements Closeable {
             isOver |= !hasSent || isAsLong || round == MOST_ROUNDS;
             before = took;
         }
+        still = files.settle();
+        if (flush.isPresent()) {
+            flush.get().run();
+        }
+        if (flush.isPresent() || !still.byPath().isEmpty()) {
+            files.skip(still);
+            do {
+                files.round(false, scratch.resolve("root"));
+            } while (files.isBrokenOff());
+            ask(Request.FLUSH, wire);
+        }
     }
 
-    private void last(Wire wire, FileSending files, boolean isBtrfs) throws IOException, InterruptedException {
-        if (isBtrfs && sendSnapshot(wire)) {
-            Request.ADOPT.write(wire);
-            // The stream and both file systems have checksums for the contents.
-            if (isEqual(wire, false, _ -> Sum.ZERO)) {
-                return;
-            }
-        } else {
-            files.round(false, scratch.resolve("root"));
-            if (isEqual(wire, true, files::sum)) {
-                return;
-            }
+    private void last(Wire wire, FileSending files) throws IOException, InterruptedException {
+        files.skip(still);
+        files.round(false, scratch.resolve("root"));
+        if (isEqual(wire, files)) {
+            return;
         }
+        files.skip(SettledTrees.NONE);
         LOG.log(Level.WARNING, () -> "copy of a volume differs, comparing all files again path=" + tree.top());
         files.round(true, scratch.resolve("root"));
-        if (!isEqual(wire, true, files::sum)) {
+        if (!isEqual(wire, files)) {
             throw new IOException(
                     "the copy differs from the volume after two attempts: check that nothing writes to %s, and that the target's file system keeps all attributes and times"
                             .formatted(tree.top()));
         }
     }
 
-    /// @return false if a file has the `C` attribute, which `btrfs send` would lose
-    private boolean sendSnapshot(Wire wire) throws IOException, InterruptedException {
-        boolean[] isInPlace = {false};
-        long totalBytes = tree.walk((_, file) -> isInPlace[0] = isInPlace[0] || Tree.isInPlace(file));
-        if (!isInPlace[0]) {
-            new Snapshots(scratch).send(wire, tree.top(), totalBytes);
-        }
-        return !isInPlace[0];
-    }
-
-    private boolean isEqual(Wire wire, boolean hasContents, Tree.Contents contents) throws IOException {
+    private static boolean isEqual(Wire wire, FileSending files) throws IOException {
         Request.VERIFY.write(wire);
-        wire.out.writeBoolean(hasContents);
+        wire.out.writeBoolean(true);
         wire.out.flush();
-        return tree.sum(contents).equals(Sum.read(wire.in));
+        return files.treeSum().equals(Sum.read(wire.in));
     }
 
     private static void ask(Request request, Wire wire) throws IOException {
@@ -157,7 +165,7 @@ public final class VolumeSender implements Closeable {
         wire.in.readBoolean();
     }
 
-    /// Waits for a running pass, and deletes the scratch directory with its snapshots.
+    /// Waits for a running pass, and deletes the scratch directory.
     @Override
     public void close() throws IOException {
         running.lock();

@@ -74,13 +74,6 @@ class HostilePeerTest {
     }
 
     @Test
-    void theReceiverOfSnapshotsReachesNoOtherPath() throws Exception {
-        Sandbox sandbox = Sandbox.writing(place.resolve("root"), place.resolve("data"));
-
-        assertThat(attempts(sandbox.forBtrfs())).isEqualTo("read\nwrite\nfollow\nmount\n");
-    }
-
-    @Test
     void theSenderOnlyReadsItsVolumeAndFollowsNoLink() throws Exception {
         assertThat(attempts(Sandbox.reading(place.resolve("root"), place.resolve("data"))))
                 .isEqualTo("read\n");

@@ -21,6 +21,7 @@ import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.logging.Handler;
 import java.util.logging.Level;
@@ -167,6 +168,45 @@ class VolumeTransferTest {
         python(data, "put('big', b'again', 9 * M)");
         pass(Pass.LAST, sender(data), staging);
         assertCopied(data, staging);
+    }
+
+    /// Each directory has one kind of change between the passes; `still` has none, and is left out.
+    @Test
+    void noChangeHidesInADirectoryThatHadSettled() throws Exception {
+        Path data = volume("ext4", """
+            import time
+            for top in ['still', 'written', 'mapped', 'renamed', 'swapped', 'linked', 'deleted', 'owned', 'spoilt', 'o[d]d*']:
+                os.makedirs(top + '/inner')
+                for number in range(2000 if top == 'still' else 40): put('%s/inner/%d' % (top, number), noise(50))
+            """);
+        Path staging = place("ext4");
+        Process service = Copies.startPython(data, """
+            import time
+            mapped = mmap.mmap(os.open('mapped/inner/1', os.O_RDWR), 0); mapped[:1] = b'a'
+            while time.time() - os.stat('mapped/inner/1').st_ctime < 1.1: time.sleep(0.05)
+            print(); input()
+            mapped[:1] = b'b'
+            before = os.stat('written/inner/1'); put('written/inner/1', b'x', 0); os.utime('written/inner/1', ns=(0, before.st_mtime_ns))
+            os.rename('renamed', 'other'); os.rename('swapped', 'renamed'); os.link('linked/inner/1', 'outside')
+            os.remove('deleted/inner/1'); os.chown('owned/inner/1', 7, 7)
+            """);
+        service.getInputStream().read();
+        var flushes = new AtomicLong();
+        try (var sender =
+                new VolumeSender(data, data.resolveSibling("scratch"), Optional.of(flushes::incrementAndGet))) {
+            pass(Pass.FIRST, sender, staging);
+            service.getOutputStream().write('\n');
+            service.getOutputStream().close();
+            assertThat(service.waitFor()).isZero();
+            python(staging, "put('_data/spoilt/inner/1', b'x', 0)");
+
+            assertThat(pass(Pass.LAST, sender, staging))
+                    .as("less than the entries of `still`")
+                    .isLessThan(100_000);
+        }
+
+        assertCopied(data, staging);
+        assertThat(flushes).hasValue(1);
     }
 
     @Test

@@ -50,7 +50,9 @@ public record PinnedVolumes(boolean pins, List<Shown> volumes) {
             String nextAt,
             String dueAt,
             @Nullable Outcome last,
-            @Nullable Outcome lastGood) {}
+            @Nullable Outcome lastGood,
+            @Nullable Outcome lastCheck,
+            @Nullable Outcome lastGoodCheck) {}
 
     /// @param result `good`, `failed` or `cancelled`
     /// @param text the error or a warning
@@ -110,7 +112,9 @@ public record PinnedVolumes(boolean pins, List<Shown> volumes) {
                 volume.text("NextBackupAt"),
                 volume.text("BackupDueAt"),
                 outcome(volume.tree("LastBackup"), isReader),
-                outcome(volume.tree("LastGoodBackup"), isReader));
+                outcome(volume.tree("LastGoodBackup"), isReader),
+                outcome(volume.tree("LastCheck"), isReader),
+                outcome(volume.tree("LastGoodCheck"), isReader));
     }
 
     private static @Nullable Outcome outcome(JsonObject outcome, boolean isReader) {

@@ -5,6 +5,7 @@ import io.panal.core.codec.Since;
 import io.panal.core.model.Certificate;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Config;
+import io.panal.core.model.Deployment;
 import io.panal.core.model.Guest;
 import io.panal.core.model.Id;
 import io.panal.core.model.Issuer;
@@ -61,28 +62,48 @@ public sealed interface Command {
 
     /// @param registryAuth base 64, as the client sent it; empty if none
     /// @param managerDigest as in [io.panal.core.model.Revision]
-    record CreateService(Id<Service> id, ServiceSpec spec, String registryAuth, String managerDigest)
+    /// @param deployment empty from release 0.1.0
+    record CreateService(
+            Id<Service> id,
+            ServiceSpec spec,
+            String registryAuth,
+            String managerDigest,
+            Optional<Deployment> deployment)
             implements Command {
         public CreateService(Id<Service> id, ServiceSpec spec, String registryAuth) {
-            this(id, spec, registryAuth, "");
+            this(id, spec, registryAuth, "", Optional.empty());
         }
 
         public CreateService withManagerDigest(String digest) {
-            return new CreateService(id, spec, registryAuth, digest);
+            return new CreateService(id, spec, registryAuth, digest, deployment);
+        }
+
+        public CreateService withDeployment(Deployment next) {
+            return new CreateService(id, spec, registryAuth, managerDigest, Optional.of(next));
         }
     }
 
     /// @param version of the service on which the spec is based
     /// @param rollback whether to return to the previous spec; `spec` is then ignored
     record UpdateService(
-            Id<Service> id, long version, ServiceSpec spec, boolean rollback, String registryAuth, String managerDigest)
+            Id<Service> id,
+            long version,
+            ServiceSpec spec,
+            boolean rollback,
+            String registryAuth,
+            String managerDigest,
+            Optional<Deployment> deployment)
             implements Command {
         public UpdateService(Id<Service> id, long version, ServiceSpec spec, boolean rollback, String registryAuth) {
-            this(id, version, spec, rollback, registryAuth, "");
+            this(id, version, spec, rollback, registryAuth, "", Optional.empty());
         }
 
         public UpdateService withManagerDigest(String digest) {
-            return new UpdateService(id, version, spec, rollback, registryAuth, digest);
+            return new UpdateService(id, version, spec, rollback, registryAuth, digest, deployment);
+        }
+
+        public UpdateService withDeployment(Deployment next) {
+            return new UpdateService(id, version, spec, rollback, registryAuth, managerDigest, Optional.of(next));
         }
     }
 

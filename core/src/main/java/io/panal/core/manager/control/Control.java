@@ -3,6 +3,7 @@ package io.panal.core.manager.control;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.model.Voters;
 import io.panal.core.store.Kind;
+import io.panal.core.volume.UnclaimedVolumes;
 
 /// Checks commands and adds their changes to the draft. A refused command changes nothing.
 public final class Control {
@@ -10,11 +11,11 @@ public final class Control {
 
     /// @param members the members of consensus
     /// @return the answer to send after the turn is committed
-    public static Answer apply(Command command, Turn turn, Voters members) {
-        return Repetition.refusal(command, turn.view()).orElseGet(() -> carriedOut(command, turn, members));
+    public static Answer apply(Command command, Turn turn, Voters members, UnclaimedVolumes unclaimed) {
+        return Repetition.refusal(command, turn.view()).orElseGet(() -> carriedOut(command, turn, members, unclaimed));
     }
 
-    private static Answer carriedOut(Command command, Turn turn, Voters members) {
+    private static Answer carriedOut(Command command, Turn turn, Voters members, UnclaimedVolumes unclaimed) {
         return switch (command) {
             case Command.CreateCluster create -> ClusterControl.create(create, turn);
             case Command.ForceNewCluster anew -> ClusterControl.forceNew(anew, turn);
@@ -25,8 +26,8 @@ public final class Control {
             case Command.FarewellNode farewell -> NodeControl.farewell(farewell, turn, members);
             case Command.UpdateNode update -> NodeControl.update(update, turn, members);
             case Command.RemoveNode remove -> NodeControl.remove(remove, turn, members);
-            case Command.CreateService create -> ServiceControl.create(create, turn);
-            case Command.UpdateService update -> ServiceControl.update(update, turn);
+            case Command.CreateService create -> ServiceControl.create(create, turn, unclaimed);
+            case Command.UpdateService update -> ServiceControl.update(update, turn, unclaimed);
             case Command.RemoveService remove -> ServiceControl.remove(remove, turn);
             case Command.RebalanceServices rebalance -> ServiceControl.rebalance(rebalance, turn);
             case Command.CreateNetwork create -> NetworkControl.create(create, turn);

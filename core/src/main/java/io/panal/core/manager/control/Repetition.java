@@ -42,7 +42,11 @@ public final class Repetition {
                     Command.RemoveNode _ -> true;
             case Command.ChangeVolume(String _, VolumeRequest request) ->
                 switch (request) {
-                    case VolumeRequest.Move _, VolumeRequest.Restore _, VolumeRequest.BackUp _ -> true;
+                    case VolumeRequest.Move _,
+                            VolumeRequest.Restore _,
+                            VolumeRequest.BackUp _,
+                            VolumeRequest.Verify _,
+                            VolumeRequest.Adopt _ -> true;
                     case VolumeRequest.Cancel _, VolumeRequest.Forget _, VolumeRequest.Remove _ -> false;
                 };
             case Command.CreateCluster _,

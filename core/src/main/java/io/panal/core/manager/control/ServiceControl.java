@@ -4,6 +4,7 @@ import io.panal.core.manager.allocator.PublishedPorts;
 import io.panal.core.manager.orchestrator.Rebalancer;
 import io.panal.core.manager.orchestrator.Revisions;
 import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Deployment;
 import io.panal.core.model.Id;
 import io.panal.core.model.PortConfig;
 import io.panal.core.model.PortConfig.PublishMode;
@@ -15,6 +16,8 @@ import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Task;
 import io.panal.core.store.Kind;
 import io.panal.core.store.View;
+import io.panal.core.volume.UnclaimedVolumes;
+import io.panal.core.volume.VolumeWriters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +26,7 @@ import java.util.Optional;
 final class ServiceControl {
     private ServiceControl() {}
 
-    static Answer create(Command.CreateService command, Turn turn) {
+    static Answer create(Command.CreateService command, Turn turn, UnclaimedVolumes unclaimed) {
         ServiceSpec spec = command.spec();
         Optional<Answer> refusal =
                 ServiceChecks.refusal(spec, turn.view(), turn.limits()).or(() -> portRefusal(spec, command.id(), turn));
@@ -38,14 +41,18 @@ final class ServiceControl {
         var access = new Revisions.Access(command.registryAuth(), command.managerDigest());
         Revisions.Choice revision = Revisions.forSpec(command.id(), spec, access, turn);
         Service service = Service.created(command.id(), spec, revision.id(), turn.now());
-        return stored(
-                spec.extensions().schedule().isPresent() ? service.scheduled(turn.shown()) : service, revision, turn);
+        service = spec.extensions().schedule().isPresent() ? service.scheduled(turn.shown()) : service;
+        return stored(deployed(service, command.deployment(), turn), revision, turn, unclaimed);
+    }
+
+    private static Service deployed(Service service, Optional<Deployment> by, Turn turn) {
+        return by.map(own -> VolumeWriters.deployed(service, own, turn.view())).orElse(service);
     }
 
     /// The names of volumes may contain the service's id, so they are checked last.
-    private static Answer stored(Service service, Revisions.Choice revision, Turn turn) {
+    private static Answer stored(Service service, Revisions.Choice revision, Turn turn, UnclaimedVolumes unclaimed) {
         View before = turn.view();
-        Optional<String> why = VolumeChecks.refusal(service, before);
+        Optional<String> why = VolumeChecks.refusal(service, before, unclaimed);
         if (why.isPresent()) {
             return Answers.invalid(why.get());
         }
@@ -78,7 +85,7 @@ final class ServiceControl {
         return RouteControl.refusal(spec, self, turn.view()).map(Answers::invalid);
     }
 
-    static Answer update(Command.UpdateService command, Turn turn) {
+    static Answer update(Command.UpdateService command, Turn turn, UnclaimedVolumes unclaimed) {
         Optional<Service> found = turn.view().services().find(command.id());
         if (found.isEmpty()) {
             return Answers.missing("service", command.id());
@@ -100,7 +107,11 @@ final class ServiceControl {
         }
         var access = new Revisions.Access(command.registryAuth(), command.managerDigest());
         Revisions.Choice revision = Revisions.forSpec(service.id(), spec, access, turn);
-        return stored(again(service.respecified(spec, revision.id()), turn), revision, turn);
+        return stored(
+                deployed(again(service.respecified(spec, revision.id()), turn), command.deployment(), turn),
+                revision,
+                turn,
+                unclaimed);
     }
 
     /// An updated job runs again from the beginning: at the next time of its schedule if it has one, or now if the
@@ -145,11 +156,18 @@ final class ServiceControl {
         }
         Revisions.Choice revision =
                 Revisions.forSpec(service.id(), former.get(), new Revisions.Access(command.registryAuth(), ""), turn);
-        revision.fresh().ifPresent(turn::put);
         UpdateStatus status = new UpdateStatus(
                 UpdateState.ROLLBACK_STARTED, Optional.of(turn.now()), Optional.empty(), "manually requested rollback");
-        turn.put(again(service.reverted(former.get(), revision.id(), status), turn));
-        return Answers.done(service.id());
+        Service reverted = deployed(
+                again(service.reverted(former.get(), revision.id(), status), turn), command.deployment(), turn);
+        Optional<String> why = VolumeWriters.refusal(reverted, turn.view());
+        if (why.isPresent()) {
+            return Answers.invalid(why.get());
+        }
+        revision.fresh().ifPresent(turn::put);
+        List<String> warnings = VolumeChecks.warnings(reverted, turn.view());
+        turn.put(reverted);
+        return new Answer.Done(service.id().value(), 0, warnings);
     }
 
     /// The name is free immediately; the tasks stop afterwards.

@@ -7,11 +7,17 @@ import io.panal.core.model.ServiceSpec;
 import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeUse;
 import io.panal.core.store.View;
+import io.panal.core.volume.UnclaimedVolumes;
 import io.panal.core.volume.VolumeSettings;
+import io.panal.core.volume.VolumeWriters;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 /// Checks the labels of a service's volumes, and finds what a user should know about them.
 final class VolumeChecks {
@@ -21,7 +27,30 @@ final class VolumeChecks {
     private VolumeChecks() {}
 
     /// Refuses a promise of backups or moves that the swarm could not keep.
-    static Optional<String> refusal(Service service, View view) {
+    static Optional<String> refusal(Service service, View view, UnclaimedVolumes unclaimed) {
+        return ofLabels(service, view)
+                .or(() -> VolumeWriters.refusal(service, view))
+                .or(() -> unknownExternal(service, view, unclaimed));
+    }
+
+    /// Both clients give a stack's own volumes its label, and an external one none.
+    private static Optional<String> unknownExternal(Service service, View view, UnclaimedVolumes unclaimed) {
+        Set<String> mounted = view.mounts().namesOf(service.id()).collect(Collectors.toCollection(TreeSet::new));
+        return VolumeUse.all(service)
+                .filter(_ ->
+                        service.deployment().filter(own -> !own.id().isEmpty()).isPresent())
+                .filter(use -> !use.labels().containsKey("com.docker.stack.namespace") && !mounted.contains(use.name()))
+                .map(VolumeUse::name)
+                .filter(name -> view.volumeNamed(name).isEmpty()
+                        && view.mounts().usersOf(name).isEmpty()
+                        && !unclaimed.isKnown(name))
+                .findFirst()
+                .map(
+                        "external volume %1$s is on no connected node: correct its name, start its node, or run `docker volume create %1$s` on one"
+                                ::formatted);
+    }
+
+    private static Optional<String> ofLabels(Service service, View view) {
         List<ContainerSpec.Mount> mounts = service.spec()
                 .taskTemplate()
                 .containerSpec()
@@ -63,6 +92,8 @@ final class VolumeChecks {
 
     static List<String> warnings(Service service, View view) {
         List<String> warnings = new ArrayList<>();
+        VolumeWriters.warning(service, view).ifPresent(warnings::add);
+        view.services().find(service.id()).ifPresent(former -> warnings.addAll(partings(former, service, view)));
         boolean isStartFirst = service.spec()
                 .updateConfig()
                 .filter(own -> own.order() == ServiceSpec.Order.START_FIRST)
@@ -70,19 +101,54 @@ final class VolumeChecks {
         for (VolumeUse use : VolumeUse.of(service, service.spec().taskTemplate(), 1)) {
             Optional<Volume> known =
                     view.volumeNamed(use.name()).filter(volume -> volume.owner().isPresent());
-            if (use.isPinned() && use.isWritable() && isStartFirst) {
+            if (use.isExclusive() && isStartFirst) {
                 warnings.add(
                         "service %s is updated stop-first, not start-first: two tasks would write to volume %s at the same time"
                                 .formatted(service.spec().name(), use.name()));
-            } else if (!use.isPinned() && known.isPresent() && VolumeUse.allowsPinning(use.labels())) {
+            } else if (!use.isPinned()
+                    && !use.mayFollow()
+                    && known.isPresent()
+                    && VolumeUse.allowsPinning(use.labels())) {
                 warnings.add(
                         "volume %s is on %s, but service %s has several tasks: those on other nodes get a volume of their own, which begins empty"
                                 .formatted(
                                         use.name(),
                                         known.get().home().hostname(),
                                         service.spec().name()));
+            } else if (use.isExclusive()
+                    && known.isEmpty()
+                    && view.countOf(service.id()).live() > 1
+                    && !use.isOfSlot()) {
+                warnings.add(
+                        "service %1$s keeps the data of its first task; its other nodes keep their own volume %2$s: see `panal volume copies %2$s`"
+                                .formatted(service.spec().name(), use.name()));
             }
         }
         return warnings;
+    }
+
+    /// The data that a service no longer finds where it was.
+    private static List<String> partings(Service former, Service next, View view) {
+        List<String> warnings = new ArrayList<>();
+        Set<String> kept = VolumeUse.all(next).map(VolumeUse::name).collect(Collectors.toCollection(TreeSet::new));
+        VolumeUse.all(former)
+                .filter(use -> use.isPinned() && use.isWritable() && !use.isOfSlot() && !kept.contains(use.name()))
+                .flatMap(use -> view.volumeNamed(use.name()).stream())
+                .forEach(volume -> warnings.add("service %s leaves its data behind: volume %s is on %s, and stays there"
+                        .formatted(
+                                next.spec().name(), volume.name(), volume.home().hostname())));
+        VolumeUse.displaced(places(former), places(next))
+                .forEach(what ->
+                        warnings.add("service %s %s".formatted(next.spec().name(), what)));
+        return warnings;
+    }
+
+    private static Map<String, String> places(Service service) {
+        Map<String, String> places = new TreeMap<>();
+        service.spec().taskTemplate().containerSpec().stream()
+                .flatMap(container -> container.mounts().stream())
+                .filter(mount -> mount.type().equals("volume"))
+                .forEach(mount -> places.put(mount.target(), mount.source()));
+        return places;
     }
 }

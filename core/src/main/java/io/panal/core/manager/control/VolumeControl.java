@@ -5,15 +5,17 @@ import io.panal.core.manager.scheduler.Filters;
 import io.panal.core.manager.turn.Turn;
 import io.panal.core.manager.volumes.BackupRuns;
 import io.panal.core.manager.volumes.Transfers;
+import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Secret;
 import io.panal.core.model.Volume;
 import io.panal.core.model.VolumeUse;
 import io.panal.core.store.View;
 import io.panal.core.volume.VolumeClaims;
-import io.panal.core.volume.VolumeSettings;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -23,20 +25,30 @@ final class VolumeControl {
 
     static Answer apply(Command.ChangeVolume command, Turn turn) {
         Optional<Volume> found = turn.view().volumeNamed(command.name());
-        if (found.isEmpty() && !(command.request() instanceof VolumeRequest.Restore)) {
+        if (found.isEmpty()
+                && !(command.request() instanceof VolumeRequest.Restore
+                        || command.request() instanceof VolumeRequest.Adopt)) {
             return new Answer.Missing(
-                    "volume %s not found: `panal volume ls` lists the pinned volumes".formatted(command.name()));
+                    "volume %s not found: `panal volume ls` lists the pinned volumes; `docker volume` on its node manages any other"
+                            .formatted(command.name()));
         }
-        Volume volume = found.orElseGet(
-                () -> Volume.named(turn.newId(), command.name(), VolumeClaims.labels(command.name(), turn.view())));
+        Volume volume = named(command.name(), turn);
         return switch (command.request()) {
             case VolumeRequest.Move move -> move(volume, move, turn);
             case VolumeRequest.Restore restore -> restore(volume, restore, turn);
             case VolumeRequest.BackUp backup -> backUp(volume, backup, turn);
+            case VolumeRequest.Adopt adopt -> adopt(volume, adopt, turn);
+            case VolumeRequest.Verify verify -> verify(volume, verify, turn);
             case VolumeRequest.Cancel _ -> cancel(volume, turn);
             case VolumeRequest.Forget(long epoch) -> forget(volume, epoch, turn);
             case VolumeRequest.Remove _ -> remove(volume, turn);
         };
+    }
+
+    private static Volume named(String name, Turn turn) {
+        return turn.view()
+                .volumeNamed(name)
+                .orElseGet(() -> Volume.named(turn.newId(), name, VolumeClaims.labels(name, turn.view())));
     }
 
     /// Whether an earlier attempt of the same command has begun this work.
@@ -45,7 +57,8 @@ final class VolumeControl {
                         volume.transfer().map(Volume.Transfer::id),
                         volume.transfers().last().map(Volume.Outcome::id),
                         volume.backups().current().map(Volume.Run::id),
-                        volume.backups().last().map(Volume.Outcome::id))
+                        volume.backups().last().map(Volume.Outcome::id),
+                        volume.backups().checks().flatMap(Volume.Checks::last).map(Volume.Outcome::id))
                 .anyMatch(Optional.of(id)::equals);
     }
 
@@ -70,7 +83,8 @@ final class VolumeControl {
                 .or(() -> volume.isOwnedBy(move.target())
                         ? Optional.of("volume %s is on %s already"
                                 .formatted(volume.name(), target.get().hostname()))
-                        : Destinations.refusal(group, target.get(), view));
+                        : Destinations.refusal(group, target.get(), view))
+                .or(() -> move.leavesBinds() ? Optional.empty() : Transfers.leftBehind(group, volume));
         if (why.isPresent()) {
             return new Answer.Conflict(why.get());
         }
@@ -80,24 +94,65 @@ final class VolumeControl {
 
     private static Answer restore(Volume volume, VolumeRequest.Restore restore, Turn turn) {
         View view = turn.view();
-        if (knows(volume, restore.id())) {
-            return begun(restore.id());
-        }
-        if (!VolumeUse.isName(volume.name()) || volume.name().length() > VolumeChecks.NAME_CHARACTERS_MAX) {
-            return new Answer.Refused(
-                    "\"%s\" is no name for a volume: use 2 to 200 of [a-zA-Z0-9_.-]".formatted(volume.name()));
-        }
         Volume saved = view.volumeNamed(restore.source()).orElse(volume);
-        Optional<Secret> secret = repository(restore.repository(), saved, view);
+        Optional<Secret> secret = BackupRuns.repository(restore.repository(), saved, view);
         if (secret.isEmpty()) {
-            return noRepository(restore.repository(), saved, "--from");
+            return new Answer.Refused(BackupRuns.lacking(restore.repository(), saved, "--from"));
         }
-        if (volume.transfer().isPresent() || volume.condition().state() == Volume.State.REMOVING) {
-            return new Answer.Conflict(Transfers.obstacle(volume, view).orElseThrow());
+        Map<String, Volume.Backup> sources = new TreeMap<>();
+        restore.companions()
+                .forEach((name, snapshot) -> sources.put(
+                        name,
+                        new Volume.Backup(
+                                BackupRuns.repository(restore.repository(), named(name, turn), view)
+                                        .or(() -> secret)
+                                        .map(Secret::id),
+                                name,
+                                snapshot,
+                                false)));
+        sources.put(
+                volume.name(),
+                new Volume.Backup(secret.map(Secret::id), restore.source(), restore.snapshot(), restore.isAlone()));
+        return replace(volume, new Replacement(restore.id(), restore.target(), sources), turn);
+    }
+
+    private static Answer adopt(Volume volume, VolumeRequest.Adopt adopt, Turn turn) {
+        if (volume.isOwnedBy(adopt.node())
+                && volume.name().equals(adopt.copies().get(volume.name()))) {
+            return new Answer.Conflict(
+                    "that copy is volume %1$s already: name another one of `panal volume copies %1$s`"
+                            .formatted(volume.name()));
+        }
+        Map<String, Volume.Backup> sources = new TreeMap<>();
+        adopt.copies().forEach((name, copy) -> sources.put(name, new Volume.Backup(Optional.empty(), copy, "", true)));
+        return replace(volume, new Replacement(adopt.id(), Optional.of(adopt.node()), sources), turn);
+    }
+
+    /// @param sources by the names of the volumes, which all change in one entry of the log
+    private record Replacement(String id, Optional<Id<Node>> target, Map<String, Volume.Backup> sources) {}
+
+    private static Answer replace(Volume volume, Replacement asked, Turn turn) {
+        View view = turn.view();
+        if (knows(volume, asked.id())) {
+            return begun(asked.id());
+        }
+        for (var each : asked.sources().entrySet()) {
+            String name = each.getKey();
+            if (!VolumeUse.isName(name)
+                    || !VolumeUse.isName(each.getValue().volume())
+                    || name.length() > VolumeChecks.NAME_CHARACTERS_MAX) {
+                return new Answer.Refused(
+                        "\"%s\" is no name for a volume: use 2 to 200 of [a-zA-Z0-9_.-]".formatted(name));
+            }
+            Optional<Volume> busy = view.volumeNamed(name)
+                    .filter(own -> own.transfer().isPresent() || own.condition().state() == Volume.State.REMOVING);
+            if (busy.isPresent()) {
+                return new Answer.Conflict(Transfers.obstacle(busy.get(), view).orElseThrow());
+            }
         }
         VolumeClaims.Group group = VolumeClaims.group(volume.name(), view);
-        Optional<Node> target = restore.target().isPresent()
-                ? restore.target().flatMap(view.nodes()::find)
+        Optional<Node> target = asked.target().isPresent()
+                ? asked.target().flatMap(view.nodes()::find)
                 : volume.owner()
                         .flatMap(view.nodes()::find)
                         .filter(Filters::takesTasks)
@@ -113,44 +168,32 @@ final class VolumeControl {
         if (why.isPresent()) {
             return new Answer.Conflict(why.get());
         }
-        var backup = new Volume.Backup(secret.get().id(), restore.source(), restore.snapshot());
-        turn.put(volume.withTransfer(
-                Volume.Transfer.begun(restore.id(), target.get().id(), Optional.of(backup))));
-        return begun(restore.id());
+        asked.sources()
+                .forEach((name, source) -> turn.put(named(name, turn)
+                        .withTransfer(
+                                Volume.Transfer.begun(asked.id(), target.get().id(), Optional.of(source)))));
+        return begun(asked.id());
     }
 
     private static Answer backUp(Volume volume, VolumeRequest.BackUp backup, Turn turn) {
-        if (knows(volume, backup.id())) {
-            return begun(backup.id());
-        }
-        Optional<Secret> secret = repository(backup.repository(), volume, turn.view());
-        if (secret.isEmpty()) {
-            return noRepository(backup.repository(), volume, "--to");
-        }
-        Optional<String> why = BackupRuns.obstacle(volume, turn.view());
-        if (why.isPresent()) {
-            return new Answer.Conflict(why.get());
-        }
-        turn.put(volume.withBackups(volume.backups()
-                .running(new Volume.Run(backup.id(), secret.get().id(), turn.now()))));
-        return begun(backup.id());
+        return run(volume, new BackupRuns.Asked(backup.id(), backup.repository(), Optional.empty()), turn);
     }
 
-    private static String repositoryName(String asked, Volume volume) {
-        return asked.isEmpty() ? VolumeSettings.of(volume).repository() : asked;
+    private static Answer verify(Volume volume, VolumeRequest.Verify verify, Turn turn) {
+        return run(volume, new BackupRuns.Asked(verify.id(), verify.repository(), Optional.of(verify.command())), turn);
     }
 
-    private static Optional<Secret> repository(String asked, Volume volume, View view) {
-        return VolumeSettings.secret(repositoryName(asked, volume), volume.labels(), view);
-    }
-
-    private static Answer noRepository(String asked, Volume volume, String option) {
-        String name = repositoryName(asked, volume);
-        return new Answer.Refused(
-                name.isEmpty()
-                        ? "volume %s names no repository: give its secret with %s, or in the label %sto"
-                                .formatted(volume.name(), option, VolumeSettings.BACKUP)
-                        : BackupRuns.lacking(name));
+    private static Answer run(Volume volume, BackupRuns.Asked asked, Turn turn) {
+        if (knows(volume, asked.id())) {
+            return begun(asked.id());
+        }
+        if (BackupRuns.repository(asked.repository(), volume, turn.view()).isEmpty()) {
+            return new Answer.Refused(
+                    BackupRuns.lacking(asked.repository(), volume, asked.check().isEmpty() ? "--to" : "--from"));
+        }
+        return BackupRuns.begin(volume, asked, turn)
+                .<Answer>map(Answer.Conflict::new)
+                .orElseGet(() -> begun(asked.id()));
     }
 
     private static Answer cancel(Volume volume, Turn turn) {
@@ -158,8 +201,7 @@ final class VolumeControl {
         if (volume.transfer().isPresent()) {
             Transfers.abort(volume.transfer().get().id(), why, turn);
         } else if (volume.backups().current().isPresent()) {
-            turn.put(volume.withBackups(volume.backups()
-                    .ended(new Volume.Outcome(volume.backups().current().get().id(), turn.now(), why, ""))));
+            BackupRuns.abort(volume, why, turn);
         } else {
             return new Answer.Conflict("no move, restore or backup of volume %s is under way".formatted(volume.name()));
         }

@@ -1,8 +1,10 @@
 package io.panal.core.manager.control;
 
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.panal.core.codec.Since;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
+import java.util.Map;
 import java.util.Optional;
 
 /// What a user asks of a pinned volume.
@@ -11,7 +13,8 @@ public sealed interface VolumeRequest {
     /// Moves it, and all volumes that share a task with it.
     ///
     /// @param id of the transfer
-    record Move(String id, Id<Node> target) implements VolumeRequest {}
+    /// @param leavesBinds whether its services may leave writable bind mounts behind
+    record Move(String id, Id<Node> target, boolean leavesBinds) implements VolumeRequest {}
 
     /// Replaces it by a backup. The volume need not exist.
     ///
@@ -19,9 +22,31 @@ public sealed interface VolumeRequest {
     /// @param target if empty, its owner or the best other node
     /// @param repository the secret's name; if empty, that in the volume's labels
     /// @param source the name under which the backup was saved
-    /// @param snapshot its id, or `latest`
-    record Restore(String id, Optional<Id<Node>> target, String repository, String source, String snapshot)
+    /// @param snapshot its id
+    /// @param companions the snapshots of the same moment, by the volumes that are restored with it
+    /// @param isAlone as in [io.panal.core.model.Volume.Backup]
+    record Restore(
+            String id,
+            Optional<Id<Node>> target,
+            String repository,
+            String source,
+            String snapshot,
+            @Since("0.2.0") Map<String, String> companions,
+            boolean isAlone)
             implements VolumeRequest {}
+
+    /// Replaces it by a copy that a node has. The volume need not exist.
+    ///
+    /// @param id of the transfer
+    /// @param copies the names of local volumes, by the volumes that they replace
+    @Since("0.2.0")
+    record Adopt(String id, Id<Node> node, Map<String, String> copies) implements VolumeRequest {}
+
+    /// Checks its last good backup.
+    ///
+    /// @param command if empty, that in the volume's labels
+    @Since("0.2.0")
+    record Verify(String id, String repository, String command) implements VolumeRequest {}
 
     /// @param id of the backup
     /// @param repository the secret's name; if empty, that in the volume's labels

@@ -67,7 +67,7 @@ final class Orders {
         return new Assignments(
                 0,
                 tasks.assignments(),
-                VolumeOrders.of(node.id(), common.view()),
+                VolumeOrders.of(node.id(), common),
                 endpoints.of(node, tasks.networks(), common.view()),
                 common.managers(),
                 common.heartbeat(),
@@ -122,7 +122,7 @@ final class Orders {
                 ? List.of()
                 : VolumeClaims.wanted(task, view).stream()
                         .filter(use -> view.volumeNamed(use.name()).isPresent())
-                        .map(use -> new Assignment.Claim(use.name(), use.isWritable()))
+                        .map(use -> new Assignment.Claim(use.name(), use.isExclusive()))
                         .toList();
     }
 

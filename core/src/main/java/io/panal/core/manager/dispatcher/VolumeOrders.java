@@ -1,16 +1,27 @@
 package io.panal.core.manager.dispatcher;
 
+import io.panal.core.agent.Assignment;
 import io.panal.core.agent.TaskImage;
 import io.panal.core.agent.VolumeOrder;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Secret;
+import io.panal.core.model.Service;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskState;
 import io.panal.core.model.Volume;
+import io.panal.core.store.Mounts;
 import io.panal.core.store.View;
+import io.panal.core.volume.Repositories;
 import io.panal.core.volume.VolumeClaims;
+import io.panal.core.volume.VolumeSettings;
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /// Computes a node's orders about volumes from the state.
@@ -18,10 +29,11 @@ final class VolumeOrders {
     private VolumeOrders() {}
 
     /// In the order of their keys.
-    static List<VolumeOrder> of(Id<Node> node, View view) {
+    static List<VolumeOrder> of(Id<Node> node, Orders.Common common) {
+        View view = common.view();
         return view.volumesOn(node).stream()
                 .flatMap(volume -> Stream.concat(
-                                custody(volume, node, view).stream(), reception(volume, node, view).stream())
+                                custody(volume, node, common).stream(), reception(volume, node, common).stream())
                         .map(role -> new VolumeOrder(
                                 volume.id(),
                                 volume.name(),
@@ -32,9 +44,9 @@ final class VolumeOrders {
                 .toList();
     }
 
-    private static Optional<VolumeOrder.Role> custody(Volume volume, Id<Node> node, View view) {
+    private static Optional<VolumeOrder.Role> custody(Volume volume, Id<Node> node, Orders.Common common) {
         if (volume.isOwnedBy(node)) {
-            return Optional.of(own(volume, view));
+            return Optional.of(own(volume, node, common));
         }
         boolean isConfirmed = volume.condition().state() == Volume.State.PRESENT;
         return volume.home().former().stream()
@@ -45,7 +57,8 @@ final class VolumeOrders {
                         : new VolumeOrder.Release(former.isMoved()));
     }
 
-    private static VolumeOrder.Own own(Volume volume, View view) {
+    private static VolumeOrder.Own own(Volume volume, Id<Node> node, Orders.Common common) {
+        View view = common.view();
         return new VolumeOrder.Own(
                 volume.condition().state(),
                 volume.home().arrival(),
@@ -56,29 +69,100 @@ final class VolumeOrders {
                         .filter(transfer -> transfer.backup().isEmpty())
                         .map(move ->
                                 new VolumeOrder.Send(move.id(), move.target(), move.phase() == Volume.Phase.FINISHING)),
-                // Two first backups at once would both create the repository, and break it.
+                volume.backups().current().filter(run -> run.check().isEmpty()).map(run -> backup(volume, run, view)),
                 volume.backups()
                         .current()
-                        .filter(run -> view.volumeSavedTo(run.repository()).equals(Optional.of(volume)))
-                        .map(run -> new VolumeOrder.Backup(run.id(), content(run.repository(), view))));
+                        .flatMap(run -> run.check()
+                                .map(check -> new VolumeOrder.Check(
+                                        run.id(),
+                                        new VolumeOrder.FromBackup(
+                                                content(run.repository(), volume.name(), view),
+                                                volume.name(),
+                                                check.snapshot()),
+                                        check.command(),
+                                        new VolumeOrder.Trial(
+                                                writers(volume.name(), node, common),
+                                                volume.name(),
+                                                VolumeSettings.of(volume).load(),
+                                                true)))));
     }
 
-    private static Optional<VolumeOrder.Role> reception(Volume volume, Id<Node> node, View view) {
+    private static VolumeOrder.Backup backup(Volume volume, Volume.Run run, View view) {
+        Volume labelled = VolumeSettings.of(volume).repository().isEmpty()
+                ? view.volumeNamed(run.origin()).orElse(volume)
+                : volume;
+        return new VolumeOrder.Backup(
+                run.id(),
+                content(run.repository(), volume.name(), view),
+                view.cluster().map(Repositories::author).orElse(""),
+                VolumeSettings.of(labelled).keep());
+    }
+
+    private static Optional<VolumeOrder.Role> reception(Volume volume, Id<Node> node, Orders.Common common) {
         return volume.transfer()
                 .filter(transfer -> transfer.target().equals(node))
-                .flatMap(transfer -> source(volume, transfer, view)
+                .flatMap(transfer -> source(volume, transfer, common.view())
                         .map(source -> new VolumeOrder.Receive(
-                                transfer.id(), transfer.phase(), source, images(volume, view))));
+                                transfer.id(),
+                                transfer.phase(),
+                                source,
+                                images(volume, common.view()),
+                                transfer.backup()
+                                        .filter(backup -> backup.repository().isPresent())
+                                        .flatMap(backup -> loading(volume, backup, node, common)))));
+    }
+
+    /// A volume without a command for loading, such as that of `restore --as`, borrows the services of the one that
+    /// was saved.
+    private static Optional<VolumeOrder.Trial> loading(
+            Volume volume, Volume.Backup backup, Id<Node> node, Orders.Common common) {
+        return Stream.of(volume.name(), backup.volume())
+                .map(name -> new VolumeOrder.Trial(
+                        writers(name, node, common),
+                        name,
+                        VolumeSettings.orNone(VolumeClaims.labels(name, common.view()))
+                                .load(),
+                        backup.isAlone() || !name.equals(volume.name())))
+                .filter(trial -> !trial.load().isEmpty() && !trial.services().isEmpty())
+                .findFirst();
+    }
+
+    /// A task of each service that writes to the volume, or else of those that read it. Jobs would do their work
+    /// again, so they come last.
+    private static List<Assignment> writers(String volume, Id<Node> node, Orders.Common common) {
+        View view = common.view();
+        NavigableMap<Integer, List<Task>> byRank = new TreeMap<>();
+        for (Mounts.User user : view.mounts().usersOf(volume)) {
+            Service service = view.services().require(user.service());
+            var origin = new Task.Origin(service.id(), user.slots().getFirst(), service.revision(), 0);
+            Task task = Task.created(new Id<>("trial" + service.id()), origin, TaskState.RUNNING, Instant.EPOCH)
+                    .boundTo(node);
+            boolean writes = VolumeClaims.uses(task, view).stream()
+                    .anyMatch(use -> use.name().equals(volume) && use.isWritable());
+            byRank.computeIfAbsent((writes ? 0 : 2) + (service.jobStatus().isEmpty() ? 0 : 1), _ -> new ArrayList<>())
+                    .add(task);
+        }
+        return byRank.values().stream()
+                .limit(1)
+                .flatMap(List::stream)
+                .map(task -> Orders.assignment(task, TaskState.RUNNING, common))
+                .toList();
     }
 
     private static Optional<VolumeOrder.Source> source(Volume volume, Volume.Transfer transfer, View view) {
         return transfer.backup()
-                .<VolumeOrder.Source>map(backup -> new VolumeOrder.FromBackup(
-                        content(backup.repository(), view), backup.volume(), backup.snapshot()))
+                .map(backup -> source(backup, view))
                 .or(() -> volume.owner()
                         .flatMap(view.nodes()::find)
                         .map(owner -> new VolumeOrder.FromNode(
                                 owner.id(), owner.status().addr(), owner.transferPort())));
+    }
+
+    private static VolumeOrder.Source source(Volume.Backup backup, View view) {
+        return backup.repository().isEmpty()
+                ? new VolumeOrder.FromCopy(backup.volume())
+                : new VolumeOrder.FromBackup(
+                        content(backup.repository().get(), backup.volume(), view), backup.volume(), backup.snapshot());
     }
 
     private static List<TaskImage> images(Volume volume, View view) {
@@ -90,7 +174,10 @@ final class VolumeOrders {
                 .toList();
     }
 
-    private static String content(Id<Secret> secret, View view) {
-        return view.secrets().find(secret).map(found -> found.spec().data()).orElse("");
+    private static String content(Id<Secret> secret, String volume, View view) {
+        return view.secrets()
+                .find(secret)
+                .map(found -> Repositories.ofVolume(found, volume))
+                .orElse("");
     }
 }

@@ -8,6 +8,7 @@ import io.panal.core.model.ServiceExtensions.Dependency;
 import io.panal.core.model.Task;
 import io.panal.core.model.TaskState;
 import io.panal.core.store.View;
+import io.panal.core.volume.VolumeWriters;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
@@ -47,7 +48,9 @@ public final class Dependencies {
                             .or(() -> preparation.awaited(task));
             reason.ifPresent(why -> {
                 held.add(task.id());
-                if (!task.status().err().equals(why) && turn.takes(task)) {
+                if (!task.status().err().equals(why)
+                        && VolumeWriters.awaited(task, view).isEmpty()
+                        && turn.takes(task)) {
                     turn.put(task.waitingBecause(
                             why, isTold(task) ? task.status().timestamp() : turn.now()));
                 }

@@ -35,8 +35,8 @@ final class Replicated {
         } else if (taken.count() > replicas) {
             Collection<Slot> slots = Slot.of(turn.view().tasksOf(service.id())).values();
             boolean ownVolumes = VolumeUse.of(service, service.spec().taskTemplate(), 1).stream()
-                    .anyMatch(VolumeUse::isOfSlot);
-            // Slots with volumes of their own are removed from the end, so that it is known whose data stays in use.
+                    .anyMatch(use -> use.isOfSlot() || use.isExclusive());
+            // Slots with data of their own are removed from the end, so that no load decides whose data stays in use.
             List<Slot> surplus = ownVolumes ? slots.stream().skip(replicas).toList() : surplus(slots, replicas);
             surplus.forEach(slot -> close(slot.tasks(), plan));
         }

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /// Assigns a task with named local volumes to their node, and pins those that have none yet.
 final class PinnedTasks {
@@ -71,6 +72,11 @@ final class PinnedTasks {
         List<String> names = names(task, turn.view());
         Optional<Volume> bound =
                 volumes(names).stream().filter(PinnedTasks::isBound).findFirst();
+        Optional<String> ambiguous = bound.isEmpty() ? ambiguous(names) : Optional.empty();
+        if (ambiguous.isPresent()) {
+            refuse(task, ambiguous.get());
+            return true;
+        }
         Optional<Node> node = bound.isEmpty()
                 ? first(names, anywhere)
                 : bound.flatMap(Volume::owner).flatMap(turn.view().nodes()::find);
@@ -84,10 +90,25 @@ final class PinnedTasks {
         Optional<String> why = obstacle(volumes, need, turn.view());
         if (why.isEmpty()) {
             turn.put(task.assignedTo(volumes.getFirst().owner().orElseThrow(), turn.now()));
-        } else if (!task.status().err().equals(why.get())) {
-            turn.put(task.waitingBecause(why.get(), turn.now()));
+        } else {
+            refuse(task, why.get());
         }
         return true;
+    }
+
+    private void refuse(Task task, String why) {
+        if (!task.status().err().equals(why)) {
+            turn.put(task.waitingBecause(why, turn.now()));
+        }
+    }
+
+    /// Only a user knows which of several copies has the right data.
+    private Optional<String> ambiguous(List<String> names) {
+        return names.stream()
+                .flatMap(name -> Stream.of(unclaimed.holders(List.of(name), Volume.Content.FILLED, turn.view()))
+                        .filter(nodes -> nodes.size() > 1)
+                        .map(nodes -> VolumeWaits.ambiguous(name, nodes)))
+                .findFirst();
     }
 
     private static boolean isBound(Volume volume) {
@@ -129,8 +150,7 @@ final class PinnedTasks {
     }
 
     /// The first node of volumes: where other volumes of their services are, or where files of such a name are,
-    /// even
-    /// if the task cannot run there; otherwise a node that suits all their services.
+    /// even if the task cannot run there; otherwise a node that suits all their services.
     private Optional<Node> first(List<String> names, Supplier<Optional<Id<Node>>> anywhere) {
         View view = turn.view();
         VolumeClaims.Group group = VolumeClaims.group(names.getFirst(), view);

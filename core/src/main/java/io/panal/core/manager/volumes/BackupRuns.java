@@ -1,31 +1,51 @@
 package io.panal.core.manager.volumes;
 
+import io.panal.core.codec.Release;
 import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Node;
+import io.panal.core.model.Secret;
+import io.panal.core.model.TaskState;
 import io.panal.core.model.Volume;
+import io.panal.core.schedule.Cron;
 import io.panal.core.store.View;
+import io.panal.core.volume.VolumeClaims;
 import io.panal.core.volume.VolumeSettings;
 import io.panal.core.volume.VolumeWaits;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
-/// Starts the backups of a volume at their times, and ends those that its owner cannot finish.
+/// Starts backups and their checks, and ends those that the owner cannot finish.
 ///
-/// A backup that falls due while the volume moves or its node is down is made up for, once.
+/// One that falls due while the volume moves or its node is down is made up for, once. A scheduled backup that has
+/// failed is tried again.
 public final class BackupRuns {
     /// As for jobs: if the clock is set back by more than this, it was wrong, and the new time counts.
     private static final Duration CORRECTION = Duration.ofHours(3);
 
+    private static final Duration FIRST_RETRY = Duration.ofSeconds(20);
+    private static final Duration LONGEST_RETRY = Duration.ofHours(1);
+
     private BackupRuns() {}
 
-    /// Why no backup can begin now; empty if one can.
-    public static Optional<String> obstacle(Volume volume, View view) {
-        return VolumeWaits.unreachable(volume, view)
-                .or(() -> Transfers.unfinished(volume))
-                .or(() -> volume.transfer().map(_ -> VolumeWaits.underWay(volume, view) + ": try again afterwards"))
-                .or(() -> volume.backups()
-                        .current()
-                        .map(_ -> "a backup of volume %s is running: wait for its end".formatted(volume.name())));
+    /// @param repository the secret's name; if empty, that in each volume's labels
+    /// @param check empty for a backup; else its command, or an empty text for that in the labels
+    public record Asked(String id, String repository, Optional<String> check) {}
+
+    /// @param asked the secret's name; if empty, that in the volume's labels
+    public static Optional<Secret> repository(String asked, Volume volume, View view) {
+        return VolumeSettings.secret(
+                asked.isEmpty() ? VolumeSettings.of(volume).repository() : asked, volume.labels(), view);
+    }
+
+    /// Why [#repository] has found none.
+    public static String lacking(String asked, Volume volume, String option) {
+        String name = asked.isEmpty() ? VolumeSettings.of(volume).repository() : asked;
+        return name.isEmpty()
+                ? "volume %s names no repository: give its secret with %s, or in the label %s"
+                        .formatted(volume.name(), option, VolumeSettings.REPOSITORY)
+                : lacking(name);
     }
 
     public static String lacking(String secret) {
@@ -33,35 +53,178 @@ public final class BackupRuns {
                 .formatted(secret);
     }
 
-    static Volume.Backups next(Volume volume, Turn turn) {
-        Volume.Backups backups = volume.backups();
-        if (backups.current().isPresent()) {
-            String run = backups.current().get().id();
-            return VolumeWaits.unreachable(volume, turn.view())
-                    .map(why -> backups.ended(new Volume.Outcome(run, turn.now(), why, "")))
-                    .orElse(backups);
+    /// Begins one run for a volume and for those that are saved together with it.
+    ///
+    /// @return why nothing has begun
+    public static Optional<String> begin(Volume volume, Asked asked, Turn turn) {
+        View view = turn.view();
+        Optional<Secret> secret = repository(asked.repository(), volume, view);
+        List<Volume> all = companions(volume, asked, view);
+        Optional<String> why = secret.isEmpty()
+                ? Optional.of(lacking(asked.repository(), volume, "--to"))
+                : all.stream()
+                        .flatMap(each -> obstacle(each, view).stream())
+                        .findFirst()
+                        .or(() -> asked.check().flatMap(_ -> uncheckable(volume, view)));
+        if (why.isPresent()) {
+            return why;
+        }
+        for (Volume each : all) {
+            Optional<Volume.Check> check = asked.check()
+                    .map(command -> new Volume.Check(
+                            each.backups().lastGood().orElseThrow().snapshot(),
+                            command.isEmpty()
+                                    ? VolumeSettings.of(volume).extras().check()
+                                    : command));
+            var run = new Volume.Run(
+                    asked.id(),
+                    repository(asked.repository(), each, view)
+                            .or(() -> secret)
+                            .orElseThrow()
+                            .id(),
+                    turn.now(),
+                    volume.name(),
+                    check);
+            turn.put(each.withBackups(
+                    (asked.repository().isEmpty() ? settled(each, asked, turn) : each.backups()).running(run)));
+        }
+        return Optional.empty();
+    }
+
+    /// A check takes the volumes of the last good backup.
+    private static List<Volume> companions(Volume volume, Asked asked, View view) {
+        Optional<String> saved = volume.backups().lastGood().map(Volume.Outcome::id);
+        return VolumeClaims.savedTogether(volume.name(), view).stream()
+                .flatMap(name -> view.volumeNamed(name).stream())
+                .filter(each -> each.owner().equals(volume.owner()))
+                .filter(each -> asked.check().isEmpty()
+                        || each.backups().lastGood().map(Volume.Outcome::id).equals(saved))
+                .toList();
+    }
+
+    /// The run also stands for one that is due for this volume.
+    private static Volume.Backups settled(Volume volume, Asked asked, Turn turn) {
+        Volume.Backups own = volume.backups();
+        VolumeSettings settings = VolumeSettings.of(volume);
+        if (asked.check().isPresent()) {
+            return isDue(settings.extras().verification(), own.checks().flatMap(Volume.Checks::settledUntil), turn)
+                    ? own.checksSettled(Optional.of(turn.shown()))
+                    : own;
+        }
+        return isDue(settings.schedule(), own.settledUntil(), turn) ? own.settled(Optional.of(turn.shown())) : own;
+    }
+
+    private static Optional<String> obstacle(Volume volume, View view) {
+        return VolumeWaits.unreachable(volume, view)
+                .or(() -> Transfers.unfinished(volume))
+                .or(() -> volume.transfer().map(_ -> VolumeWaits.underWay(volume, view) + ": try again afterwards"))
+                .or(() -> volume.backups()
+                        .current()
+                        .map(run ->
+                                "a backup of volume %1$s is %2$s: wait for its end, or run `panal volume cancel %1$s`"
+                                        .formatted(
+                                                volume.name(), run.check().isEmpty() ? "running" : "being checked")));
+    }
+
+    private static Optional<String> uncheckable(Volume volume, View view) {
+        if (volume.backups().lastGood().isEmpty()) {
+            return Optional.of(
+                    "volume %1$s has no backup yet: run `panal volume backup %1$s`".formatted(volume.name()));
+        }
+        boolean isOld = volume.owner()
+                .flatMap(view.nodes()::find)
+                .flatMap(Node::description)
+                .filter(said -> Release.isOlder(said.engine().engineVersion(), "0.2.0"))
+                .isPresent();
+        if (isOld) {
+            return Optional.of("%s cannot check backups: upgrade it"
+                    .formatted(volume.home().hostname()));
+        }
+        return VolumeClaims.users(volume.name(), view).isEmpty()
+                ? Optional.of("no service mounts volume %s, so nothing can read its backup: deploy the service first"
+                        .formatted(volume.name()))
+                : Optional.empty();
+    }
+
+    /// Ends the current run of a volume and of its companions.
+    public static void abort(Volume volume, String why, Turn turn) {
+        String id = volume.backups().current().orElseThrow().id();
+        for (Volume each : volume.owner()
+                .map(node -> List.copyOf(turn.view().volumesOn(node)))
+                .orElse(List.of(volume))) {
+            if (each.backups().current().filter(run -> run.id().equals(id)).isPresent()) {
+                turn.put(each.withBackups(each.backups().ended(new Volume.Outcome(id, turn.now(), why, ""))));
+            }
+        }
+    }
+
+    /// Follows the schedules of a volume, as the turn has it now.
+    static void follow(Volume volume, Turn turn) {
+        if (volume.backups().current().isPresent()) {
+            VolumeWaits.unreachable(volume, turn.view()).ifPresent(why -> abort(volume, why, turn));
+            return;
         }
         VolumeSettings settings = VolumeSettings.of(volume);
-        if (settings.schedule().isEmpty()
-                || turn.view().servicesMounting(volume.name()).isEmpty()) {
-            return backups.settled(Optional.empty());
+        boolean isUsed = !turn.view().mounts().usersOf(volume.name()).isEmpty();
+        Volume.Backups known = volume.backups();
+        Volume.Backups next = known.settled(kept(settings.schedule().filter(_ -> isUsed), known.settledUntil(), turn))
+                .checksSettled(kept(
+                        settings.extras().verification().filter(_ -> isUsed),
+                        known.checks().flatMap(Volume.Checks::settledUntil),
+                        turn));
+        if (!next.equals(known)) {
+            turn.put(volume.withBackups(next));
         }
-        Instant shown = turn.shown();
-        Instant settled = backups.settledUntil()
-                .filter(until -> !until.isAfter(shown.plus(CORRECTION)))
-                .orElse(shown);
-        boolean isDue = settings.schedule()
-                .get()
-                .next(settled)
-                .filter(time -> !time.isAfter(shown))
+        if (isDue(settings.schedule(), next.settledUntil(), turn) || isRetryDue(next, turn)) {
+            if (!settings.isDump() || isServed(volume, turn.view())) {
+                start(volume.withBackups(next), Optional.empty(), turn);
+            }
+        } else if (next.lastGood().isPresent()
+                && isDue(settings.extras().verification(), next.checks().flatMap(Volume.Checks::settledUntil), turn)) {
+            start(volume.withBackups(next), Optional.of(""), turn);
+        }
+    }
+
+    /// A dump waits for its task, for example after a restore.
+    private static boolean isServed(Volume volume, View view) {
+        return VolumeClaims.mounting(volume, view).stream()
+                .anyMatch(task -> task.status().state() == TaskState.RUNNING);
+    }
+
+    private static void start(Volume volume, Optional<String> check, Turn turn) {
+        var asked = new Asked(turn.newId().value(), "", check);
+        if (repository("", volume, turn.view()).isPresent()) {
+            Optional<String> _ = begin(volume, asked, turn);
+        } else {
+            var failure = new Volume.Outcome(asked.id(), turn.now(), lacking("", volume, "--to"), "");
+            Volume.Backups settled = settled(volume, asked, turn);
+            turn.put(volume.withBackups(check.isEmpty() ? settled.ended(failure) : settled.checked(failure)));
+        }
+    }
+
+    private static Optional<Instant> kept(Optional<Cron> schedule, Optional<Instant> settled, Turn turn) {
+        return schedule.map(
+                _ -> settled.filter(until -> !until.isAfter(turn.shown().plus(CORRECTION)))
+                        .orElse(turn.shown()));
+    }
+
+    private static boolean isDue(Optional<Cron> schedule, Optional<Instant> settled, Turn turn) {
+        return schedule.flatMap(cron -> settled.flatMap(cron::next))
+                .filter(time -> !time.isAfter(turn.shown()))
                 .isPresent();
-        if (!isDue || obstacle(volume, turn.view()).isPresent()) {
-            return backups.settled(Optional.of(settled));
+    }
+
+    /// Each pause is as long as the time since the scheduled attempt, so they double.
+    private static boolean isRetryDue(Volume.Backups backups, Turn turn) {
+        Optional<Volume.Outcome> failed =
+                backups.last().filter(last -> !last.isGood() && !last.error().equals(Volume.Outcome.CANCELLED));
+        if (failed.isEmpty() || backups.settledUntil().isEmpty()) {
+            return false;
         }
-        String id = turn.newId().value();
-        return VolumeSettings.secret(settings.repository(), volume.labels(), turn.view())
-                .map(secret -> backups.running(new Volume.Run(id, secret.id(), turn.now())))
-                .orElseGet(() -> backups.ended(new Volume.Outcome(id, turn.now(), lacking(settings.repository()), "")))
-                .settled(Optional.of(shown));
+        Duration age = Duration.between(turn.dated(failed.get().at()), turn.now());
+        long tried = Duration.between(backups.settledUntil().get(), turn.shown())
+                .minus(age)
+                .toSeconds();
+        return age.toSeconds() >= Math.clamp(tried, FIRST_RETRY.toSeconds(), LONGEST_RETRY.toSeconds());
     }
 }

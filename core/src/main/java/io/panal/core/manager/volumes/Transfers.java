@@ -6,6 +6,7 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Volume;
 import io.panal.core.store.View;
+import io.panal.core.volume.SystemPaths;
 import io.panal.core.volume.VolumeClaims;
 import io.panal.core.volume.VolumeSettings;
 import io.panal.core.volume.VolumeWaits;
@@ -91,7 +92,8 @@ public final class Transfers {
                         .formatted(volume.name()))
                 : moving.stream()
                         .flatMap(each -> obstacle(each, view).or(() -> unwilling(each, volume)).stream())
-                        .findFirst();
+                        .findFirst()
+                        .or(() -> leftBehind(group, volume));
         if (refusal.isEmpty()) {
             begin(
                     moving,
@@ -112,6 +114,27 @@ public final class Transfers {
 
     public static void begin(List<Volume> volumes, Volume.Transfer transfer, Turn turn) {
         volumes.forEach(volume -> turn.put(volume.withTransfer(transfer)));
+    }
+
+    private static void enter(List<Volume> volumes, Volume.Phase phase, Turn turn) {
+        volumes.forEach(volume ->
+                turn.put(volume.withTransfer(volume.transfer().orElseThrow().in(phase))));
+    }
+
+    /// The directory of the present node that a service of the group would lose by a move; empty if there is none.
+    public static Optional<String> leftBehind(VolumeClaims.Group group, Volume volume) {
+        return group.services().stream()
+                .flatMap(service -> service.spec().taskTemplate().containerSpec().stream()
+                        .flatMap(container -> container.mounts().stream())
+                        .filter(mount -> mount.isBind() && !mount.readOnly() && !SystemPaths.contain(mount.source()))
+                        .map(mount ->
+                                "service %1$s also writes to %2$s on %3$s, which would stay behind: make it a named volume; or copy it yourself, and run `panal volume move --force %4$s NODE`"
+                                        .formatted(
+                                                service.spec().name(),
+                                                mount.source(),
+                                                volume.home().hostname(),
+                                                volume.name())))
+                .findFirst();
     }
 
     /// Ends a transfer of all its volumes. Their owners stay, and their tasks start there again.
@@ -140,7 +163,7 @@ public final class Transfers {
                 if (isDone
                         && volumes.stream()
                                 .allMatch(volume -> volume.backups().current().isEmpty())) {
-                    begin(volumes, transfer.in(Volume.Phase.STOPPING), turn);
+                    enter(volumes, Volume.Phase.STOPPING, turn);
                     advance(id, turn);
                 }
             }
@@ -168,7 +191,7 @@ public final class Transfers {
         if (transfer.backup().isPresent()) {
             commit(volumes, transfer, turn);
         } else {
-            begin(volumes, transfer.in(Volume.Phase.FINISHING), turn);
+            enter(volumes, Volume.Phase.FINISHING, turn);
         }
     }
 

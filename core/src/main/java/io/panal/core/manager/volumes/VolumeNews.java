@@ -6,6 +6,7 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Volume;
 import io.panal.core.store.View;
+import io.panal.core.volume.VolumeSettings;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -94,11 +95,27 @@ public final class VolumeNews {
                         ? volume
                         : volume.withCondition(new Volume.Condition(Volume.State.MISSING, known.sizeBytes(), ""));
             case VolumeReports.Gone _ -> volume.givenUp().releasedBy(node);
-            case VolumeReports.Saved(String run, String snapshot) ->
-                ended(volume, new Volume.Outcome(run, now, "", snapshot));
+            case VolumeReports.Saved saved ->
+                ended(volume, new Volume.Outcome(saved.run(), now, "", saved.snapshot(), size(volume, saved)));
             case VolumeReports.Failed(String run, String why) -> ended(volume, new Volume.Outcome(run, now, why, ""));
             case VolumeReports.Released _, VolumeReports.Copied _, VolumeReports.Unordered _ -> volume;
         };
+    }
+
+    private static Optional<Volume.Size> size(Volume volume, VolumeReports.Saved saved) {
+        boolean isDump = VolumeSettings.of(volume).isDump();
+        long former = volume.backups()
+                .lastGood()
+                .flatMap(Volume.Outcome::size)
+                .filter(size -> size.isDump() == isDump)
+                .map(Volume.Size::bytes)
+                .orElse(0L);
+        boolean isMeant = !VolumeSettings.of(volume).repository().isEmpty()
+                || volume.backups()
+                        .current()
+                        .filter(run -> run.origin().equals(volume.name()))
+                        .isPresent();
+        return saved.sizeBytes().map(bytes -> new Volume.Size(bytes, former, isMeant, isDump));
     }
 
     private static Volume ended(Volume volume, Volume.Outcome outcome) {

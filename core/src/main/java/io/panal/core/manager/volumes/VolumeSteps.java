@@ -12,6 +12,7 @@ import io.panal.core.store.Mounts;
 import io.panal.core.store.View;
 import io.panal.core.volume.UnclaimedVolumes;
 import io.panal.core.volume.VolumeClaims;
+import io.panal.core.volume.VolumeSettings;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -142,9 +143,15 @@ public final class VolumeSteps {
             return;
         }
         next = isUsed ? next.withLabels(VolumeClaims.labels(name, view)) : next;
-        next = next.withBackups(BackupRuns.next(next, turn));
+
         if (!next.equals(found.get())) {
             turn.put(next);
+        }
+        if (next.backups().current().isPresent()
+                || next.backups().settledUntil().isPresent()
+                || next.labels().containsKey(VolumeSettings.REPOSITORY)) {
+            BackupRuns.follow(next, turn);
+            next = turn.view().volumes().require(next.id());
         }
         Transfers.drain(next, turn);
     }

@@ -55,6 +55,7 @@ public final class ClusterCalls {
     public void otherwise(Call call) throws IOException {
         ApiRequest request = request(call, "");
         if (ClusterApi.isClusters(request)) {
+            StockDeployments.note(call, this::freshName);
             answer(call, ServiceBodies.spelled(request(call, JsonBodies.text(call))));
         } else {
             Router.notFound(call);
@@ -70,7 +71,7 @@ public final class ClusterCalls {
 
     private void answer(Call call, ApiRequest request) throws IOException {
         Optional<View> busy = ClusterApi.isCreation(request) ? swarm.viewOfBusyLeader() : Optional.empty();
-        Optional<ApiResult.Answered> created = busy.isPresent() ? created(request, busy.get()) : Optional.empty();
+        Optional<ApiResult.Answered> created = busy.isPresent() ? created(call, request, busy.get()) : Optional.empty();
         if (created.isPresent()) {
             JsonBodies.answer(call, created.get());
         } else {
@@ -83,7 +84,7 @@ public final class ClusterCalls {
     ///
     /// @return empty if no command was sent, because the request was refused, for a reason that may be out of
     ///     date; or if the name that this node chose was taken
-    private Optional<ApiResult.Answered> created(ApiRequest request, View view) throws IOException {
+    private Optional<ApiResult.Answered> created(Call call, ApiRequest request, View view) throws IOException {
         ApiRequest completed;
         try {
             completed = services.completed(request, view);
@@ -93,7 +94,7 @@ public final class ClusterCalls {
         if (!(api.handle(completed, view, swarm.standing()) instanceof ApiResult.Submit submit)) {
             return Optional.empty();
         }
-        Answer answer = submit(submit.command());
+        Answer answer = submit(StockDeployments.added(submit.command(), call));
         return ServiceBodies.hasLostItsName(request, completed, answer)
                 ? Optional.empty()
                 : Optional.of(submit.outcome(answer));
@@ -115,7 +116,7 @@ public final class ClusterCalls {
             case ApiResult.Listed listed ->
                 JsonBodies.list(call, listed.elements().iterator());
             case ApiResult.Submit submit -> {
-                Answer answer = submit(submit.command());
+                Answer answer = submit(StockDeployments.added(submit.command(), call));
                 if (ServiceBodies.hasLostItsName(request, completed, answer)) {
                     answerFromNewestState(call, request);
                 } else {

@@ -10,6 +10,8 @@ import io.panal.core.manager.control.Command;
 import io.panal.core.manager.volumes.BackupRuns;
 import io.panal.core.model.Cluster;
 import io.panal.core.model.Secret;
+import io.panal.core.model.Volume;
+import io.panal.core.schedule.Cron;
 import io.panal.core.store.View;
 import io.panal.core.volume.VolumeSettings;
 import io.panal.http.HttpRefusal;
@@ -23,10 +25,13 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Stream;
 
 /// Backs up the swarm's state when a user asks, and on the leader by a schedule.
 ///
@@ -39,12 +44,19 @@ final class StateBackups implements AutoCloseable {
     private static final String ERROR = VolumeSettings.BACKUP + "error";
     private static final Duration LOOK = Duration.ofSeconds(20);
     private static final int ATTEMPTS = 3;
+    private static final Duration RETRY = Duration.ofMinutes(5);
 
     private final Swarm swarm;
     private final Restic.Setup setup;
+    private final BuiltImages images;
+
+    /// Two restics must not work on one repository.
+    private final ReentrantLock saving = new ReentrantLock();
+
     private final Thread schedule = LastingThreads.virtual("swarm-backups").unstarted(this::follow);
 
-    StateBackups(Swarm swarm, Restic.Setup setup) {
+    StateBackups(Swarm swarm, Restic.Setup setup, BuiltImages images) {
+        this.images = images;
         this.swarm = swarm;
         this.setup = setup;
         schedule.start();
@@ -53,6 +65,7 @@ final class StateBackups implements AutoCloseable {
     /// @param asked settings that replace the swarm's. They are stored if they contain a schedule, which may be
     ///   empty
     Saved backUp(Map<String, String> asked) throws IOException, InterruptedException {
+        Instant began = Instant.now();
         View view = swarm.view();
         Map<String, String> labels = settingsOf(view);
         if (asked.containsKey("to") && !asked.get("to").equals(labels.get(VolumeSettings.BACKUP + "to"))) {
@@ -65,7 +78,7 @@ final class StateBackups implements AutoCloseable {
         Saved saved = save(view, labels);
         if (asked.containsKey("schedule") || labels.equals(settingsOf(view))) {
             SETTINGS.forEach(key -> labels.putIfAbsent(VolumeSettings.BACKUP + key, ""));
-            note(labels, saved.notice());
+            note(labels, began, saved.notice());
         }
         return saved;
     }
@@ -96,20 +109,35 @@ final class StateBackups implements AutoCloseable {
         }
         Secret secret = view.secretNamed(settings.repository())
                 .orElseThrow(() -> new HttpRefusal(404, BackupRuns.lacking(settings.repository())));
-        try (var restic = new Restic(Repository.of(secret), setup)) {
-            Saved saved = SwarmBackups.save(restic, view, settings.keep());
+        var repository = new SwarmBackups(Repository.of(secret), setup);
+        saving.lockInterruptibly();
+        try {
+            List<String> lacking = new ArrayList<>();
+            Saved saved = repository.save(view, images.of(view, lacking::add), settings.keep());
             LOG.log(INFO, () -> "swarm backed up snapshot=" + saved.snapshot());
-            return saved;
+            return lacking.isEmpty()
+                    ? saved
+                    : saved.noting(
+                            "the backup lacks %s, which neither a registry nor a manager has: push that, or load it on a manager"
+                                    .formatted(String.join(", ", lacking)));
+        } finally {
+            saving.unlock();
         }
     }
 
+    /// @param secret a name; false if there is no such secret
+    boolean hasWeakPassword(String secret) throws IOException {
+        Optional<Secret> found = swarm.view().secretNamed(secret);
+        return found.isPresent() && Repository.of(found.get()).hasWeakPassword();
+    }
+
     /// Stores the end of a backup together with other labels; an empty value removes one.
-    private void note(Map<String, String> changes, String error) throws IOException {
+    private void note(Map<String, String> changes, Instant began, String error) throws IOException {
         var nothing = new Command.FreshKeys(new Cluster.JoinTokens("", ""), Optional.empty(), Optional.empty());
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             Cluster cluster = swarm.view().cluster().orElseThrow();
             Map<String, String> changed = new TreeMap<>(changes);
-            changed.put(LAST, Codec.text(Instant.now()));
+            changed.put(LAST, Codec.text(began));
             changed.put(ERROR, error);
             Map<String, String> labels = new TreeMap<>(cluster.spec().labels());
             labels.putAll(changed);
@@ -144,6 +172,7 @@ final class StateBackups implements AutoCloseable {
                 || !manager.leader().equals(Optional.of(manager.self()))) {
             return;
         }
+        Instant began = Instant.now();
         View view = swarm.view();
         String error;
         try {
@@ -152,16 +181,23 @@ final class StateBackups implements AutoCloseable {
             error = String.valueOf(failed.getMessage());
             LOG.log(WARNING, () -> "could not back up the swarm reason=" + failed.getMessage());
         }
-        note(Map.of(), error);
+        note(Map.of(), began, error);
     }
 
+    /// A restore takes the snapshots that the state records, so the state also follows each backup of a volume.
     private static boolean isDue(View view) throws HttpRefusal {
         Instant last = last(view);
-        return read(settingsOf(view))
-                .schedule()
-                .flatMap(cron -> cron.next(last))
-                .filter(Instant.now()::isAfter)
-                .isPresent();
+        Optional<Cron> cron = read(settingsOf(view)).schedule();
+        if (cron.isEmpty()) {
+            return false;
+        }
+        Stream<Instant> others = labelsOf(view).containsKey(ERROR)
+                ? Stream.of(last.plus(RETRY))
+                : view.volumes().all().stream()
+                        .flatMap(volume -> volume.backups().lastGood().stream())
+                        .map(Volume.Outcome::at)
+                        .filter(last::isBefore);
+        return Stream.concat(cron.get().next(last).stream(), others).anyMatch(Instant.now()::isAfter);
     }
 
     /// A time far ahead is from a wrong clock, and must not hold the schedule.

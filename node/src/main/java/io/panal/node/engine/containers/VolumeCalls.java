@@ -5,6 +5,7 @@ import io.panal.containers.specification.Volumes;
 import io.panal.core.api.Filters;
 import io.panal.core.codec.Codec;
 import io.panal.core.host.CreateVolume;
+import io.panal.core.volume.VolumeSettings;
 import io.panal.http.Call;
 import io.panal.http.HttpRefusal;
 import io.panal.http.Router;
@@ -50,8 +51,7 @@ public final class VolumeCalls {
         Filters filters = Filters.of(call.query(), FILTERS);
         ObjectNode node = JsonBodies.object();
         ArrayNode list = node.putArray("Volumes");
-        Set<String> used =
-                containers.list().stream().flatMap(ContainerVolumes::sources).collect(Collectors.toSet());
+        Set<String> used = containers.list().stream().flatMap(Volumes::sources).collect(Collectors.toSet());
         Optional<Boolean> dangling = filters.flag("dangling");
         for (Volumes.Volume volume : volumes.list()) {
             boolean isUsed = used.contains(volume.data().toString());
@@ -82,6 +82,17 @@ public final class VolumeCalls {
         CreateVolume body = JsonBodies.read(call, CreateVolume.class);
         String name = body.name().isEmpty() ? Volumes.freshName() : body.name();
         var wish = new Volumes.Wish(name, body.driver(), body.driverOpts(), "");
+        // Compose sends a file's labels, which are meant for the same file's stack.
+        Optional<String> setting = body.labels().keySet().stream()
+                .filter(label ->
+                        VolumeSettings.isSetting(label) && !body.labels().containsKey("com.docker.compose.project"))
+                .findFirst();
+        if (setting.isPresent()) {
+            throw new HttpRefusal(
+                    400,
+                    "the swarm reads label %1$s only from a service's mount: give it to the volume in the compose file, or use --mount src=%2$s,dst=PATH,volume-label=%1$s=VALUE"
+                            .formatted(setting.get(), name));
+        }
         JsonBodies.json(call, 201, shown(own.ensure(wish, body.labels())));
     }
 
@@ -97,7 +108,7 @@ public final class VolumeCalls {
     private List<String> users(Volumes.Volume volume) {
         String data = volume.data().toString();
         return containers.list().stream()
-                .filter(container -> ContainerVolumes.uses(container, data))
+                .filter(container -> Volumes.uses(container, data))
                 .map(container -> container.id())
                 .toList();
     }
@@ -133,7 +144,7 @@ public final class VolumeCalls {
         for (Volumes.Volume volume : volumes.list()) {
             if (users(volume).isEmpty()
                     && volume.options().isEmpty()
-                    && (all || ContainerVolumes.isUnnamed(volume.name()))
+                    && (all || Volumes.isUnnamed(volume.name()))
                     && pruned.fits(volume.labels(), Instant.EPOCH)
                     && own.refusal(volume.name()).isEmpty()) {
                 reclaimed += volume.bytes();

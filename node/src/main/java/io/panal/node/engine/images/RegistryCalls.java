@@ -46,6 +46,16 @@ public final class RegistryCalls {
         }
     }
 
+    /// Whether a registry answers for an image.
+    public boolean has(Reference name, String registryAuth) {
+        try {
+            Puller.Resolved _ = puller.resolve(new Puller.Order(name, credentials(registryAuth)));
+            return true;
+        } catch (IOException _) {
+            return false;
+        }
+    }
+
     private void distribution(Call call) throws IOException {
         Puller.Resolved resolved = resolve(
                 reference(call.name("name")),

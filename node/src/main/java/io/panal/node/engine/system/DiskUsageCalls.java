@@ -16,7 +16,6 @@ import io.panal.node.engine.formats.JsonBodies;
 import io.panal.node.engine.images.ImageJson;
 import io.panal.node.engine.images.OlderImages;
 import io.panal.node.host.ContainerServices;
-import io.panal.node.host.ContainerVolumes;
 import io.panal.node.images.ImageUsers;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -231,7 +230,7 @@ public final class DiskUsageCalls {
             one.set("Labels", Codec.JSON.tree(volume.labels()));
             String data = volume.data().toString();
             long users = existing.stream()
-                    .filter(container -> ContainerVolumes.uses(container, data))
+                    .filter(container -> Volumes.uses(container, data))
                     .count();
             one.putObject("UsageData").put("Size", volume.bytes()).put("RefCount", users);
         }

@@ -10,9 +10,13 @@ import io.panal.containers.plan.Container;
 import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.Health;
 import io.panal.containers.plan.MountPlan;
+import io.panal.containers.plan.Owner;
+import io.panal.core.text.Durations;
 import io.panal.core.text.Printable;
+import io.panal.core.volume.VolumeSettings;
 import io.panal.kernel.disk.DurableFile;
-import io.panal.kernel.time.Deadline;
+import io.panal.kernel.time.StallDeadline;
+import io.panal.volumes.transfer.Space;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.FileStore;
@@ -22,29 +26,38 @@ import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 
-/// Runs a volume's commands `dump` and `load` in a container that mounts it.
+/// Runs a volume's commands `dump`, `load`, `flush` and `check` in a container that mounts it.
 ///
 /// A dump goes to a file before restic sees it, because restic 0.14 would store the half output of one that fails.
-final class Dumps {
+final class VolumeCommands {
     private static final int NOT_FOUND = 127;
     private static final int KEPT_CHARACTERS = 300;
-    private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
     private static final Duration LOOK = Duration.ofMillis(200);
 
     private final Containers containers;
     private final VolumeUsers users;
+    private final Duration silence;
 
-    Dumps(Containers containers, VolumeUsers users) {
+    /// @param silence how long a command may go on without output. Loading has no limit, because it prints nothing for
+    ///   hours
+    VolumeCommands(Containers containers, VolumeUsers users, Duration silence) {
+        this.silence = silence;
         this.containers = containers;
         this.users = users;
     }
 
     /// A command with its streams.
     ///
-    /// @param kind `dump` or `load`
+    /// @param label that has the command
     /// @param note a file that names its process while it runs
-    private record Run(String kind, String command, Optional<Path> input, Output output, DurableFile note) {}
+    private record Run(String label, String command, Optional<Path> input, Output output, DurableFile note) {
+        String kind() {
+            return label.substring(label.lastIndexOf('.') + 1);
+        }
+    }
 
     private interface Output {
         void write(byte[] bytes) throws IOException;
@@ -54,13 +67,14 @@ final class Dumps {
     void dump(Path data, String command, Path file, DurableFile note) throws IOException, InterruptedException {
         try (OutputStream to = Files.newOutputStream(file)) {
             FileStore disk = Files.getFileStore(file);
+            long reserve = Space.reserveBeside(disk);
             Output guarded = bytes -> {
-                if (disk.getUsableSpace() < Restic.RESERVE_BYTES) {
+                if (disk.getUsableSpace() < reserve) {
                     throw new IOException("this node's disk has no room for the dump: free some space, and try again");
                 }
                 to.write(bytes);
             };
-            run(data, new Run("dump", command, Optional.empty(), guarded, note));
+            run(data, new Run(VolumeSettings.BACKUP + "dump", command, Optional.empty(), guarded, note));
         }
         if (Files.size(file) == 0) {
             throw new IOException("the dump command printed nothing: make it write to its standard output");
@@ -68,11 +82,18 @@ final class Dumps {
     }
 
     void load(Path data, String command, Path file, DurableFile note) throws IOException, InterruptedException {
-        Deadline started = Deadline.after(START_TIMEOUT);
-        while (candidates(data).isEmpty() && !started.isOver()) {
-            Thread.sleep(LOOK);
+        run(data, new Run(VolumeSettings.BACKUP + "load", command, Optional.of(file), _ -> {}, note));
+    }
+
+    void check(Path data, String command, DurableFile note) throws IOException, InterruptedException {
+        run(data, new Run(VolumeSettings.BACKUP + "check", command, Optional.empty(), _ -> {}, note));
+    }
+
+    /// Does nothing if no container is ready for it.
+    void flush(Path data, String command, DurableFile note) throws IOException, InterruptedException {
+        if (!candidates(data).isEmpty()) {
+            run(data, new Run(VolumeSettings.FLUSH, command, Optional.empty(), _ -> {}, note));
         }
-        run(data, new Run("load", command, Optional.of(file), _ -> {}, note));
     }
 
     /// The first container that has the program runs it: tasks first, and of those the ones that can write.
@@ -88,13 +109,13 @@ final class Dumps {
             }
             String said =
                     Printable.line(errors.toString()).replaceAll(" +", " ").strip();
-            failure =
-                    "the %s command ended with status %d in %s%s: remove the cause, or correct the label io.panal.backup.%1$s"
-                            .formatted(
-                                    run.kind(),
-                                    status,
-                                    container.plan().name(),
-                                    said.isEmpty() ? "" : " (" + said + ")");
+            failure = "the %s command ended with status %d in %s%s: remove the cause, or correct the label %s"
+                    .formatted(
+                            run.kind(),
+                            status,
+                            container.plan().name(),
+                            said.isEmpty() ? "" : " (" + said + ")",
+                            run.label());
             if (status != NOT_FOUND) {
                 break;
             }
@@ -105,10 +126,12 @@ final class Dumps {
     private List<Container> candidates(Path data) {
         return users.of(data).stream()
                 .filter(container -> !VolumeUsers.isPaused(container))
-                .filter(container -> container
-                        .health()
-                        .filter(health -> health.status() != Health.Status.HEALTHY)
-                        .isEmpty())
+                // Without its network, a trial's health check may never pass.
+                .filter(container -> container.plan().origin().owner() instanceof Owner.Trial
+                        || container
+                                .health()
+                                .filter(health -> health.status() != Health.Status.HEALTHY)
+                                .isEmpty())
                 .sorted(Comparator.comparing((Container container) -> !container.isOfTask())
                         .thenComparing(
                                 container -> VolumeUsers.mounts(container, data).allMatch(MountPlan.Volume::readOnly)))
@@ -126,17 +149,27 @@ final class Dumps {
                 false,
                 Optional.empty());
         Execution execution = containers.exec(container.id(), plan);
+        var printed = new AtomicLong();
+        var hung = new AtomicBoolean();
         Optional<Thread> feeder = Optional.empty();
         try {
             run.note().write("%s %d".formatted(container.id(), execution.pid()).getBytes(UTF_8));
-            feeder = run.input().map(file -> Thread.ofVirtual().start(() -> feed(file, execution)));
+            feeder = Optional.of(Thread.ofVirtual()
+                    .start(() -> run.input()
+                            .ifPresentOrElse(file -> feed(file, execution), () -> watch(execution, printed, hung))));
             execution.forward((stream, bytes) -> {
                 if (stream == LogStream.STDOUT) {
+                    printed.addAndGet(bytes.length);
                     run.output().write(bytes);
                 } else {
                     errors.append(new String(bytes, UTF_8)).delete(0, Math.max(0, errors.length() - KEPT_CHARACTERS));
                 }
             });
+            if (hung.get()) {
+                throw new IOException(
+                        "the %s command has printed nothing for %s, and was killed: find out what it waits for"
+                                .formatted(run.kind(), Durations.format(silence.toNanos())));
+            }
             return execution.await();
         } finally {
             if (execution.code().isEmpty()) {
@@ -144,6 +177,18 @@ final class Dumps {
             }
             feeder.ifPresent(Thread::interrupt);
             run.note().remove();
+        }
+    }
+
+    private void watch(Execution execution, AtomicLong printed, AtomicBoolean hung) {
+        try {
+            for (var stall = new StallDeadline(silence, printed::get); !stall.isOver(); ) {
+                Thread.sleep(LOOK);
+            }
+            hung.set(true);
+            kill(execution.pid());
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
         }
     }
 

@@ -1,12 +1,14 @@
-package io.panal.node.volumes;
+package io.panal.volumes.keeper;
 
 import static java.lang.System.Logger.Level.WARNING;
 
 import io.panal.containers.plan.Owner;
+import io.panal.core.agent.VolumeOrder;
 import io.panal.core.model.Id;
 import io.panal.core.model.Volume;
+import io.panal.core.volume.VolumeSettings;
 import io.panal.kernel.listener.Acceptor;
-import io.panal.node.sharing.SharedImages;
+import io.panal.volumes.backup.VolumeBackups;
 import io.panal.volumes.transfer.Pass;
 import io.panal.volumes.transfer.VolumeSender;
 import java.io.IOException;
@@ -26,6 +28,7 @@ final class Senders {
     private static final System.Logger LOG = System.getLogger(Senders.class.getName());
 
     private final VolumeCopies copies;
+    private final VolumeBackups backups;
     private final Map<Path, Sending> sendings = new ConcurrentHashMap<>();
 
     /// What a target asks for.
@@ -78,20 +81,23 @@ final class Senders {
         }
     }
 
-    Senders(VolumeCopies copies) {
+    Senders(VolumeCopies copies, VolumeBackups backups) {
+        this.backups = backups;
         this.copies = copies;
     }
 
-    /// @param name of the volume, whose order allows the request
+    /// @param order allows the request
     /// @throws IOException if a container runs with the volume that would not follow it
-    SharedImages.VolumeAnswer answer(String name, Request request) throws IOException {
+    VolumeKeeper.Answer answer(VolumeOrder order, Request request) throws IOException {
+        String name = order.name();
         copies.refuseRunning(
                 name,
                 container ->
                         request.pass() == Pass.LAST || container.plan().origin().owner() instanceof Owner.User);
         Sending sending = sendings.computeIfAbsent(
                 copies.outgoing(request.volume(), request.transfer()),
-                scratch -> new Sending(new VolumeSender(copies.data(name), scratch)));
+                scratch ->
+                        new Sending(backups.sender(copies.data(name), VolumeSettings.orNone(order.labels()), scratch)));
         return socket -> sending.send(request.pass(), socket);
     }
 

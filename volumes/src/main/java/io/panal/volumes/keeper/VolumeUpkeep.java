@@ -1,4 +1,4 @@
-package io.panal.node.volumes;
+package io.panal.volumes.keeper;
 
 import static java.lang.System.Logger.Level.DEBUG;
 

@@ -1,4 +1,4 @@
-package io.panal.node.volumes;
+package io.panal.volumes.keeper;
 
 import static java.lang.System.Logger.Level.INFO;
 
@@ -6,18 +6,20 @@ import io.panal.core.agent.TaskImage;
 import io.panal.core.agent.VolumeOrder;
 import io.panal.core.agent.VolumeReports;
 import io.panal.core.model.Volume;
-import io.panal.core.volume.VolumeSettings;
+import io.panal.kernel.system.OpenFile;
 import io.panal.kernel.time.Deadline;
-import io.panal.node.sharing.SharedImages;
+import io.panal.volumes.backup.VolumeRestores;
 import io.panal.volumes.transfer.CopyRefusedException;
 import io.panal.volumes.transfer.Pass;
 import io.panal.volumes.transfer.Progress;
 import io.panal.volumes.transfer.VolumeReceiver;
+import io.panal.volumes.transfer.VolumeSender;
 import java.io.IOException;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Semaphore;
 import java.util.function.Consumer;
 
@@ -31,14 +33,16 @@ final class Receptions {
     private static final Duration PAUSE = Duration.ofSeconds(1);
     private static final int BREAKS_MAX = 3;
 
-    private final VolumeKeeper.Parts parts;
+    private final KeeperHost host;
     private final VolumeCopies copies;
+    private final VolumeRestores restores;
 
     /// A drain may begin hundreds of moves. Last passes do not wait, because their services are stopped.
     private final Semaphore firstPasses = new Semaphore(2, true);
 
-    Receptions(VolumeKeeper.Parts parts, VolumeCopies copies) {
-        this.parts = parts;
+    Receptions(KeeperHost host, VolumeCopies copies, VolumeRestores restores) {
+        this.restores = restores;
+        this.host = host;
         this.copies = copies;
     }
 
@@ -69,7 +73,7 @@ final class Receptions {
             throws IOException, InterruptedException {
         for (TaskImage image : receive.images()) {
             try {
-                String _ = parts.images().ensure(image);
+                host.pull(image);
             } catch (IOException failed) {
                 throw new IOException(
                         "the target cannot get image %s (%s): push it to a registry, or choose another node"
@@ -83,7 +87,11 @@ final class Receptions {
                 case VolumeOrder.FromNode source ->
                     fetch(order, new Senders.Request(order.volume(), receive.transfer(), Pass.FIRST), source, progress);
                 case VolumeOrder.FromBackup source -> {
-                    parts.backups().restore(source, VolumeSettings.orNone(order.labels()), incoming, progress);
+                    restores.restore(source, receive.trial(), incoming, progress);
+                    copies.markWhole(incoming);
+                }
+                case VolumeOrder.FromCopy(String name) -> {
+                    duplicate(name, incoming);
                     copies.markWhole(incoming);
                 }
             }
@@ -124,8 +132,8 @@ final class Receptions {
         Deadline end = Deadline.after(TIMEOUT);
         while (true) {
             try {
-                return parts.shared().connectToVolume(source, request.text());
-            } catch (SharedImages.RefusedException refused) {
+                return host.connect(source, request.text());
+            } catch (CopyRefusedException refused) {
                 throw refused;
             } catch (IOException failed) {
                 if (end.isOver()) {
@@ -136,6 +144,22 @@ final class Receptions {
                 }
                 Thread.sleep(PAUSE);
             }
+        }
+    }
+
+    private void duplicate(String name, Path incoming) throws IOException, InterruptedException {
+        if (copies.content(name) != Volume.Content.FILLED) {
+            throw new IOException(
+                    "the node has no files under the name %s: choose one of `panal volume copies`".formatted(name));
+        }
+        try (var sender = new VolumeSender(copies.data(name), incoming.resolve("scratch"))) {
+            for (Pass pass : List.of(Pass.FIRST, Pass.LAST)) {
+                copies.refuseRunning(name, _ -> true);
+                sender.copyTo(pass, incoming);
+            }
+        }
+        try (OpenFile directory = OpenFile.directory(incoming)) {
+            directory.syncFileSystem();
         }
     }
 }

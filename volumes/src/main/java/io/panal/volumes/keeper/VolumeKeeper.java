@@ -1,25 +1,22 @@
-package io.panal.node.volumes;
+package io.panal.volumes.keeper;
 
 import static java.lang.System.Logger.Level.WARNING;
 
-import io.panal.containers.specification.Volumes;
 import io.panal.core.agent.Assignment;
 import io.panal.core.agent.Custody;
-import io.panal.core.agent.TaskImage;
 import io.panal.core.agent.VolumeOrder;
 import io.panal.core.agent.VolumeReports;
 import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Volume;
-import io.panal.core.volume.VolumeSettings;
 import io.panal.kernel.system.LastingThreads;
 import io.panal.kernel.time.Deadline;
-import io.panal.node.host.ContainerServices;
-import io.panal.node.host.ContainerVolumes;
-import io.panal.node.sharing.SharedImages;
+import io.panal.volumes.backup.Trials;
 import io.panal.volumes.backup.VolumeBackups;
+import io.panal.volumes.backup.VolumeRestores;
 import io.panal.volumes.transfer.Pass;
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -43,7 +40,7 @@ import java.util.stream.Stream;
 /// Makes this node's volumes match the leader's orders, and reports how far that has come.
 ///
 /// One thread goes through all orders in each round. Copies and backups run beside it, and end when their orders do.
-public final class VolumeKeeper implements ContainerVolumes.Pins, AutoCloseable {
+public final class VolumeKeeper implements AutoCloseable {
     private static final System.Logger LOG = System.getLogger(VolumeKeeper.class.getName());
     private static final Duration BUSY_PAUSE = Duration.ofSeconds(1);
     private static final Duration IDLE_PAUSE = Duration.ofSeconds(10);
@@ -57,11 +54,12 @@ public final class VolumeKeeper implements ContainerVolumes.Pins, AutoCloseable 
     /// More steps than any order needs.
     private static final int STEPS_MAX = 4;
 
-    private final Parts parts;
+    private final KeeperHost host;
     private final VolumeCopies copies;
     private final Receptions receptions;
     private final Senders senders;
     private final VolumeUpkeep upkeep;
+    private final BackupJobs backups;
     private final Semaphore wanted = new Semaphore(0);
     private final Map<Work, Job> jobs = new ConcurrentHashMap<>();
     private final AtomicLong begun = new AtomicLong();
@@ -70,36 +68,31 @@ public final class VolumeKeeper implements ContainerVolumes.Pins, AutoCloseable 
     private volatile Optional<Thread> thread = Optional.empty();
     private Round latest = new Round(0, List.of(), Map.of());
 
-    /// What the keeper needs of its host.
-    public record Parts(
-            Volumes volumes, ContainerServices host, SharedImages shared, Images images, VolumeBackups backups) {}
-
-    /// Pulls images.
-    public interface Images {
-        /// @return the image's name in the store
-        String ensure(TaskImage image) throws IOException, InterruptedException;
+    /// Sends a volume to the target of its move.
+    public interface Answer {
+        void send(Socket to) throws IOException, InterruptedException;
     }
 
-    /// @param id of a transfer or a backup
-    /// @param phase empty for a backup
-    private record Work(Id<Volume> volume, String id, Optional<Volume.Phase> phase) {}
+    /// @param id of a transfer
+    private record Work(Id<Volume> volume, String id, Volume.Phase phase) {}
 
     /// @param owned what has become of the volumes that this node owns, by their names
     private record Round(long number, List<VolumeOrder> orders, Map<String, VolumeReports.News> owned) {}
 
     /// @param node this one
-    public VolumeKeeper(Parts parts, Id<Node> node) {
-        this.parts = parts;
-        this.copies = new VolumeCopies(parts.volumes(), parts.host(), node);
-        this.receptions = new Receptions(parts, copies);
-        this.senders = new Senders(copies);
+    public VolumeKeeper(KeeperHost host, VolumeBackups saving, Id<Node> node, Trials trials) {
+        this.host = host;
+        this.copies = new VolumeCopies(host, node);
+        VolumeRestores restores = saving.restores(trials);
+        this.receptions = new Receptions(host, copies, restores);
+        this.senders = new Senders(copies, saving);
+        this.backups = new BackupJobs(copies, saving, restores, this::changed);
         this.upkeep = new VolumeUpkeep(copies, this::isNeeded, this::changed);
     }
 
     /// @param leader must not block; drops the message if no session is open
     public void start(Consumer<VolumeReports> leader) {
-        parts.host().volumes().pinnedBy(Optional.of(this));
-        parts.shared().setVolumes(Optional.of(this::answer));
+        host.serve(Optional.of(this));
         thread = Optional.of(LastingThreads.virtual("volumes").start(() -> run(leader)));
     }
 
@@ -117,9 +110,15 @@ public final class VolumeKeeper implements ContainerVolumes.Pins, AutoCloseable 
         }
     }
 
-    @Override
+    /// A named volume was created or removed. Does not block.
     public void changed() {
         wanted.release();
+    }
+
+    /// Call this before a task's container is removed: it may be the only sign that its own program has emptied a
+    /// volume.
+    public void beforeRemoval(String container) {
+        host.containers().find(container).ifPresent(copies::noteEmptied);
     }
 
     /// Waits until a task's volumes are here with their present data.
@@ -156,9 +155,11 @@ public final class VolumeKeeper implements ContainerVolumes.Pins, AutoCloseable 
         notifyAll();
     }
 
-    private SharedImages.VolumeAnswer answer(Id<Node> target, String text) throws IOException, InterruptedException {
+    /// @param text the target's request
+    /// @throws IOException if no order allows it
+    public Answer answer(Id<Node> target, String text) throws IOException, InterruptedException {
         Senders.Request request = Senders.Request.parse(text);
-        Function<Round, Optional<String>> allowed = round -> round.orders().stream()
+        Function<Round, Optional<VolumeOrder>> allowed = round -> round.orders().stream()
                 .filter(order -> order.volume().equals(request.volume())
                         && round.owned().get(order.name()) instanceof VolumeReports.Kept)
                 .filter(order -> send(order)
@@ -166,15 +167,14 @@ public final class VolumeKeeper implements ContainerVolumes.Pins, AutoCloseable 
                                 && send.to().equals(target))
                         .filter(send -> send.isLast() || request.pass() == Pass.FIRST)
                         .isPresent())
-                .map(VolumeOrder::name)
                 .findFirst();
-        Optional<String> name =
+        Optional<VolumeOrder> found =
                 allowed.apply(await(round -> allowed.apply(round).isPresent(), Deadline.after(TARGET_TIMEOUT)));
-        if (name.isEmpty()) {
+        if (found.isEmpty()) {
             throw new IOException(
                     "the source has no order to send this volume: check its connection to the managers, and try again");
         }
-        return senders.answer(name.get(), request);
+        return senders.answer(found.get(), request);
     }
 
     private static Optional<VolumeOrder.Send> send(VolumeOrder order) {
@@ -207,6 +207,7 @@ public final class VolumeKeeper implements ContainerVolumes.Pins, AutoCloseable 
                             .toList());
                 }
                 boolean isBusy = jobs.values().stream().anyMatch(Job::isRunning)
+                        || backups.isBusy()
                         || reports.reports().stream()
                                 .anyMatch(report -> report.news() instanceof VolumeReports.Waiting);
                 pause = isBusy ? BUSY_PAUSE : IDLE_PAUSE;
@@ -225,12 +226,13 @@ public final class VolumeKeeper implements ContainerVolumes.Pins, AutoCloseable 
             if (order.role() instanceof VolumeOrder.Own) {
                 news.ifPresent(own -> owned.put(order.name(), own));
             }
-            Optional<Work> work = work(order, news, works);
+            Optional<Work> work = work(order, works);
             Stream.concat(work.map(jobs::get).flatMap(Job::news).stream(), news.stream())
                     .forEach(each -> reports.add(new VolumeReports.Report(order.volume(), order.epoch(), each)));
         }
         finish(new Round(number, present, owned));
         runOnly(works);
+        reports.addAll(backups.follow(present, order -> owned.get(order.name()) instanceof VolumeReports.Kept));
         senders.keepOnly(present.stream()
                 .flatMap(order -> send(order).map(send -> copies.outgoing(order.volume(), send.transfer())).stream())
                 .collect(Collectors.toSet()));
@@ -252,10 +254,7 @@ public final class VolumeKeeper implements ContainerVolumes.Pins, AutoCloseable 
                     case FREEZE -> copies.freeze(order.name());
                     case THAW -> copies.thaw(order.name());
                     case KEPT -> {
-                        return Optional.of(new VolumeReports.Kept(
-                                held.epoch(),
-                                upkeep.sizeBytes(order.name()),
-                                parts.backups().notice(copies.data(order.name()), order.labels(), this::changed)));
+                        return Optional.of(new VolumeReports.Kept(held.epoch(), upkeep.sizeBytes(order.name()), ""));
                     }
                     case MISSING -> {
                         return Optional.of(new VolumeReports.Missing());
@@ -278,29 +277,13 @@ public final class VolumeKeeper implements ContainerVolumes.Pins, AutoCloseable 
     }
 
     /// Adds the long work that an order asks for to `works`.
-    private Optional<Work> work(VolumeOrder order, Optional<VolumeReports.News> custody, Map<Work, Job.Work> works) {
+    private Optional<Work> work(VolumeOrder order, Map<Work, Job.Work> works) {
         if (order.role() instanceof VolumeOrder.Receive receive && receive.phase() != Volume.Phase.STOPPING) {
-            var work = new Work(order.volume(), receive.transfer(), Optional.of(receive.phase()));
+            var work = new Work(order.volume(), receive.transfer(), receive.phase());
             works.put(work, news -> receptions.receive(order, receive, news));
             return Optional.of(work);
         }
-        if (order.role() instanceof VolumeOrder.Own own
-                && own.backup().isPresent()
-                && custody.filter(VolumeReports.Kept.class::isInstance).isPresent()) {
-            VolumeOrder.Backup backup = own.backup().get();
-            var work = new Work(order.volume(), backup.run(), Optional.empty());
-            works.put(
-                    work,
-                    _ -> new VolumeReports.Saved(
-                            backup.run(),
-                            parts.backups()
-                                    .backUp(
-                                            copies.data(order.name()),
-                                            VolumeBackups.repository(backup.repository()),
-                                            VolumeSettings.orNone(order.labels()))
-                                    .result()));
-            return Optional.of(work);
-        }
+
         return Optional.empty();
     }
 
@@ -316,9 +299,7 @@ public final class VolumeKeeper implements ContainerVolumes.Pins, AutoCloseable 
                         !works.containsKey(each.getKey()) && !each.getValue().isRunning());
         works.forEach((work, body) -> {
             if (!jobs.containsKey(work)
-                    && jobs.keySet().stream()
-                            .noneMatch(other -> other.volume().equals(work.volume())
-                                    && other.phase().isPresent() == work.phase().isPresent())) {
+                    && jobs.keySet().stream().noneMatch(other -> other.volume().equals(work.volume()))) {
                 jobs.put(work, new Job(work.id(), body, this::changed));
             }
         });
@@ -372,7 +353,7 @@ public final class VolumeKeeper implements ContainerVolumes.Pins, AutoCloseable 
                 });
     }
 
-    @Override
+    /// Why a user may not remove a volume; empty if they may.
     public Optional<String> refusal(String name) throws IOException {
         if (orders.isEmpty()) {
             return copies.claim(name)
@@ -395,7 +376,7 @@ public final class VolumeKeeper implements ContainerVolumes.Pins, AutoCloseable 
                 .findFirst();
     }
 
-    @Override
+    /// A user removes a volume on purpose.
     public void removing(String name) throws IOException {
         Optional<VolumeCopies.Claim> claim = copies.claim(name);
         if (claim.isPresent()) {
@@ -406,11 +387,11 @@ public final class VolumeKeeper implements ContainerVolumes.Pins, AutoCloseable 
     /// Ends all work. The next daemon continues it.
     @Override
     public void close() {
-        parts.host().volumes().pinnedBy(Optional.empty());
-        parts.shared().setVolumes(Optional.empty());
+        host.serve(Optional.empty());
         thread.ifPresent(Thread::interrupt);
         upkeep.close();
         jobs.values().forEach(Job::cancel);
+        backups.cancel();
         senders.keepOnly(Set.of());
     }
 }

@@ -1,8 +1,10 @@
-package io.panal.node.volumes;
+package io.panal.volumes.keeper;
 
+import static java.lang.System.Logger.Level.DEBUG;
 import static java.lang.System.Logger.Level.INFO;
 
 import io.panal.containers.plan.Container;
+import io.panal.containers.plan.ContainerState;
 import io.panal.containers.plan.ContainersException;
 import io.panal.containers.specification.Subvolumes;
 import io.panal.containers.specification.Volumes;
@@ -13,15 +15,15 @@ import io.panal.core.model.Id;
 import io.panal.core.model.Node;
 import io.panal.core.model.Volume;
 import io.panal.kernel.disk.DurableFile;
-import io.panal.node.host.ContainerServices;
-import io.panal.node.host.ContainerVolumes;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -34,14 +36,17 @@ import java.util.stream.Stream;
 public final class VolumeCopies {
     private static final System.Logger LOG = System.getLogger(VolumeCopies.class.getName());
     private static final Duration KEPT = Duration.ofDays(1);
-    private static final DateTimeFormatter STAMP =
+    static final DateTimeFormatter STAMP =
             DateTimeFormatter.ofPattern("yyyyMMdd-HHmmss").withZone(ZoneOffset.UTC);
     private static final String CLAIM = "claim";
     private static final String EXPIRY = "expiry";
     private static final String WHOLE = "whole";
 
+    /// Has the inode of a volume's directory, from when that was seen with files.
+    private static final String FILLED = "filled";
+
     private final Volumes volumes;
-    private final ContainerServices host;
+    private final KeeperHost host;
     private final Id<Node> node;
 
     /// Counts only under this name and for this node: a host that joins again is another node.
@@ -51,8 +56,8 @@ public final class VolumeCopies {
     private record Expiry(String name, Instant at) {}
 
     /// @param node this one
-    VolumeCopies(Volumes volumes, ContainerServices host, Id<Node> node) {
-        this.volumes = volumes;
+    VolumeCopies(KeeperHost host, Id<Node> node) {
+        this.volumes = host.volumes();
         this.host = host;
         this.node = node;
     }
@@ -64,7 +69,7 @@ public final class VolumeCopies {
         }
     }
 
-    private static List<String> names(Path directory) throws IOException {
+    static List<String> names(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
             return List.of();
         }
@@ -81,7 +86,7 @@ public final class VolumeCopies {
         return data(volumes, name);
     }
 
-    private static Path data(Volumes volumes, String name) {
+    static Path data(Volumes volumes, String name) {
         return volumes.root().resolve(name).resolve("_data");
     }
 
@@ -113,15 +118,67 @@ public final class VolumeCopies {
 
     Custody.Held held(VolumeOrder order) throws IOException {
         String arrival = order.role() instanceof VolumeOrder.Own own ? own.arrival() : "";
+        Volume.Content content = content(order.name());
+        long epoch = claim(order.name())
+                .filter(claim -> claim.volume().equals(order.volume()))
+                .map(Claim::epoch)
+                .orElse(0L);
         return new Custody.Held(
-                content(order.name()),
-                claim(order.name())
-                        .filter(claim -> claim.volume().equals(order.volume()))
-                        .map(Claim::epoch)
-                        .orElse(0L),
+                content,
+                epoch,
                 Files.exists(Volumes.frozenMark(data(order.name()))),
                 !arrival.isEmpty() && isWhole(incoming(order.volume(), arrival)),
-                Files.exists(removal(order.volume(), order.epoch()).path()));
+                Files.exists(removal(order.volume(), order.epoch()).path()),
+                epoch > 0 && hasVanished(order.name(), content));
+    }
+
+    /// Notes that a volume has files. Later, only its containers may have deleted the last of them: otherwise its disk
+    /// is not mounted, or somebody has made a mistake.
+    private boolean hasVanished(String name, Volume.Content content) throws IOException {
+        DurableFile mark = file(name, FILLED);
+        byte[] inode =
+                String.valueOf(Files.getAttribute(data(name), "unix:ino")).getBytes(StandardCharsets.UTF_8);
+        Optional<Boolean> isSame = mark.read().map(seen -> Arrays.equals(seen, inode));
+        if (content == Volume.Content.FILLED && !isSame.orElse(false)) {
+            try {
+                mark.write(inode);
+            } catch (IOException full) {
+                LOG.log(DEBUG, () -> "could not note that a volume has files reason=" + full.getMessage());
+            }
+        }
+        if (content != Volume.Content.EMPTY || isSame.isEmpty()) {
+            return false;
+        }
+        Instant emptied = Files.getLastModifiedTime(data(name)).toInstant();
+        if (isSame.get() && users(name).stream().anyMatch(user -> ranAt(user, emptied))) {
+            mark.remove();
+            return false;
+        }
+        return true;
+    }
+
+    /// A start is noted a moment after the program has begun.
+    private static boolean ranAt(Container container, Instant time) {
+        return switch (container.state()) {
+            case ContainerState.Created _ -> false;
+            case ContainerState.Running running ->
+                time.isAfter(running.startedAt().minusSeconds(5));
+            case ContainerState.Exited exited ->
+                time.isAfter(exited.startedAt().minusSeconds(5)) && !time.isAfter(exited.finishedAt());
+        };
+    }
+
+    /// Looks at the pinned volumes of a container, as long as that exists.
+    void noteEmptied(Container container) {
+        for (String name : Volumes.sources(container)
+                .map(source -> Volumes.nameOf(Path.of(source)))
+                .toList()) {
+            try {
+                boolean _ = claim(name).isPresent() && hasVanished(name, content(name));
+            } catch (IOException failed) {
+                LOG.log(DEBUG, () -> "could not look at a volume reason=" + failed.getMessage());
+            }
+        }
     }
 
     Volume.Content content(String name) throws IOException {
@@ -145,13 +202,14 @@ public final class VolumeCopies {
     /// The names of this node's volumes, without the anonymous ones.
     List<String> named() throws IOException {
         return names(volumes.root()).stream()
-                .filter(name -> !ContainerVolumes.isUnnamed(name))
+                .filter(name -> !Volumes.isUnnamed(name))
                 .toList();
     }
 
     void claim(VolumeOrder order) throws IOException {
-        Volumes.Volume _ = host.volumes().ensure(Volumes.Wish.of(order.name()), order.labels());
+        host.create(order.name(), order.labels());
         file(order.name(), EXPIRY).remove();
+        file(order.name(), FILLED).remove();
         file(order.name(), CLAIM).save(claimOf(order));
     }
 
@@ -209,7 +267,7 @@ public final class VolumeCopies {
     private List<Container> users(String name) {
         String data = data(name).toString();
         return host.containers().list().stream()
-                .filter(container -> ContainerVolumes.uses(container, data))
+                .filter(container -> Volumes.uses(container, data))
                 .toList();
     }
 
@@ -220,7 +278,7 @@ public final class VolumeCopies {
         freeze(name);
         refuseRunning(name, _ -> true);
         if (content(name) == Volume.Content.EMPTY) {
-            host.volumes().remove(name);
+            host.remove(name);
             return;
         }
         Instant now = Instant.now();
@@ -246,7 +304,7 @@ public final class VolumeCopies {
             throw new IOException("container %s has volume %s on its node: remove the container"
                     .formatted(user.get().plan().name(), name));
         }
-        host.volumes().remove(name);
+        host.remove(name);
     }
 
     /// A user removes the volume here, so its absence is no loss.
@@ -260,7 +318,7 @@ public final class VolumeCopies {
         if (expiry.filter(own -> own.name().equals(name) && own.at().isBefore(Instant.now()))
                         .isPresent()
                 && users(name).isEmpty()) {
-            host.volumes().remove(name);
+            host.remove(name);
             LOG.log(INFO, () -> "former copy of a volume deleted name=" + name);
         }
     }

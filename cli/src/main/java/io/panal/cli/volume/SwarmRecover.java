@@ -1,0 +1,170 @@
+package io.panal.cli.volume;
+
+import io.panal.cli.command.Arguments;
+import io.panal.cli.command.CommandUsage;
+import io.panal.cli.command.Confirmation;
+import io.panal.cli.command.Session;
+import io.panal.cli.command.Subcommand;
+import io.panal.client.engine.EngineClient;
+import io.panal.client.engine.RefusedException;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
+import io.panal.client.session.CommandFailure;
+import io.panal.core.volume.VolumeSettings;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/// `swarm recover`: gives up the nodes that are not ready, and restores their volumes on the others. It may be
+/// repeated.
+public final class SwarmRecover {
+    private static final CommandUsage USAGE = CommandUsage.of(
+            "panal swarm recover",
+            "[OPTIONS]",
+            "Remove all nodes that are not ready, and restore their volumes on the others",
+            """
+            -f, --force   Do not prompt for confirmation
+            --from string   Secret with the repository's settings (default: the label io.panal.backup.to)
+            --latest   Take each volume's newest snapshot, even if the swarm has no record of it
+            """,
+            CommandUsage.Arity.NONE);
+
+    private final Arguments arguments;
+    private final Session session;
+    private final EngineClient engine;
+
+    /// The nodes that get the volumes of lost ones, by the ids of those.
+    private final Map<String, String> heirs = new HashMap<>();
+
+    private SwarmRecover(Arguments arguments, Session session) throws CommandFailure {
+        this.arguments = arguments;
+        this.session = session;
+        engine = session.engine();
+    }
+
+    public static Subcommand command() {
+        return new Subcommand.Leaf(USAGE, (arguments, session) -> new SwarmRecover(arguments, session).run());
+    }
+
+    private int run() throws CommandFailure, IOException {
+        Map<Boolean, List<JsonObject>> byReadiness = engine.list("/nodes").stream()
+                .collect(Collectors.partitioningBy(
+                        node -> node.text("Status.State").equals("ready")));
+        List<JsonObject> lost = byReadiness.getOrDefault(false, List.of());
+        String question = """
+                WARNING! This removes %s from the swarm, and restores their volumes from the last backups.
+                If a node is only cut off, its newer data no longer counts: switch it off first, or wait for it.
+                Are you sure you want to continue? [y/N]\s""".formatted(
+                lost.stream().map(node -> node.text("Description.Hostname")).collect(Collectors.joining(", ")));
+        if (!lost.isEmpty() && !arguments.isOn("force") && !Confirmation.given(session, question)) {
+            throw CommandFailure.because("the swarm stays as it was");
+        }
+        for (JsonObject node : lost) {
+            replace(node, byReadiness.getOrDefault(true, List.of()));
+        }
+        List<String> failures = new ArrayList<>();
+        Set<String> transfers = new HashSet<>();
+        // A volume without a repository of its own comes back beside one that has one.
+        for (JsonObject volume : engine.list("/panal/volumes").stream()
+                .filter(SwarmRecover::isLost)
+                .sorted(Comparator.comparing(own -> !own.strings("Labels").containsKey(VolumeSettings.REPOSITORY)))
+                .toList()) {
+            try {
+                restore(volume).ifPresent(transfers::add);
+            } catch (RefusedException refused) {
+                failures.add(
+                        "volume %1$s is not restored: %2$s. `panal volume forget %1$s` starts its services without data"
+                                .formatted(volume.text("Name"), refused.getMessage()));
+            }
+        }
+        try {
+            if (!transfers.isEmpty()) {
+                new TransferWatch(session, "VOLUME", transfers, "recovery", false).await();
+            }
+        } catch (CommandFailure failure) {
+            failures.add(String.valueOf(failure.getMessage()));
+        }
+        if (!failures.isEmpty()) {
+            throw CommandFailure.because(String.join("\n", failures));
+        }
+        session.out().println("No volume is left on a lost node. `panal doctor` shows what else is open.");
+        return 0;
+    }
+
+    private static boolean isLost(JsonObject volume) {
+        return volume.text("State").equals("node removed");
+    }
+
+    /// A new node with the same host name gets its labels, so that constraints hold again.
+    private void replace(JsonObject node, List<JsonObject> ready) throws IOException {
+        String name = node.text("Description.Hostname");
+        for (JsonObject heir : ready) {
+            if (heir.text("Description.Hostname").equals(name)) {
+                heirs.put(node.text("ID"), heir.text("ID"));
+                update(
+                        heir,
+                        spec -> node.strings("Spec.Labels")
+                                .forEach(spec.make("Labels").map()::putIfAbsent));
+            }
+        }
+        if (node.text("Spec.Role").equals("manager")) {
+            update(node, spec -> spec.put("Role", "worker"));
+        }
+        engine.delete(
+                RequestPath.of("/nodes/", node.text("ID")).with("force", true).toString());
+        session.out().println("Removed the lost node %s (%s).".formatted(name, node.text("ID")));
+    }
+
+    private void update(JsonObject known, Consumer<JsonObject> change) throws IOException {
+        JsonObject node = engine.get(RequestPath.of("/nodes/", known.text("ID")).toString());
+        JsonObject spec = node.tree("Spec").copy();
+        change.accept(spec);
+        engine.post(
+                RequestPath.of("/nodes/", node.text("ID"), "/update")
+                        .with("version", node.number("Version.Index"))
+                        .toString(),
+                spec.map());
+    }
+
+    /// Volumes that were on one node stay together, because a task may need several.
+    ///
+    /// @return the id of its transfer, unless that has ended
+    private Optional<String> restore(JsonObject seen) throws CommandFailure, IOException {
+        String name = seen.text("Name");
+        JsonObject now = VolumeCommands.volume(engine, name);
+        if (!isLost(now) || now.has("Transfer")) {
+            return Optional.of(now.text("Transfer.ID")).filter(id -> !id.isEmpty());
+        }
+        String heir = heirs.getOrDefault(seen.text("NodeID"), "");
+        String id;
+        try {
+            id = begin(name, heir);
+        } catch (RefusedException refused) {
+            if (heir.isEmpty()) {
+                throw refused;
+            }
+            id = begin(name, "");
+        }
+        JsonObject begun = VolumeCommands.volume(engine, name);
+        heirs.putIfAbsent(seen.text("NodeID"), begun.text(begun.has("Transfer") ? "Transfer.NodeID" : "NodeID"));
+        return Optional.of(id);
+    }
+
+    private String begin(String name, String node) throws CommandFailure, IOException {
+        return VolumeRestore.begin(
+                name,
+                RequestPath.of(VolumeCommands.PATH, name, "/restore")
+                        .with("snapshot", arguments.isOn("latest") ? "latest" : "")
+                        .with("repository", arguments.text("from"))
+                        .with("node", node),
+                session);
+    }
+}

@@ -1,0 +1,75 @@
+package io.panal.cli.volume;
+
+import io.panal.cli.command.CommandUsage;
+import io.panal.cli.command.Subcommand;
+import io.panal.cli.table.Columns;
+import io.panal.client.engine.RequestPath;
+import io.panal.client.json.JsonObject;
+import io.panal.client.text.Text;
+import io.panal.core.text.Sizes;
+import java.util.Set;
+
+/// `volume copies` and `volume adopt`.
+final class VolumeAdopt {
+    private VolumeAdopt() {}
+
+    static Subcommand copies() {
+        var usage = CommandUsage.of(
+                "panal volume copies",
+                "VOLUME",
+                "List all copies of a volume that the nodes have",
+                "",
+                CommandUsage.Arity.ONE);
+        return new Subcommand.Leaf(usage, (arguments, session) -> {
+            JsonObject found = session.engine()
+                    .get(RequestPath.of(VolumeCommands.PATH, arguments.operand(0), "/copies")
+                            .toString());
+            var table = new StringBuilder("NODE\tCOPY\tKIND\tLAST WRITTEN\tSIZE\n");
+            for (JsonObject copy : found.trees("Copies")) {
+                table.append(String.join(
+                                "\t",
+                                copy.text("Hostname"),
+                                copy.text("Name"),
+                                copy.text("Kind"),
+                                Text.ago(copy.text("WrittenAt"), session.now()),
+                                Sizes.decimal(copy.number("SizeBytes"))))
+                        .append('\n');
+            }
+            session.out().print(Columns.align(table.toString()));
+            if (!found.texts("Silent").isEmpty()) {
+                session.out().flush();
+                session.err()
+                        .println("Warning: %s did not answer, and may have more."
+                                .formatted(String.join(", ", found.texts("Silent"))));
+            }
+            return 0;
+        });
+    }
+
+    static Subcommand adopt() {
+        var usage = CommandUsage.of(
+                "panal volume adopt",
+                "[OPTIONS] VOLUME NODE [COPY]",
+                "Replace a volume by a copy that a node has; its former files are set aside",
+                """
+                --only   Leave the other volumes of its service as they are
+                -q, --quiet   Suppress progress output
+                """,
+                new CommandUsage.Arity(2, 3, false));
+        return new Subcommand.Leaf(usage, (arguments, session) -> {
+            String name = arguments.operand(0);
+            RequestPath path = RequestPath.of(VolumeCommands.PATH, name, "/adopt")
+                    .with("node", arguments.operand(1))
+                    .with("copy", arguments.operands().size() > 2 ? arguments.operand(2) : "")
+                    .with("only", arguments.isOn("only"));
+            new TransferWatch(
+                            session,
+                            name,
+                            Set.of(session.engine().post(path.toString(), null).text("ID")),
+                            "restore",
+                            arguments.isOn("quiet"))
+                    .await();
+            return 0;
+        });
+    }
+}

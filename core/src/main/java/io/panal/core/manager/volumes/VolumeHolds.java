@@ -1,0 +1,90 @@
+package io.panal.core.manager.volumes;
+
+import io.panal.core.manager.turn.Turn;
+import io.panal.core.model.Deployment;
+import io.panal.core.model.Id;
+import io.panal.core.model.Meta;
+import io.panal.core.model.Service;
+import io.panal.core.model.Task;
+import io.panal.core.model.TaskState;
+import io.panal.core.store.View;
+import io.panal.core.volume.VolumeClaims;
+import io.panal.core.volume.VolumeWriters;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+
+/// Finds the tasks that must not get a node yet because of their volumes.
+public final class VolumeHolds {
+    /// The stock client asks a registry between two services of a file.
+    private static final Duration NEXT_SERVICE = Duration.ofSeconds(3);
+
+    private static final Duration WHOLE_FILE = Duration.ofSeconds(30);
+
+    private VolumeHolds() {}
+
+    /// @param askAgain gets the time at which a service's tasks stop waiting
+    public static List<Id<Task>> of(Turn turn, BiConsumer<Id<Service>, Instant> askAgain) {
+        View view = turn.view();
+        if (view.volumesMounted().findAny().isEmpty()) {
+            return List.of();
+        }
+        List<Id<Task>> held = new ArrayList<>();
+        Map<Id<Service>, Instant> ends = new TreeMap<>();
+        for (Task task : turn.waiting()) {
+            if (task.status().state() != TaskState.PENDING
+                    || view.mounts().bySlot(task.serviceId()).isEmpty()) {
+                continue;
+            }
+            Optional<String> rival = VolumeWriters.awaited(task, view);
+            if (rival.isPresent()) {
+                held.add(task.id());
+                rival.filter(why -> !task.status().err().equals(why) && turn.takes(task))
+                        .ifPresent(why -> turn.put(task.waitingBecause(why, turn.now())));
+            } else if (ends.computeIfAbsent(
+                                    task.serviceId(),
+                                    id -> endOfFile(view.services().require(id), view, turn.now()))
+                            .isAfter(turn.now())
+                    && VolumeClaims.wanted(task, view).stream()
+                            .anyMatch(use -> view.volumeNamed(use.name()).isEmpty())) {
+                held.add(task.id());
+            }
+        }
+        ends.forEach((service, end) -> {
+            if (end.isAfter(turn.now())) {
+                askAgain.accept(service, end);
+            }
+        });
+        return held;
+    }
+
+    /// A new volume gets its node when all services of the file are known, because a later one may need it beside
+    /// other volumes.
+    private static Instant endOfFile(Service service, View view, Instant now) {
+        Instant latest = createdAt(service, now).plus(WHOLE_FILE);
+        Optional<Deployment> own =
+                service.deployment().filter(known -> !known.id().isEmpty() && latest.isAfter(now));
+        if (own.isEmpty()) {
+            return Instant.EPOCH;
+        }
+        if (own.get().isListed()) {
+            return own.get().sharers().allMatch(name -> view.serviceNamed(name).isPresent()) ? Instant.EPOCH : latest;
+        }
+        return view.services().all().stream()
+                .filter(other -> other.deployment().filter(own.get()::isSameAs).isPresent())
+                .map(other -> createdAt(other, now).plus(NEXT_SERVICE))
+                .max(Comparator.naturalOrder())
+                .orElseThrow();
+    }
+
+    /// A service that this turn has created has no stamp yet.
+    private static Instant createdAt(Service service, Instant now) {
+        return service.meta().equals(Meta.UNSTAMPED) ? now : service.meta().createdAt();
+    }
+}

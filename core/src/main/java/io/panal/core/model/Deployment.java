@@ -1,0 +1,39 @@
+package io.panal.core.model;
+
+import java.util.Collection;
+import java.util.List;
+import java.util.stream.Stream;
+
+/// One run of `stack deploy`. The services of one compose file may write to one volume; others may not.
+///
+/// @param id the same for all requests of the run; empty for a request that is part of none
+/// @param companions names of the services that a compose file has let write to a volume with this one
+/// @param neighbours those that share one too, but where one of the two only reads
+/// @param isListed whether the client has named all companions. The stock client names none: only the id connects
+///   its services
+public record Deployment(String id, List<String> companions, List<String> neighbours, boolean isListed) {
+    /// For a request that belongs to no deployment.
+    public static final Deployment NONE = unlisted("");
+
+    public Deployment {
+        companions = List.copyOf(companions);
+        neighbours = List.copyOf(neighbours);
+    }
+
+    public static Deployment unlisted(String id) {
+        return new Deployment(id, List.of(), List.of(), false);
+    }
+
+    /// Companions and neighbours.
+    public Stream<String> sharers() {
+        return Stream.concat(companions.stream(), neighbours.stream());
+    }
+
+    public boolean isSameAs(Deployment other) {
+        return !id.isEmpty() && id.equals(other.id);
+    }
+
+    public Deployment withSharers(Collection<String> writers, Collection<String> others) {
+        return new Deployment(id, List.copyOf(writers), List.copyOf(others), isListed);
+    }
+}

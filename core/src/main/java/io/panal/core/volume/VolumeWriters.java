@@ -1,0 +1,230 @@
+package io.panal.core.volume;
+
+import io.panal.core.model.Deployment;
+import io.panal.core.model.Meta;
+import io.panal.core.model.Service;
+import io.panal.core.model.ServiceSpec;
+import io.panal.core.model.Task;
+import io.panal.core.model.VolumeUse;
+import io.panal.core.store.Mounts;
+import io.panal.core.store.View;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/// The rule that a pinned volume has one writer, unless a label or one compose file says otherwise.
+///
+/// The stock client sends a file's services one by one, in any order. So a new writer of the same stack is
+/// accepted, and its tasks wait until the same deployment has also written the other one, or that is gone.
+public final class VolumeWriters {
+    private static final String STACK = "com.docker.stack.namespace";
+
+    private VolumeWriters() {}
+
+    /// A service that writes to a volume beside another.
+    private record Rival(String volume, Service service) {
+        String advice() {
+            return "volume %1$s has a writer, service %2$s, and two programs on the same files can destroy them: run `docker service rm %2$s`, or mount it read-only, or give the volume the label %3$s=many"
+                    .formatted(volume, service.spec().name(), VolumeUse.WRITERS);
+        }
+    }
+
+    /// The service as a request leaves it, with the services that it may share volumes with.
+    ///
+    /// @param view before the request
+    public static Service deployed(Service next, Deployment asked, View view) {
+        Set<String> companions = new TreeSet<>(asked.companions());
+        Set<String> neighbours = new TreeSet<>(asked.neighbours());
+        view.services()
+                .find(next.id())
+                .ifPresent(former -> sharers(former, view)
+                        .filter(other -> areCompanions(former, other) && bothWrite(former, other))
+                        .forEach(other -> companions.add(other.spec().name())));
+        sharers(next, view)
+                .filter(other -> other.deployment().filter(asked::isSameAs).isPresent())
+                .forEach(other -> (bothWrite(next, other) ? companions : neighbours)
+                        .add(other.spec().name()));
+        return next.withDeployment(asked.withSharers(companions, neighbours));
+    }
+
+    private static boolean bothWrite(Service one, Service other) {
+        Set<String> own = VolumeUse.all(one)
+                .filter(VolumeUse::isWritable)
+                .map(VolumeUse::name)
+                .collect(Collectors.toCollection(TreeSet::new));
+        return VolumeUse.all(other).anyMatch(use -> use.isWritable() && own.contains(use.name()));
+    }
+
+    /// Whether a compose file lets the service share volumes. Then another service may have pinned one that this has
+    /// on each node.
+    private static boolean hasSharers(Service service, View view) {
+        return service.deployment().flatMap(own -> own.sharers().findAny()).isPresent()
+                || sharers(service, view)
+                        .flatMap(other -> other.deployment().stream())
+                        .flatMap(Deployment::sharers)
+                        .anyMatch(service.spec().name()::equals);
+    }
+
+    /// Whether the stock client may still send other services of its file.
+    private static boolean isIncomplete(Service service) {
+        return service.deployment()
+                .filter(own -> !own.id().isEmpty() && !own.isListed())
+                .isPresent();
+    }
+
+    private static Stream<Service> sharers(Service service, View view) {
+        return VolumeUse.all(service)
+                .flatMap(use -> view.mounts().usersOf(use.name()).stream())
+                .map(Mounts.User::service)
+                .filter(id -> !id.equals(service.id()))
+                .distinct()
+                .map(view.services()::require);
+    }
+
+    private static boolean areCompanions(Service one, Service other) {
+        return (one.deployment().isEmpty() && other.deployment().isEmpty()) || names(one, other) || names(other, one);
+    }
+
+    private static boolean names(Service one, Service other) {
+        return one.deployment()
+                .filter(own -> own.companions().contains(other.spec().name()))
+                .isPresent();
+    }
+
+    /// Why a service may not become this; empty if it may.
+    ///
+    /// @param view before the request
+    public static Optional<String> refusal(Service next, View view) {
+        Map<String, VolumeUse> former = new TreeMap<>();
+        view.services()
+                .find(next.id())
+                .ifPresent(own ->
+                        VolumeUse.all(own).filter(VolumeUse::isWritable).forEach(use -> former.put(use.name(), use)));
+        boolean wasActive = view.services()
+                .find(next.id())
+                .filter(own -> isActive(own, view))
+                .isPresent();
+        boolean isIdle = next.spec().mode() instanceof ServiceSpec.Mode.Replicated mode && mode.count() == 0;
+        return VolumeUse.all(next)
+                .filter(use -> use.isWritable() && !isIdle)
+                .flatMap(use -> severalTasks(next, use, view)
+                        .filter(_ -> Optional.ofNullable(former.get(use.name()))
+                                .map(VolumeUse::isPinned)
+                                .orElseGet(
+                                        () -> !hasSharers(next, view) && !(isIncomplete(next) && !hasRun(next, view))))
+                        .or(() -> rivals(next, use, view)
+                                .filter(rival -> !(wasActive && former.containsKey(use.name()))
+                                        && !mayJoin(next, rival.service()))
+                                .findFirst()
+                                .map(Rival::advice))
+                        .stream())
+                .findFirst();
+    }
+
+    /// Whether the rest of the deployment may show that both are in its file.
+    private static boolean mayJoin(Service next, Service other) {
+        String stack = next.spec().labels().getOrDefault(STACK, "");
+        return isIncomplete(next)
+                && !stack.isEmpty()
+                && stack.equals(other.spec().labels().get(STACK));
+    }
+
+    private static Optional<String> severalTasks(Service next, VolumeUse use, View view) {
+        return view.volumeNamed(use.name())
+                .filter(volume -> use.isScattered() && volume.owner().isPresent())
+                .map(volume -> severalTasks(
+                        next.spec().name(), use.name(), volume.home().hostname()));
+    }
+
+    /// Why a service may not have several tasks with a pinned volume.
+    public static String severalTasks(String service, String volume, String hostname) {
+        return "volume %s is on %s and has one writer, and service %s would have several tasks. Give the volume a label: %s=many if they can share its files, or %s=false if each node may have its own. Or put {{.Task.Slot}} into its name"
+                .formatted(volume, hostname, service, VolumeUse.WRITERS, VolumeUse.PIN);
+    }
+
+    /// The same for a new service that could not be refused, because the rest of its file was not known.
+    private static Optional<String> severalNewTasks(Service service, View view) {
+        return VolumeUse.all(service)
+                .filter(_ -> isIncomplete(service))
+                .flatMap(use -> severalTasks(service, use, view).stream())
+                .findFirst()
+                .filter(_ -> !hasRun(service, view) && !hasSharers(service, view));
+    }
+
+    private static boolean hasRun(Service service, View view) {
+        return view.tasksOf(service.id()).stream().anyMatch(Task::isAssigned);
+    }
+
+    private static Stream<Rival> rivals(Service service, VolumeUse use, View view) {
+        if (VolumeUse.allowsWriters(use.labels())) {
+            return Stream.empty();
+        }
+        return view.mounts().usersOf(use.name()).stream()
+                .filter(user -> !user.service().equals(service.id())
+                        && VolumeClaims.usesOf(use.name(), user, view).stream().anyMatch(other -> collide(use, other)))
+                .map(user -> view.services().require(user.service()))
+                .filter(other -> isActive(other, view) && !areCompanions(service, other))
+                .map(other -> new Rival(use.name(), other));
+    }
+
+    /// Volumes that nobody pins behave as in Docker.
+    private static boolean collide(VolumeUse one, VolumeUse other) {
+        return other.isWritable() && !VolumeUse.allowsWriters(other.labels()) && (one.isPinned() || other.isPinned());
+    }
+
+    private static boolean isActive(Service service, View view) {
+        return switch (service.spec().mode()) {
+            case ServiceSpec.Mode.Replicated mode -> mode.count() > 0;
+            case ServiceSpec.Mode.Global _ -> true;
+            case ServiceSpec.Mode.ReplicatedJob _, ServiceSpec.Mode.GlobalJob _ ->
+                service.spec().extensions().schedule().isPresent()
+                        || view.tasksOf(service.id()).isEmpty()
+                        || view.tasksOf(service.id()).stream().anyMatch(task -> task.isWanted() && !task.isEnded());
+        };
+    }
+
+    /// Why a task must not get a node; empty if it may. Of two rivals, that one goes on which runs, or else the older.
+    public static Optional<String> awaited(Task task, View view) {
+        return view.services()
+                .find(task.serviceId())
+                .flatMap(own -> VolumeClaims.uses(task, view).stream()
+                        .filter(VolumeUse::isWritable)
+                        .flatMap(use -> rivals(own, use, view))
+                        .filter(rival ->
+                                runs(rival.service(), view) || (isOlder(rival.service(), own) && !runs(own, view)))
+                        .findFirst()
+                        .map(Rival::advice)
+                        .or(() -> severalNewTasks(own, view)));
+    }
+
+    private static boolean runs(Service service, View view) {
+        return view.tasksOf(service.id()).stream().anyMatch(task -> task.isLive() && task.isAssigned());
+    }
+
+    private static boolean isOlder(Service one, Service other) {
+        return Comparator.comparing((Service service) -> service.meta().equals(Meta.UNSTAMPED)
+                                ? Instant.MAX
+                                : service.meta().createdAt())
+                        .thenComparing(Service::id)
+                        .compare(one, other)
+                < 0;
+    }
+
+    /// What the client of a service whose tasks may have to wait is told.
+    public static Optional<String> warning(Service next, View view) {
+        return VolumeUse.all(next)
+                .filter(VolumeUse::isWritable)
+                .flatMap(use -> rivals(next, use, view))
+                .findFirst()
+                .map(rival -> "service %s waits unless %s is in the same file. The %s"
+                        .formatted(next.spec().name(), rival.service().spec().name(), rival.advice()))
+                .or(() -> severalNewTasks(next, view)
+                        .map("the tasks wait unless another service of the file mounts their volume: "::concat));
+    }
+}

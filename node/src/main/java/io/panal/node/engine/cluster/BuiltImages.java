@@ -1,0 +1,126 @@
+package io.panal.node.engine.cluster;
+
+import io.panal.containers.images.ArchiveLoad;
+import io.panal.containers.images.ArchiveSave;
+import io.panal.containers.images.LocalImages;
+import io.panal.containers.store.ImageStore;
+import io.panal.containers.store.StoredImage;
+import io.panal.core.agent.TaskImage;
+import io.panal.core.model.Service;
+import io.panal.core.model.TaskState;
+import io.panal.core.store.View;
+import io.panal.core.text.Printable;
+import io.panal.images.manifest.Platform;
+import io.panal.images.reference.InvalidReferenceException;
+import io.panal.images.reference.Reference;
+import io.panal.node.host.ContainerCreation;
+import io.panal.node.work.TaskWork;
+import io.panal.volumes.backup.SwarmBackups;
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiPredicate;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+/// The images of services that would be lost with the swarm, because no registry outside it has them.
+public final class BuiltImages {
+    /// Such a registry runs on the swarm's own nodes.
+    private static final Pattern INSIDE = Pattern.compile("(localhost|127(\\.\\d+){3}|.*\\.internal)(:\\d+)?");
+
+    private final LocalImages local;
+    private final TaskWork.ImageSource nodes;
+    private final BiPredicate<Reference, String> isInRegistry;
+    private final Path scratch;
+
+    /// Registries limit the number of questions.
+    private final Set<TaskImage> published = ConcurrentHashMap.newKeySet();
+
+    /// @param isInRegistry gets a name and its login
+    /// @param scratch a directory that is cleared at the daemon's start
+    public BuiltImages(
+            LocalImages local, TaskWork.ImageSource nodes, BiPredicate<Reference, String> isInRegistry, Path scratch) {
+        this.local = local;
+        this.nodes = nodes;
+        this.isInRegistry = isInRegistry;
+        this.scratch = scratch;
+    }
+
+    /// Fetches them to this node.
+    ///
+    /// @param lacking gets the name of each image that runs somewhere and cannot be fetched
+    List<SwarmBackups.Image> of(View view, Consumer<String> lacking) throws InterruptedException {
+        Map<TaskImage, Boolean> running = new LinkedHashMap<>();
+        for (Service service : view.services().all()) {
+            running.merge(
+                    TaskImage.of(view.revisions().require(service.revision())),
+                    view.tasksOf(service.id()).stream()
+                            .anyMatch(task -> task.status().state() == TaskState.RUNNING),
+                    Boolean::logicalOr);
+        }
+        published.retainAll(running.keySet());
+        List<SwarmBackups.Image> images = new ArrayList<>();
+        for (var each : running.entrySet()) {
+            try {
+                find(each.getKey()).ifPresent(images::add);
+            } catch (IOException | InvalidReferenceException _) {
+                if (each.getValue()) {
+                    lacking.accept(each.getKey().reference());
+                }
+            }
+        }
+        return images;
+    }
+
+    private Optional<SwarmBackups.Image> find(TaskImage wanted)
+            throws IOException, InterruptedException, InvalidReferenceException {
+        Reference name = Reference.parse(wanted.reference()).taggedByDefault();
+        if (published.contains(wanted)
+                || (!INSIDE.matcher(name.domain()).matches() && isInRegistry.test(name, wanted.registryAuth()))) {
+            published.add(wanted);
+            return Optional.empty();
+        }
+        StoredImage image =
+                local.store().findWhole(nodes.ensure(wanted)).orElseThrow(() -> new IOException("it is damaged"));
+        String tagged = name.name() + name.tag().map(":"::concat).orElse("");
+        return Optional.of(new SwarmBackups.Image(
+                tagged + "@" + image.digest(),
+                to -> ArchiveSave.saveUnchanged(
+                        local.store(), image, local.descriptor(image).mediaType(), to)));
+    }
+
+    /// A name for a new directory.
+    Path scratch() {
+        return scratch.resolve(ContainerCreation.newId());
+    }
+
+    /// Puts an image of a backup into the store. A tag that this node has stays with its image.
+    void load(String name, Path archive) throws IOException {
+        try (InputStream in = new BufferedInputStream(Files.newInputStream(archive))) {
+            Reference saved = Reference.parse(name);
+            ImageStore store = local.store();
+            String loaded = ArchiveLoad.load(store, in, archive.resolveSibling("unpacked"), Platform.here())
+                    .getFirst()
+                    .image()
+                    .names()
+                    .getFirst();
+            String tag = new Reference(saved.domain(), saved.path(), saved.tag(), Optional.empty())
+                    .taggedByDefault()
+                    .storeName();
+            if (!store.has(tag)) {
+                store.tag(loaded, tag);
+            }
+        } catch (InvalidReferenceException wrong) {
+            throw new IOException("the backup has an image with the name " + Printable.line(name), wrong);
+        }
+    }
+}

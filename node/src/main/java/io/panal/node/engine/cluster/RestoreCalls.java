@@ -1,0 +1,197 @@
+package io.panal.node.engine.cluster;
+
+import io.panal.core.api.ApiRefusal;
+import io.panal.core.api.ApiResult;
+import io.panal.core.api.Lookup;
+import io.panal.core.codec.Codec;
+import io.panal.core.manager.control.Command;
+import io.panal.core.manager.control.VolumeRequest;
+import io.panal.core.model.Node;
+import io.panal.core.store.View;
+import io.panal.core.volume.VolumeClaims;
+import io.panal.http.Call;
+import io.panal.http.HttpRefusal;
+import io.panal.http.Router;
+import io.panal.node.engine.formats.JsonBodies;
+import io.panal.node.manager.Ids;
+import io.panal.node.swarm.Swarm;
+import io.panal.volumes.backup.Restic;
+import io.panal.volumes.keeper.VolumeInquiries;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Gatherers;
+import tools.jackson.databind.node.ArrayNode;
+import tools.jackson.databind.node.ObjectNode;
+
+/// The requests about pinned volumes that must ask a repository or other nodes. `restore` and `adopt` answer with
+/// the `ID` of their transfer.
+public record RestoreCalls(Swarm swarm, Restic.Setup setup) {
+    /// A node sets the volumes of one transfer aside one after the other.
+    private static final Duration SAME_MOMENT = Duration.ofMinutes(1);
+
+    private static final int NODES_AT_ONCE = 32;
+
+    public void routes(Router router) {
+        router.on("GET", "/panal/volumes/{name}/snapshots", call -> BackupCalls.answer(call, () -> snapshots(call)))
+                .on(
+                        "GET",
+                        "/panal/volumes/{name}/copies",
+                        call -> BackupCalls.answer(call, () -> copies(call.name("name"))))
+                .on("POST", "/panal/volumes/{name}/restore", call -> BackupCalls.answer(call, () -> restore(call)))
+                .on("POST", "/panal/volumes/{name}/adopt", call -> BackupCalls.answer(call, () -> adopt(call)));
+    }
+
+    private VolumeSnapshots repository(Call call) throws IOException {
+        View view = swarm.view();
+        return new VolumeSnapshots(
+                swarm,
+                view,
+                setup,
+                call.query().text("repository"),
+                call.query().text("node").isEmpty() ? Optional.empty() : Optional.of(node(call, view)));
+    }
+
+    private static Node node(Call call, View view) throws HttpRefusal {
+        try {
+            return Lookup.node(view, call.query().text("node"));
+        } catch (ApiRefusal refusal) {
+            throw new HttpRefusal(refusal.status(), String.valueOf(refusal.getMessage()));
+        }
+    }
+
+    private Object snapshots(Call call) throws IOException, InterruptedException {
+        VolumeSnapshots repository = repository(call);
+        return Map.of(
+                "Snapshots",
+                repository.list(call.name("name")).stream()
+                        .map(backup -> BackupCalls.shown(backup)
+                                .put("IsOwn", backup.author().equals(repository.author())))
+                        .toList());
+    }
+
+    private Object restore(Call call) throws IOException, InterruptedException {
+        String name = call.name("name");
+        String source =
+                call.query().text("source").isEmpty() ? name : call.query().text("source");
+        boolean isAlone = call.query().isSet("only") || !source.equals(name);
+        VolumeSnapshots repository = repository(call);
+        VolumeSnapshots.Choice choice = repository.choose(source, call.query().text("snapshot"));
+        Map<String, String> companions = isAlone ? Map.of() : repository.companions(name, choice.backup());
+        String id = Ids.fresh();
+        submit(
+                name,
+                new VolumeRequest.Restore(
+                        id,
+                        repository.reader().map(Node::id),
+                        repository.asked(),
+                        source,
+                        repository.readable(source, choice.backup()),
+                        companions,
+                        isAlone));
+        ObjectNode answer = JsonBodies.object().put("ID", id);
+        answer.set("Snapshot", BackupCalls.shown(choice.backup()));
+        choice.newer().ifPresent(newer -> answer.set("Newer", BackupCalls.shown(newer)));
+        return answer.set("Companions", Codec.JSON.tree(companions.keySet()));
+    }
+
+    private void submit(String name, VolumeRequest request) throws IOException {
+        var submit = new ApiResult.Submit(
+                new Command.ChangeVolume(name, request), _ -> new ApiResult.Answered(200, Optional.empty()));
+        ApiResult.Answered outcome = submit.outcome(swarm.submit(submit.command()));
+        if (outcome.body().isPresent()) {
+            throw new HttpRefusal(
+                    outcome.status(), outcome.body().get().path("message").asString(""));
+        }
+    }
+
+    /// `Silent` names the nodes that could not be asked.
+    private Object copies(String name) throws IOException {
+        View view = swarm.view();
+        ObjectNode answer = JsonBodies.object();
+        ArrayNode list = answer.putArray("Copies");
+        ArrayNode silent = answer.putArray("Silent");
+        view.nodes().all().stream()
+                .sorted(Comparator.comparing(Node::hostname))
+                .gather(Gatherers.mapConcurrent(NODES_AT_ONCE, node -> Map.entry(node, copiesOn(node, name))))
+                .forEach(found -> found.getValue()
+                        .ifPresentOrElse(
+                                copies -> copies.forEach(copy -> list.add(shown(copy, found.getKey(), view))),
+                                () -> silent.add(found.getKey().hostname())));
+        return answer;
+    }
+
+    private static ObjectNode shown(VolumeInquiries.Copy copy, Node node, View view) {
+        boolean isCurrent = view.volumeNamed(copy.name())
+                .filter(volume -> volume.isOwnedBy(node.id()))
+                .isPresent();
+        return JsonBodies.object()
+                .put("Name", copy.name())
+                .put("NodeID", node.id().value())
+                .put("Hostname", node.hostname())
+                .put("Kind", isCurrent ? "current" : copy.kind().isEmpty() ? "unpinned" : copy.kind())
+                .put("SizeBytes", copy.sizeBytes())
+                .put("WrittenAt", Codec.text(copy.writtenAt()));
+    }
+
+    /// @return empty if the node does not answer
+    private Optional<List<VolumeInquiries.Copy>> copiesOn(Node node, String name) {
+        try {
+            return node.isDown()
+                    ? Optional.empty()
+                    : Optional.of(swarm.askAboutVolume(node.id(), new VolumeInquiries.Copies(name)))
+                            .filter(answer -> answer.error().isEmpty())
+                            .map(VolumeInquiries.Answer::copies);
+        } catch (IOException _) {
+            return Optional.empty();
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+            return Optional.empty();
+        }
+    }
+
+    private Object adopt(Call call) throws IOException {
+        View view = swarm.view();
+        String name = call.name("name");
+        Node node = node(call, view);
+        String wanted = call.query().text("copy");
+        List<VolumeInquiries.Copy> fitting = copiesOn(node, name)
+                .orElseThrow(
+                        () -> new HttpRefusal(503, node.hostname() + " does not answer: try again when it is back"))
+                .stream()
+                .filter(copy -> wanted.isEmpty() || copy.name().equals(wanted))
+                .toList();
+        if (fitting.size() != 1) {
+            throw new HttpRefusal(
+                    fitting.isEmpty() ? 404 : 409,
+                    "%s has %s of volume %3$s: name one of `panal volume copies %3$s`"
+                            .formatted(node.hostname(), fitting.isEmpty() ? "no such copy" : "several copies", name));
+        }
+        VolumeInquiries.Copy chosen = fitting.getFirst();
+        Map<String, String> copies = new TreeMap<>(Map.of(name, chosen.name()));
+        for (String other : call.query().isSet("only")
+                ? List.<String>of()
+                : VolumeClaims.savedTogether(name, view).stream().skip(1).toList()) {
+            Function<VolumeInquiries.Copy, Duration> distance = copy ->
+                    Duration.between(copy.retiredAt(), chosen.retiredAt()).abs();
+            copies.put(
+                    other,
+                    copiesOn(node, other).orElse(List.of()).stream()
+                            .filter(copy -> distance.apply(copy).compareTo(SAME_MOMENT) < 0)
+                            .min(Comparator.comparing(distance))
+                            .orElseThrow(() -> new HttpRefusal(
+                                    409,
+                                    "the service of volume %s also writes to %s, of which %s has no copy of the same moment: adopt with --only if the files need not fit together"
+                                            .formatted(name, other, node.hostname())))
+                            .name());
+        }
+        String id = Ids.fresh();
+        submit(name, new VolumeRequest.Adopt(id, node.id(), copies));
+        return Map.of("ID", id);
+    }
+}

@@ -1,0 +1,181 @@
+package io.panal.node.engine.cluster;
+
+import io.panal.containers.specification.Volumes;
+import io.panal.core.manager.volumes.BackupRuns;
+import io.panal.core.model.Node;
+import io.panal.core.model.Secret;
+import io.panal.core.model.Volume;
+import io.panal.core.store.View;
+import io.panal.core.volume.Repositories;
+import io.panal.core.volume.VolumeClaims;
+import io.panal.core.volume.VolumeSettings;
+import io.panal.http.HttpRefusal;
+import io.panal.node.swarm.Swarm;
+import io.panal.volumes.backup.Backup;
+import io.panal.volumes.backup.Repository;
+import io.panal.volumes.backup.Restic;
+import io.panal.volumes.keeper.VolumeInquiries;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/// Lists the snapshots of volumes, and chooses those of a restore.
+///
+/// Each node that has had a volume can write snapshots of it, with any time. So a restore takes the one that the
+/// log records.
+///
+/// @param asked the secret's name; if empty, that in the volume's labels
+/// @param reader the node that reads a directory; if empty, the volume's own, or else this one
+record VolumeSnapshots(Swarm swarm, View view, Restic.Setup setup, String asked, Optional<Node> reader) {
+    /// In place of an id: the newest one of this swarm, whatever the log records.
+    static final String LATEST = "latest";
+
+    /// @param newer one that the log does not know
+    record Choice(Backup backup, Optional<Backup> newer) {}
+
+    /// The secret that the volume's backups go to.
+    String secretName(String volume) throws HttpRefusal {
+        return secret(volume).spec().name();
+    }
+
+    private Secret secret(String name) throws HttpRefusal {
+        if (!Volumes.isName(name)) {
+            throw new HttpRefusal(400, "\"%s\" is no name for a volume".formatted(name));
+        }
+        Map<String, String> labels =
+                view.volumeNamed(name).map(Volume::labels).orElseGet(() -> VolumeClaims.labels(name, view));
+        String secret = asked.isEmpty() ? VolumeSettings.orNone(labels).repository() : asked;
+        if (secret.isEmpty()) {
+            throw new HttpRefusal(400, "volume %s names no repository: give its secret with --from".formatted(name));
+        }
+        return VolumeSettings.secret(secret, labels, view)
+                .orElseThrow(() -> new HttpRefusal(404, BackupRuns.lacking(secret)));
+    }
+
+    /// Oldest first.
+    List<Backup> list(String volume) throws IOException, InterruptedException {
+        return ask(volume, "");
+    }
+
+    /// The id under which a worker can read a snapshot.
+    String readable(String volume, Backup backup) throws IOException, InterruptedException {
+        return backup.isFormer() ? ask(volume, backup.id()).getFirst().id() : backup.id();
+    }
+
+    private List<Backup> ask(String name, String adoption) throws IOException, InterruptedException {
+        Secret secret = secret(name);
+        Optional<Volume> volume = view.volumeNamed(name);
+        boolean isDirectory = Repository.of(secret).isDirectory();
+        Optional<Node> node = reader.or(() -> volume.flatMap(Volume::owner).flatMap(view.nodes()::find))
+                .filter(own -> isDirectory && !own.isDown());
+        // Release 0.1.0, whose backups have no size, has given the whole secret to the volume's node.
+        boolean knowsSecret = node.map(own -> own.isManager()
+                        || volume.filter(known -> known.isOwnedBy(own.id()))
+                                .flatMap(known -> known.backups().lastGood())
+                                .filter(last -> last.size().isEmpty())
+                                .isPresent())
+                .orElse(true);
+        var question = new VolumeInquiries.Snapshots(
+                name,
+                secret.spec().name(),
+                Repositories.ofVolume(secret, name),
+                knowsSecret ? secret.spec().data() : "",
+                adoption,
+                author());
+        if (node.isEmpty()) {
+            return question.read(setup);
+        }
+        VolumeInquiries.Answer answer = swarm.askAboutVolume(node.get().id(), question);
+        if (!answer.error().isEmpty()) {
+            throw new IOException(answer.error());
+        }
+        return answer.backups();
+    }
+
+    String author() {
+        return view.cluster().map(Repositories::author).orElse("");
+    }
+
+    private boolean isOwn(Backup backup) {
+        return Repositories.isAncestor(backup.author(), author());
+    }
+
+    /// @param wanted an id, [#LATEST], or empty for the last good backup
+    Choice choose(String name, String wanted) throws IOException, InterruptedException {
+        List<Backup> all = list(name);
+        if (!wanted.isEmpty() && !wanted.equals(LATEST)) {
+            return new Choice(
+                    Backup.among(all, wanted)
+                            .orElseThrow(() -> new HttpRefusal(
+                                    404,
+                                    "the repository has no snapshot %2$s of volume %1$s: `panal volume snapshots %1$s` lists them"
+                                            .formatted(name, wanted))),
+                    Optional.empty());
+        }
+        Optional<Backup> newest =
+                all.reversed().stream().filter(this::isOwn).findFirst().or(() -> Backup.newest(all));
+        Optional<String> recorded = view.volumeNamed(name)
+                .flatMap(volume -> volume.backups().lastGood())
+                .map(Volume.Outcome::snapshot)
+                .filter(_ -> wanted.isEmpty());
+        if (recorded.isPresent()) {
+            Backup backup = Backup.among(all, recorded.get())
+                    .orElseThrow(() -> new HttpRefusal(
+                            404,
+                            "the repository lacks snapshot %1$.8s, the last good backup of volume %2$s; a directory stays on the node that made the backup. Give that node with --node, or name one of `panal volume snapshots %2$s`"
+                                    .formatted(recorded.get(), name)));
+            return new Choice(backup, newest.filter(other -> other.time().isAfter(backup.time())));
+        }
+        return new Choice(
+                newest.orElseThrow(() -> new HttpRefusal(
+                        404,
+                        (all.isEmpty()
+                                        ? "the repository has no snapshot of volume %s: check its name, and the secret"
+                                        : "several other swarms have saved volume %1$s: name one of `panal volume snapshots %1$s`")
+                                .formatted(name))),
+                Optional.empty());
+    }
+
+    /// The readable snapshots that were made at the same moment as one of a volume, by the names of their volumes.
+    Map<String, String> companions(String name, Backup backup) throws IOException, InterruptedException {
+        Set<String> others = new TreeSet<>(backup.companions());
+        if (!backup.method().equals("dump")) {
+            others.addAll(VolumeClaims.savedTogether(name, view));
+        }
+        others.remove(name);
+        Map<String, String> found = new TreeMap<>();
+        for (String other : others) {
+            // A node writes the tags, so they must not lead to the volumes of other services.
+            boolean isRelated = view.mounts().usersOf(other).isEmpty()
+                    ? view.mounts().usersOf(name).isEmpty()
+                    : VolumeClaims.group(name, view).names().contains(other);
+            if (isRelated) {
+                Optional<Backup> same = backup.companions().contains(other)
+                        ? beside(name, other).list(other).stream()
+                                .filter(backup::isOfSameMoment)
+                                .findFirst()
+                        : Optional.empty();
+                found.put(
+                        other,
+                        same.orElseThrow(() -> new HttpRefusal(
+                                        409,
+                                        "the service of volume %1$s also writes to %2$s, which has no snapshot of the same moment: name another snapshot, or restore with --only if the files need not fit together"
+                                                .formatted(name, other)))
+                                .id());
+            }
+        }
+        return found;
+    }
+
+    /// A companion without a label is saved where the volume is.
+    private VolumeSnapshots beside(String name, String other) throws HttpRefusal {
+        boolean hasOwn = view.volumeNamed(other)
+                .filter(own -> !VolumeSettings.of(own).repository().isEmpty())
+                .isPresent();
+        return hasOwn ? this : new VolumeSnapshots(swarm, view, setup, secretName(name), reader);
+    }
+}

@@ -1,0 +1,125 @@
+package io.panal.node.work;
+
+import io.panal.containers.plan.MountPlan;
+import io.panal.containers.plan.Owner;
+import io.panal.containers.specification.Volumes;
+import io.panal.core.agent.Assignment;
+import io.panal.core.agent.TaskImage;
+import io.panal.core.agent.TaskRequests;
+import io.panal.core.host.CreateContainer;
+import io.panal.core.model.ContainerSpec;
+import io.panal.kernel.system.FileTrees;
+import io.panal.kernel.system.SingleUseThread;
+import io.panal.node.host.ContainerCreation;
+import io.panal.node.host.ContainerServices;
+import io.panal.volumes.backup.Trials;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/// Runs the containers of services as their tasks would run, but without a network and on data from a backup.
+public record TaskTrials(ContainerServices host, TaskWork.ImageSource images, TaskDirectories here) implements Trials {
+    /// A database that has just read a dump has much to write.
+    private static final Duration GRACE = Duration.ofMinutes(1);
+
+    @Override
+    public Running start(List<Assignment> services, Map<String, Path> data) throws IOException, InterruptedException {
+        var trial = new Trial();
+        try {
+            for (Assignment service : services) {
+                trial.start(service, data);
+            }
+            return trial;
+        } catch (IOException | InterruptedException | RuntimeException failed) {
+            trial.close();
+            throw failed;
+        }
+    }
+
+    private final class Trial implements Running {
+        private final Instant begin = Instant.now();
+        private final List<String> ids = new ArrayList<>();
+        private final Set<String> standIns = new TreeSet<>();
+
+        /// The next daemon clears this directory, should this one be killed.
+        private final TaskFiles files =
+                new TaskFiles(here.run().resolve("backups").resolve(ContainerCreation.newId()));
+
+        void start(Assignment order, Map<String, Path> data) throws IOException, InterruptedException {
+            ContainerSpec spec = TaskRequests.container(order);
+            String image = images.ensure(new TaskImage(spec.image(), order.registryAuth(), order.managerDigest()));
+            CreateContainer task =
+                    TaskRequests.of(order, here.node(), here.description().get());
+            List<MountPlan> mounts = new ArrayList<>(files.write(order, spec));
+            for (ContainerSpec.Mount mount : task.hostConfig().files().mounts()) {
+                Path restored = data.get(mount.source());
+                if (restored != null) {
+                    var volume = new Volumes.Volume(mount.source(), begin, Map.of(), Map.of(), restored);
+                    mounts.add(Volumes.Wish.of(mount.source(), mount.volumeOptions())
+                            .mounted(volume, mount));
+                } else if (!mount.source().isEmpty()) {
+                    standIns.add(mount.target());
+                }
+            }
+            String id = ContainerCreation.newId();
+            var prepared = new ContainerCreation.Prepared(
+                    id,
+                    "%s.trial.%.12s".formatted(order.service().name(), id),
+                    new Owner.Trial(),
+                    image,
+                    Optional.empty(),
+                    Optional.empty(),
+                    mounts);
+            // An interrupt must not leave a container that nobody knows.
+            ids.add(id);
+            boolean _ = SingleUseThread.run(() -> {
+                var _ = new ContainerCreation(host).create(TaskRequests.ofTrial(task, data.keySet()), prepared);
+                return host.containers().start(id);
+            });
+        }
+
+        @Override
+        public List<String> containers() {
+            return List.copyOf(ids);
+        }
+
+        @Override
+        public List<String> stop() throws IOException {
+            List<String> written = new ArrayList<>();
+            for (String id : ids) {
+                boolean _ = host.containers().stop(id, Optional.empty(), GRACE);
+                for (MountPlan mount : host.containers()
+                        .find(id)
+                        .map(own -> own.plan().mounts())
+                        .orElse(List.of())) {
+                    if (mount instanceof MountPlan.Volume volume
+                            && standIns.contains(volume.target())
+                            && FileTrees.modifiedAt(Path.of(volume.source())).isAfter(begin)) {
+                        written.add(volume.target());
+                    }
+                }
+            }
+            return written;
+        }
+
+        @Override
+        public void close() throws IOException {
+            boolean _ = SingleUseThread.run(() -> {
+                for (String id : ids) {
+                    if (host.containers().find(id).isPresent()) {
+                        host.containers().removeWithVolumes(id, true);
+                    }
+                }
+                FileTrees.delete(files.directory());
+                return true;
+            });
+        }
+    }
+}

@@ -1,0 +1,225 @@
+package io.panal.program.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.panal.client.json.Json;
+import io.panal.client.json.JsonObject;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/// Everyday commands of both clients, drawn at random, against PostgreSQL. Each keeps every acknowledged row, or
+/// is refused, or says what it leaves behind.
+///
+/// `-Dpanal.actions=200 -Dpanal.seed=N` runs a longer history.
+class OrdinaryActionsIT {
+    private static final String DATA = "/var/lib/postgresql/data";
+    private static final String ABOVE = "/var/lib/postgresql";
+    private static final String ANNOUNCEMENT = "leaves its data behind";
+
+    private final SplittableRandom chance = new SplittableRandom(Long.getLong("panal.seed", 1));
+
+    /// The acknowledged rows, by the volume and the path at which the database had it.
+    private final Map<List<String>, Set<String>> rows = new HashMap<>();
+
+    private ThreeManagers swarm;
+    private Place place;
+    private String service = "db";
+    private List<String> mount = List.of("shop_db", ABOVE);
+    private boolean hasExtra;
+
+    @Test
+    @Timeout(3600)
+    void eachKeepsEveryRowOrIsRefusedOrSaysWhatItLeavesBehind() throws Exception {
+        try (ThreeManagers made = ThreeManagers.make("postgres")) {
+            swarm = made;
+            place = made.place();
+            deploy(service, mount).must();
+            check(-1, "");
+            List<Integer> deck = new ArrayList<>();
+            for (int action = 0; action < Integer.getInteger("panal.actions", 10); action++) {
+                if (deck.isEmpty()) {
+                    IntStream.range(0, 10).forEach(deck::add);
+                    Collections.shuffle(deck, chance);
+                }
+                Ran ran = act(deck.removeLast());
+                System.err.printf(
+                        "%d: %s: status %d %s%n",
+                        action, ran.line(), ran.status(), ran.err().strip());
+                check(action, ran.said());
+            }
+        }
+    }
+
+    private <T> T any(List<T> all) {
+        return all.get(chance.nextInt(all.size()));
+    }
+
+    private Ran client(String... words) {
+        return chance.nextBoolean() ? place.docker("one", words) : place.panal("one", words);
+    }
+
+    private Ran act(int kind) throws IOException {
+        String name = "shop_" + service;
+        return switch (kind) {
+            case 0 -> rename();
+            case 1 -> {
+                Ran two = client("service", "scale", "-d", name + "=2");
+                assertThat(two.said()).contains("io.panal.volume.writers");
+                client("service", "scale", "-d", name + "=0").must();
+                yield client("service", "scale", "-d", name + "=1");
+            }
+            case 2 -> deploy(service, List.of(any(List.of("shop_db", "shop_db2")), mount.getLast()));
+            case 3 ->
+                deploy(service, mount.getLast().equals(DATA) ? List.of("shop_db", ABOVE) : List.of("shop_flat", DATA));
+            case 4 -> client("service", "rollback", "-d", name);
+            case 5 -> {
+                String node = running().text("NodeID");
+                Ran drain = client("node", "update", "--availability", "drain", node);
+                Eventually.holds(
+                        "the move", this::running, task -> !task.text("NodeID").equals(node));
+                client("node", "update", "--availability", "active", node).must();
+                yield drain;
+            }
+            case 6 -> place.panal("one", "volume", "move", mount.getFirst(), any(ThreeManagers.MACHINES));
+            case 7 -> {
+                client("service", "scale", "-d", name + "=0").must();
+                for (String machine : ThreeManagers.MACHINES) {
+                    place.docker(machine, "container", "prune", "-f").must();
+                    place.docker(machine, "volume", "prune", "-af").must();
+                }
+                yield client("service", "scale", "-d", name + "=1");
+            }
+            case 8 -> {
+                client("service", "rm", name).must();
+                yield deploy(service, mount);
+            }
+            default -> {
+                hasExtra = !hasExtra;
+                yield deploy(service, mount);
+            }
+        };
+    }
+
+    /// Without `--prune`, the user follows the advice that the refusal or the waiting task gives.
+    private Ran rename() throws IOException {
+        String former = "shop_" + service;
+        service = service.equals("db") ? "database" : "db";
+        if (chance.nextInt(3) == 0) {
+            return deploy(service, mount, "--prune");
+        }
+        Ran ran = deploy(service, mount);
+        Eventually.asserted(() -> assertThat(ran.said()
+                        + place.panal("one", "service", "ps", "--no-trunc", "shop_" + service)
+                                .said())
+                .contains("docker service rm " + former));
+        client("service", "rm", former).must();
+        return ran.isWell() ? ran : deploy(service, mount);
+    }
+
+    private Ran deploy(String name, List<String> data, String... options) throws IOException {
+        Path file = Files.writeString(place.storage().resolve("compose.yaml"), """
+                services:
+                  %s:
+                    image: %s
+                    environment: {POSTGRES_HOST_AUTH_METHOD: trust, TURN: "%d"}
+                    volumes: ["data:%s"%s]
+                volumes:
+                  data: {name: %s, labels: {io.panal.volume.move: drain}}
+                  extra: {name: %6$s_extra, labels: {io.panal.volume.move: drain}}
+                """.formatted(
+                        name,
+                        swarm.image(),
+                        chance.nextInt(2),
+                        data.getLast(),
+                        hasExtra ? ", extra:/extra" : "",
+                        data.getFirst()));
+        return client(Stream.of(
+                        Stream.of("stack", "deploy", "--detach", "-c", file.toString()),
+                        Stream.of(options),
+                        Stream.of("shop"))
+                .flatMap(words -> words)
+                .toArray(String[]::new));
+    }
+
+    private JsonObject ask(String... words) {
+        try {
+            return JsonObject.list(Json.read(place.panal("one", words).must().getBytes(StandardCharsets.UTF_8)))
+                    .getFirst();
+        } catch (IOException unreadable) {
+            throw new UncheckedIOException(unreadable);
+        }
+    }
+
+    /// The task that runs with the service's present spec.
+    private JsonObject running() {
+        List<JsonObject> found = new ArrayList<>();
+        Eventually.asserted(() -> {
+            String name = "shop_" + service;
+            String ids = place.panal("one", "service", "ps", "-q", "--no-trunc", "-f", "desired-state=running", name)
+                    .must();
+            assertThat(ids)
+                    .as(() -> place.panal("one", "service", "why", name).said())
+                    .matches("\\w+");
+            JsonObject task = ask("inspect", ids);
+            assertThat(task.text("Status.State")).as(task.text("Status.Err")).isEqualTo("running");
+            JsonObject wanted = ask("service", "inspect", name).tree("Spec.TaskTemplate.ContainerSpec");
+            List.of("Mounts", "Env")
+                    .forEach(field ->
+                            assertThat(task.at("Spec.ContainerSpec." + field)).isEqualTo(wanted.at(field)));
+            found.add(task);
+        });
+        return found.getLast();
+    }
+
+    /// Writes a row, and reads all that were written to the same data.
+    private void check(int row, String said) {
+        Eventually.asserted(() -> {
+            JsonObject task = running();
+            JsonObject data = task.trees("Spec.ContainerSpec.Mounts").stream()
+                    .filter(own -> own.text("Target").startsWith(ABOVE))
+                    .findFirst()
+                    .orElseThrow();
+            List<String> now = List.of(data.text("Source"), data.text("Target"));
+            String sql =
+                    "create table if not exists orders (id int); insert into orders values (%d); select id from orders"
+                            .formatted(row);
+            String found = place.docker(
+                            "one",
+                            "exec",
+                            task.text("Status.ContainerStatus.ContainerID"),
+                            "psql",
+                            "-h",
+                            "127.0.0.1",
+                            "-U",
+                            "postgres",
+                            "-qAtc",
+                            sql)
+                    .must();
+            Set<String> acknowledged = rows.computeIfAbsent(now, _ -> new TreeSet<>());
+            acknowledged.add(Integer.toString(row));
+            // Not to be tried again.
+            if (!found.lines().toList().containsAll(acknowledged)
+                    || !(now.equals(mount) || said.contains(ANNOUNCEMENT))) {
+                throw new IllegalStateException("%s, formerly %s, has the rows %s of %s after: %s"
+                        .formatted(now, mount, found.lines().toList(), acknowledged, said));
+            }
+            mount = now;
+            hasExtra = task.trees("Spec.ContainerSpec.Mounts").size() > 1;
+        });
+    }
+}

@@ -1,0 +1,250 @@
+package io.panal.program.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.TestMethodOrder;
+
+/// docs/disaster-recovery.md is true, word by word; and backups of PostgreSQL are apart, proven, and restored whole.
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
+class RecoveryIT {
+    private static final Pattern BLOCK = Pattern.compile("(?s)```(\\w+)\n(?:# on (?:the new )?(\\w+)\n)?(.*?)```");
+    private static final String MANAGER = "manager1";
+    private static final String WORKER = "worker1";
+
+    private final Place place = Place.make();
+    private ImageRegistry registry;
+    private Process s3;
+    private Path file;
+
+    @BeforeAll
+    void prepare() throws IOException {
+        place.create(MANAGER, WORKER);
+        registry = ImageRegistry.in(place, "library/postgres");
+        s3 = new ProcessBuilder(
+                        "../setup/s3-server", place.storage().resolve("s3").toString(), place.host())
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        file = Path.of(s3.inputReader().readLine());
+        manager("swarm", "init", "--advertise-addr", place.address(MANAGER));
+        place.panal(
+                        WORKER,
+                        "swarm",
+                        "join",
+                        "--token",
+                        manager("swarm", "join-token", "-q", "worker"),
+                        place.address(MANAGER) + ":2377")
+                .must();
+    }
+
+    @AfterAll
+    void remove() {
+        Optional.ofNullable(s3).ifPresent(Process::destroy);
+        Optional.ofNullable(registry).ifPresent(ImageRegistry::close);
+        place.close();
+    }
+
+    private String manager(String... words) {
+        return place.panal(MANAGER, words).must();
+    }
+
+    private String sql(String text) {
+        return Eventually.holds(
+                        text,
+                        () -> place.docker(
+                                MANAGER,
+                                "exec",
+                                "shop_db.1",
+                                "psql",
+                                "-h",
+                                "127.0.0.1",
+                                "-U",
+                                "postgres",
+                                "-qAtc",
+                                text),
+                        Ran::isWell)
+                .must();
+    }
+
+    /// Runs the blocks under one heading, with the PostgreSQL of this host's Debian.
+    private String follow(String heading) throws IOException {
+        String section = Files.readString(Path.of("../docs/disaster-recovery.md"))
+                .split("\n## " + heading + "\n", 2)[1]
+                .split("\n## ", 2)[0];
+        place.inside(MANAGER, "cat >/root/backups.env <<'END'\n%s\nEND".formatted(Files.readString(file)))
+                .must();
+        String said = "";
+        for (MatchResult block : BLOCK.matcher(section).results().toList()) {
+            if (block.group(1).equals("yaml")) {
+                place.inside(MANAGER, "cat >/root/compose.yaml <<'END'\n%sEND".formatted(block.group(3)))
+                        .must();
+            } else if (block.group(1).equals("sh")) {
+                String token = Pattern.compile("SWMTKN\\S+")
+                        .matcher(said)
+                        .results()
+                        .map(MatchResult::group)
+                        .findFirst()
+                        .orElse("");
+                said = place.inside(
+                                block.group(2),
+                                "set -e; cd /root\n"
+                                        + block.group(3)
+                                                .replace("MANAGER_ADDRESS", place.address(MANAGER))
+                                                .replace("TOKEN", token)
+                                                .replace("postgres:15", "postgres"))
+                        .must();
+                System.err.println(said);
+            }
+        }
+        return said;
+    }
+
+    /// Runs plain restic with the password of one repository.
+    private Ran restic(String volume, String script) {
+        String variables = manager("volume", "repository", file.toString(), volume);
+        return Commands.run(
+                Map.of(),
+                List.of(
+                        "bash",
+                        "-c",
+                        "%s\nrestic() { command restic --no-cache --insecure-tls \"$@\"; }\n%s"
+                                .formatted(variables, script)));
+    }
+
+    @Test
+    @Order(1)
+    void allServersAreLost() throws IOException {
+        follow("Before");
+        assertThat(manager("volume", "ls", "--format", "{{.Name}} {{.Proven}}"))
+                .contains("shop_db", "shop_wal")
+                .doesNotContain("Never");
+        assertThat(place.panal(WORKER, "ps", "-aq").must())
+                .as("the trial is removed")
+                .hasLineCount(1);
+        // This machine keeps the network of the repository's server.
+        place.create("bystander");
+        place.machine("rm", "-f", "-y", MANAGER, WORKER).must();
+        registry.close();
+        place.create(MANAGER, WORKER);
+        place.machine("stop", "bystander").must();
+
+        assertThat(follow("After")).contains("honey", "together with shop_wal");
+    }
+
+    @Test
+    @Order(2)
+    void aVolumesPasswordOpensNothingElseAndItsForgedSnapshotIsNotTaken() {
+        assertThat(restic("shop_db", "restic snapshots").must()).contains("volume=shop_db");
+        for (String other : List.of("state", "volumes/shop_wal")) {
+            assertThat(restic("shop_db", "restic -r ${RESTIC_REPOSITORY%/volumes/*}/" + other + " snapshots")
+                            .said())
+                    .contains("wrong password");
+        }
+        restic("shop_db", "echo forged | restic backup --stdin --tag volume=shop_db,method=pause")
+                .must();
+        sql("insert into orders values ('wax')");
+
+        Ran restore = place.panal(MANAGER, "volume", "restore", "shop_db");
+
+        assertThat(restore.err()).contains("of which the swarm has no record");
+        assertThat(restore.status()).isZero();
+        assertThat(sql("select * from orders")).isEqualTo("honey");
+    }
+
+    @Test
+    @Order(3)
+    void theCopyThatARestoreHasSetAsideIsAdoptedWithItsCompanion() {
+        String copy = Pattern.compile("shop_db\\.replaced\\S+")
+                .matcher(manager("volume", "copies", "shop_db"))
+                .results()
+                .findFirst()
+                .orElseThrow()
+                .group();
+
+        assertThat(manager("volume", "adopt", "shop_db", WORKER, copy)).contains("shop_wal");
+
+        assertThat(sql("select * from orders")).isEqualTo("honey\nwax");
+    }
+
+    @Test
+    @Order(4)
+    void aFailedCheckIsAProblem() {
+        Ran check = place.panal(
+                MANAGER,
+                "volume",
+                "verify",
+                "--command",
+                "psql -h 127.0.0.1 -U postgres -c 'select * from absent'",
+                "shop_db");
+
+        assertThat(check.err()).contains("the check failed", "absent");
+        Eventually.asserted(
+                () -> assertThat(place.panal(MANAGER, "doctor").said()).contains("has failed its check"));
+    }
+
+    @Test
+    @Order(5)
+    void aVolumeWhoseDiskIsNotMountedStartsNothing() {
+        String data = place.docker(WORKER, "volume", "inspect", "-f", "{{.Mountpoint}}", "shop_db")
+                .must();
+        manager("service", "scale", "shop_db=0");
+        Eventually.is("the task", "", () -> place.panal(WORKER, "ps", "-q").must());
+        place.inside(WORKER, "mv %1$s %1$s.disk && mkdir %1$s".formatted(data)).must();
+        manager("service", "scale", "-d", "shop_db=1");
+
+        Eventually.asserted(
+                () -> assertThat(place.panal(MANAGER, "doctor").said()).contains("has become empty"));
+
+        place.inside(WORKER, "rmdir %1$s && mv %1$s.disk %1$s".formatted(data)).must();
+        assertThat(sql("select * from orders")).isEqualTo("honey\nwax");
+    }
+
+    @Test
+    @Order(6)
+    void noClientMeetsADumpThatIsHalfLoaded() {
+        String labels =
+                "volume-label=io.panal.backup.to=backups,volume-label=io.panal.backup.dump=pg_dump -U postgres postgres,volume-label=io.panal.backup.load=psql -h 127.0.0.1 -U postgres -1 -v ON_ERROR_STOP=1";
+        manager("stack", "rm", "shop");
+        manager(
+                "service",
+                "create",
+                "-d",
+                "--name",
+                "shop_db",
+                "-e",
+                "POSTGRES_HOST_AUTH_METHOD=trust",
+                "--mount",
+                "src=dumped,dst=/var/lib/postgresql," + labels,
+                "shop-db");
+        sql("create table orders as select generate_series(1, 100000)");
+        manager("volume", "backup", "dumped");
+        sql("insert into orders values (0)");
+        CompletableFuture<Ran> restore =
+                CompletableFuture.supplyAsync(() -> place.panal(MANAGER, "volume", "restore", "dumped"));
+        Set<String> seen = new TreeSet<>();
+        do {
+            seen.add(sql("create table if not exists orders (id int); select count(*) from orders"));
+        } while (!restore.isDone());
+
+        restore.join().must();
+        assertThat(sql("select count(*) from orders")).isEqualTo("100000");
+        assertThat(seen).isSubsetOf("100001", "100000");
+    }
+}

@@ -1,0 +1,111 @@
+package io.panal.volumes.backup;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/// The repositories of one volume, or of the state: `PATH`, `PATH+2` and so on, one for each swarm that has
+/// written there. So a restore drill in a second swarm changes nothing of the first.
+///
+/// A series has numbers because restic cannot list a directory of repositories.
+///
+/// @param first a derived one
+/// @param former the file's own, which release 0.1.0 has written to; only managers may have it
+public record RepositorySeries(Repository first, Optional<Repository> former, Restic.Setup setup) {
+    /// A user may have deleted the repositories of earlier drills.
+    private static final int GAP_MAX = 3;
+
+    /// A server that has every repository must not keep a node asking for ever.
+    private static final int NUMBER_MAX = 50;
+
+    /// A snapshot and where it is.
+    record Found(Repository repository, Backup backup) {}
+
+    public RepositorySeries(Repository first, Restic.Setup setup) {
+        this(first, Optional.empty(), setup);
+    }
+
+    /// The snapshots with a tag, oldest first.
+    ///
+    /// @throws IOException also if none of the repositories exists
+    public List<Backup> list(String tag) throws IOException, InterruptedException {
+        return all(tag).stream().map(Found::backup).toList();
+    }
+
+    List<Found> all(String tag) throws IOException, InterruptedException {
+        List<Found> all = new ArrayList<>();
+        boolean exists = false;
+        for (int number = 1, gap = 0; gap < GAP_MAX && number <= NUMBER_MAX; number++) {
+            Repository repository = first.numbered(number);
+            Optional<List<Backup>> own = listed(repository, tag);
+            own.orElse(List.of()).forEach(backup -> all.add(new Found(repository, backup)));
+            gap = own.isEmpty() ? gap + 1 : 0;
+            exists |= own.isPresent();
+        }
+        Optional<List<Backup>> earlier = former.isEmpty() ? Optional.empty() : listed(former.get(), tag);
+        earlier.orElse(List.of()).forEach(backup -> all.add(new Found(former.orElseThrow(), backup.asFormer())));
+        if (!exists && earlier.isEmpty()) {
+            throw new IOException(first + " " + Trouble.MISSING.sentence());
+        }
+        all.sort(Comparator.comparing(found -> found.backup().time()));
+        return all;
+    }
+
+    Found find(String tag, String snapshot) throws IOException, InterruptedException {
+        List<Found> all = all(tag);
+        Backup wanted = Backup.among(all.stream().map(Found::backup).toList(), snapshot)
+                .orElseThrow(() ->
+                        new IOException("%s has no snapshot %.8s with the tag %s".formatted(first, snapshot, tag)));
+        return all.stream()
+                .filter(found -> found.backup().equals(wanted))
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private Optional<List<Backup>> listed(Repository repository, String tag) throws IOException, InterruptedException {
+        try (var restic = new Restic(repository, setup)) {
+            return restic.listIfPresent(tag);
+        }
+    }
+
+    /// Opens the repository that has this swarm's snapshots, or else the first that has no other swarm's; creates it
+    /// if need be.
+    Restic open(String tag, String author) throws IOException, InterruptedException {
+        Optional<Repository> free = Optional.empty();
+        for (int number = 1, gap = 0; gap < GAP_MAX && number <= NUMBER_MAX; number++) {
+            Optional<List<Backup>> own = listed(first.numbered(number), tag);
+            List<String> authors =
+                    own.orElse(List.of()).stream().map(Backup::author).toList();
+            if (authors.contains(author)) {
+                return new Restic(first.numbered(number), setup);
+            }
+            free = free.isEmpty() && authors.stream().allMatch(String::isEmpty)
+                    ? Optional.of(first.numbered(number))
+                    : free;
+            gap = own.isEmpty() ? gap + 1 : 0;
+        }
+        if (free.isEmpty()) {
+            throw new IOException("%s has the backups of %d other swarms: delete those of former drills"
+                    .formatted(first, NUMBER_MAX));
+        }
+        try (var restic = new Restic(free.orElseThrow(), setup)) {
+            restic.create();
+        }
+        return new Restic(free.orElseThrow(), setup);
+    }
+
+    /// Copies a snapshot of the former repository into this swarm's, so that a worker can read it.
+    public Backup adopt(String tag, String snapshot, String author) throws IOException, InterruptedException {
+        Found original = find(tag, snapshot);
+        try (Restic restic = open(tag, author)) {
+            restic.copy(original.repository(), original.backup());
+            return restic.list(tag).stream()
+                    .filter(copy -> copy.time().equals(original.backup().time()))
+                    .findFirst()
+                    .orElseThrow(() -> new IOException("restic has not copied snapshot "
+                            + original.backup().brief()));
+        }
+    }
+}

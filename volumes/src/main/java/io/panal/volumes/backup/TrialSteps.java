@@ -1,0 +1,115 @@
+package io.panal.volumes.backup;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.panal.containers.lifecycle.Containers;
+import io.panal.containers.logs.LogQuery;
+import io.panal.containers.plan.Container;
+import io.panal.containers.plan.Health;
+import io.panal.core.text.Printable;
+import io.panal.kernel.disk.DurableFile;
+import io.panal.kernel.time.Deadline;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/// Loads dumps into the containers of a trial, and finds out whether they can use their data.
+///
+/// @param note see [VolumeCommands#endLeftover]
+record TrialSteps(Containers containers, VolumeCommands commands, Trials.Running trial, DurableFile note) {
+    /// A database may have to recover first.
+    private static final Duration START = Duration.ofMinutes(3);
+    /// Then a healthy service has had its chance.
+    private static final Duration WHILE_HEALTHY = Duration.ofSeconds(15);
+
+    private static final Duration PAUSE = Duration.ofMillis(500);
+
+    void load(Path data, String command, Path dump) throws IOException, InterruptedException {
+        repeat(() -> commands.load(data, command, dump, note));
+    }
+
+    /// @param command empty for the health checks
+    void check(Path data, String command) throws IOException, InterruptedException {
+        if (!command.isEmpty()) {
+            repeat(() -> commands.check(data, command, note));
+        } else if (all().stream()
+                .allMatch(container -> container.plan().host().health().isEmpty())) {
+            throw new IOException(
+                    "its service has no health check: give a command with --command, or in the label io.panal.backup.check");
+        } else {
+            repeat(this::requireHealth);
+        }
+    }
+
+    private void requireHealth() throws IOException {
+        for (Container container : all()) {
+            if (container.plan().host().health().isPresent() && !is(container, Health.Status.HEALTHY)) {
+                String said = container.health().stream()
+                        .flatMap(health -> health.log().reversed().stream())
+                        .findFirst()
+                        .map(probe -> ": " + probe.summary())
+                        .orElse("");
+                throw new IOException("%s does not become healthy with this data and without a network%s"
+                        .formatted(container.plan().name(), said));
+            }
+        }
+    }
+
+    /// A database may listen before it is ready.
+    private void repeat(VolumeUsers.Work work) throws IOException, InterruptedException {
+        Deadline end = Deadline.after(START);
+        Deadline healthy = Deadline.after(WHILE_HEALTHY);
+        while (true) {
+            try {
+                work.run();
+                return;
+            } catch (IOException failed) {
+                List<Container> running = all().stream()
+                        .filter(container -> container.state().isRunning())
+                        .toList();
+                if (running.isEmpty()) {
+                    throw new IOException(
+                            "its service ends at once with this data and without a network" + lastWords(), failed);
+                }
+                healthy = running.stream().allMatch(container -> is(container, Health.Status.HEALTHY))
+                        ? healthy
+                        : Deadline.after(WHILE_HEALTHY);
+                if (end.isOver()
+                        || healthy.isOver()
+                        || running.stream().allMatch(container -> is(container, Health.Status.UNHEALTHY))) {
+                    throw failed;
+                }
+            }
+            Thread.sleep(PAUSE);
+        }
+    }
+
+    private static boolean is(Container container, Health.Status status) {
+        return container.state().isRunning()
+                && container
+                        .health()
+                        .filter(health -> health.status() == status)
+                        .isPresent();
+    }
+
+    private List<Container> all() {
+        return trial.containers().stream()
+                .flatMap(id -> containers.find(id).stream())
+                .toList();
+    }
+
+    private String lastWords() throws IOException {
+        var said = new StringBuilder();
+        for (Container container : all()) {
+            if (container.plan().host().log().kept()) {
+                containers.logs(
+                        container.id(),
+                        new LogQuery(true, true, Optional.empty(), Optional.empty(), 3, false),
+                        (_, _, text) -> said.append(UTF_8.decode(text.duplicate())));
+            }
+        }
+        return said.isEmpty() ? "" : ": " + Printable.line(said.toString(), 500).strip();
+    }
+}

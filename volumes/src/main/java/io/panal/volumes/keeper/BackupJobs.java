@@ -1,0 +1,123 @@
+package io.panal.volumes.keeper;
+
+import io.panal.core.agent.VolumeOrder;
+import io.panal.core.agent.VolumeReports;
+import io.panal.core.volume.VolumeSettings;
+import io.panal.volumes.backup.Saved;
+import io.panal.volumes.backup.VolumeBackups;
+import io.panal.volumes.backup.VolumeRestores;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
+
+/// Makes and checks the backups that orders ask for. The volumes of one run share a job.
+final class BackupJobs {
+    private final VolumeCopies copies;
+    private final VolumeBackups backups;
+    private final VolumeRestores restores;
+    private final Runnable ended;
+    private final Map<String, Run> runs = new ConcurrentHashMap<>();
+
+    /// @param saved by the volumes' names; filled before the job ends
+    private record Run(Job job, List<VolumeOrder> orders, Map<String, VolumeReports.News> saved) {
+        boolean concerns(List<VolumeOrder> others) {
+            return orders.stream()
+                    .anyMatch(own ->
+                            others.stream().anyMatch(other -> other.volume().equals(own.volume())));
+        }
+
+        Optional<VolumeReports.Report> report(VolumeOrder order) {
+            return job.news()
+                    .map(news -> new VolumeReports.Report(
+                            order.volume(), order.epoch(), saved.getOrDefault(order.name(), news)));
+        }
+    }
+
+    BackupJobs(VolumeCopies copies, VolumeBackups backups, VolumeRestores restores, Runnable ended) {
+        this.copies = copies;
+        this.backups = backups;
+        this.restores = restores;
+        this.ended = ended;
+    }
+
+    /// Begins the runs whose volumes are all here, once the runs before them have ended. Cancels all others.
+    ///
+    /// @return the results so far
+    List<VolumeReports.Report> follow(List<VolumeOrder> orders, Predicate<VolumeOrder> isKept) {
+        Map<String, List<VolumeOrder>> wanted = new TreeMap<>();
+        for (VolumeOrder order : orders) {
+            if (order.role() instanceof VolumeOrder.Own own) {
+                own.backup()
+                        .map(VolumeOrder.Backup::run)
+                        .or(() -> own.check().map(VolumeOrder.Check::run))
+                        .ifPresent(id -> wanted.computeIfAbsent(id, _ -> new ArrayList<>())
+                                .add(order));
+            }
+        }
+        wanted.values().removeIf(own -> !own.stream().allMatch(isKept));
+        runs.forEach((id, run) -> {
+            if (!wanted.containsKey(id)) {
+                run.job().cancel();
+            }
+        });
+        runs.entrySet()
+                .removeIf(each -> !wanted.containsKey(each.getKey())
+                        && !each.getValue().job().isRunning());
+        List<VolumeReports.Report> reports = new ArrayList<>();
+        wanted.forEach((id, own) -> {
+            Run run = runs.get(id);
+            if (run != null) {
+                own.forEach(order -> run.report(order).ifPresent(reports::add));
+            } else if (runs.values().stream().noneMatch(other -> other.concerns(own))) {
+                Map<String, VolumeReports.News> saved = new ConcurrentHashMap<>();
+                runs.put(id, new Run(new Job(id, _ -> run(id, own, saved), ended), own, saved));
+            }
+        });
+        return reports;
+    }
+
+    private VolumeReports.News run(String id, List<VolumeOrder> orders, Map<String, VolumeReports.News> saved)
+            throws IOException, InterruptedException {
+        List<VolumeOrder.Check> checks =
+                orders.stream().flatMap(order -> own(order).check().stream()).toList();
+        if (checks.isEmpty()) {
+            List<Saved> results = backups.backUp(orders.stream()
+                    .map(order -> new VolumeBackups.Part(
+                            copies.data(order.name()),
+                            VolumeSettings.orNone(order.labels()),
+                            own(order).backup().orElseThrow()))
+                    .toList());
+            for (int at = 0; at < orders.size(); at++) {
+                saved.put(
+                        orders.get(at).name(),
+                        new VolumeReports.Saved(
+                                id,
+                                results.get(at).result(),
+                                Optional.of(results.get(at).sizeBytes())));
+            }
+        } else {
+            restores.verify(checks);
+            checks.forEach(check -> saved.put(
+                    check.source().volume(),
+                    new VolumeReports.Saved(id, check.source().snapshot(), Optional.empty())));
+        }
+        return saved.values().iterator().next();
+    }
+
+    private static VolumeOrder.Own own(VolumeOrder order) {
+        return (VolumeOrder.Own) order.role();
+    }
+
+    boolean isBusy() {
+        return runs.values().stream().anyMatch(run -> run.job().isRunning());
+    }
+
+    void cancel() {
+        runs.values().forEach(run -> run.job().cancel());
+    }
+}

@@ -1,0 +1,108 @@
+package io.panal.volumes.keeper;
+
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import io.panal.containers.specification.Volumes;
+import io.panal.core.model.Volume;
+import io.panal.core.text.Printable;
+import io.panal.kernel.system.FileTrees;
+import io.panal.volumes.backup.Backup;
+import io.panal.volumes.backup.Repository;
+import io.panal.volumes.backup.RepositorySeries;
+import io.panal.volumes.backup.Restic;
+import io.panal.volumes.backup.VolumeBackups;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/// Answers what only this node knows about a volume: its local copies, and its snapshots if the repository is a
+/// directory.
+public record VolumeInquiries(Volumes volumes, Restic.Setup setup) {
+    public static final String KIND = "volumes";
+
+    /// The newest ones that fit into one message.
+    private static final int MOST = 2000;
+
+    private static final Pattern SET_ASIDE = Pattern.compile("\\.(moved|replaced)-(\\d{8}-\\d{6})x*");
+
+    /// What a manager asks.
+    @JsonTypeInfo(use = JsonTypeInfo.Id.SIMPLE_NAME, include = JsonTypeInfo.As.WRAPPER_OBJECT)
+    public sealed interface Question {}
+
+    /// @param secret its name, for messages
+    /// @param repository the volume's own, in base 64
+    /// @param former the secret's content, if the node may know it; else empty
+    /// @param adoption empty for the list; else a snapshot to copy from the former repository
+    public record Snapshots(
+            String volume, String secret, String repository, String former, String adoption, String author)
+            implements Question {
+        public List<Backup> read(Restic.Setup setup) throws IOException, InterruptedException {
+            String origin = "secret " + secret;
+            var series = new RepositorySeries(
+                    Repository.decoded(origin, repository),
+                    former.isEmpty() ? Optional.empty() : Optional.of(Repository.decoded(origin, former)),
+                    setup);
+            String tag = VolumeBackups.tag(volume);
+            return adoption.isEmpty() ? series.list(tag) : List.of(series.adopt(tag, adoption, author));
+        }
+    }
+
+    public record Copies(String volume) implements Question {}
+
+    /// A local volume with files.
+    ///
+    /// @param kind `moved`, `replaced`, or empty if it has the volume's own name
+    /// @param writtenAt the latest change of a file
+    /// @param retiredAt the epoch if it has the volume's own name
+    public record Copy(String name, String kind, long sizeBytes, Instant writtenAt, Instant retiredAt) {
+        public Copy {
+            name = Printable.line(name);
+            kind = Printable.line(kind);
+        }
+    }
+
+    /// @param error empty if the node has answered
+    public record Answer(List<Backup> backups, List<Copy> copies, String error) {
+        public Answer {
+            backups = List.copyOf(backups);
+            copies = List.copyOf(copies);
+            error = Printable.line(error);
+        }
+    }
+
+    public Answer answer(Question question) throws InterruptedException {
+        try {
+            return switch (question) {
+                case Snapshots snapshots -> {
+                    List<Backup> all = snapshots.read(setup);
+                    yield new Answer(all.subList(Math.max(0, all.size() - MOST), all.size()), List.of(), "");
+                }
+                case Copies(String volume) -> new Answer(List.of(), copies(volume), "");
+            };
+        } catch (IOException failed) {
+            return new Answer(List.of(), List.of(), String.valueOf(failed.getMessage()));
+        }
+    }
+
+    private List<Copy> copies(String volume) throws IOException {
+        List<Copy> copies = new ArrayList<>();
+        for (String name : VolumeCopies.names(volumes.root())) {
+            Matcher aside = SET_ASIDE.matcher(name.startsWith(volume) ? name.substring(volume.length()) : "");
+            boolean isAside = aside.matches();
+            if ((isAside || name.equals(volume)) && VolumeCopies.content(volumes, name) == Volume.Content.FILLED) {
+                Path data = VolumeCopies.data(volumes, name);
+                copies.add(new Copy(
+                        name,
+                        isAside ? aside.group(1) : "",
+                        FileTrees.sizeBytes(data),
+                        FileTrees.modifiedAt(data),
+                        isAside ? VolumeCopies.STAMP.parse(aside.group(2), Instant::from) : Instant.EPOCH));
+            }
+        }
+        return copies;
+    }
+}

@@ -1,0 +1,183 @@
+package io.panal.volumes.transfer;
+
+import static java.nio.charset.StandardCharsets.ISO_8859_1;
+
+import io.panal.kernel.system.FileHandle;
+import java.io.DataInputStream;
+import java.io.DataOutputStream;
+import java.io.IOException;
+import java.util.ArrayDeque;
+import java.util.Arrays;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+/// One side's directories in which nothing changed during the first pass. If nothing has changed in one on either
+/// side since, and their sums are equal, the last pass leaves it out.
+///
+/// Finding that out takes one walk that only reads each file's inode number and ctime. No program can set a ctime.
+record SettledTrees(Map<String, Sums> byPath) {
+    static final SettledTrees NONE = new SettledTrees(Map.of());
+
+    /// A smaller volume is compared as quickly.
+    static final int ENTRIES_MIN = 1000;
+
+    private static final int ENTRIES_OF_DIRECTORY_MIN = 16;
+    private static final int MOST = 4000;
+    /// rsync gets these paths as patterns on its command line.
+    private static final Pattern PLAIN = Pattern.compile("[\\w./ @+=-]{0,200}");
+
+    /// @param content of all that is below a directory, as in [Tree#sum]
+    /// @param version changes with any change in or to the directory
+    record Sums(Sum content, Sum version) {}
+
+    /// The sum of a file's metadata and content; empty if the file may still change without a new ctime.
+    interface Reading {
+        Optional<Sum> of(byte[] path, FileHandle file) throws IOException;
+    }
+
+    /// A directory that the walk has not left yet.
+    private static final class Open {
+        private final byte[] path;
+        private Sum content = Sum.ZERO;
+        private Sum version;
+        private long entries;
+        private boolean isSettled;
+
+        Open(byte[] path, Sum version, boolean isSettled) {
+            this.path = path;
+            this.version = version;
+            this.isSettled = isSettled;
+        }
+
+        boolean contains(byte[] other) {
+            return path.length == 0
+                    || (other.length > path.length
+                            && other[path.length] == '/'
+                            && Arrays.equals(path, 0, path.length, other, 0, path.length));
+        }
+
+        void add(Sum moreContent, Sum moreVersion, long moreEntries) {
+            content = content.plus(moreContent);
+            version = version.plus(moreVersion);
+            entries += moreEntries;
+        }
+    }
+
+    static SettledTrees of(Tree tree, Reading reading) throws IOException {
+        Map<String, Sums> found = new HashMap<>();
+        Deque<Open> open = new ArrayDeque<>();
+        tree.walk((path, file) -> {
+            while (!open.isEmpty() && !open.getFirst().contains(path)) {
+                leave(open, found);
+            }
+            // A file's other names may be outside the directory.
+            Optional<Sum> own =
+                    !file.facts().isDirectory() && file.inode().links() > 1 ? Optional.empty() : reading.of(path, file);
+            if (!open.isEmpty()) {
+                open.getFirst().isSettled &= own.isPresent();
+                open.getFirst().add(own.orElse(Sum.ZERO), version(file), 1);
+            }
+            if (file.facts().isDirectory()) {
+                open.push(new Open(path, version(file), own.isPresent()));
+            }
+        });
+        while (!open.isEmpty()) {
+            leave(open, found);
+        }
+        return new SettledTrees(found);
+    }
+
+    private static void leave(Deque<Open> open, Map<String, Sums> found) {
+        Open left = open.pop();
+        String path = new String(left.path, ISO_8859_1);
+        // The last places are kept for large directories, which come after all that they contain.
+        long least = found.size() < MOST / 2 ? ENTRIES_OF_DIRECTORY_MIN : ENTRIES_MIN;
+        if (left.isSettled
+                && left.entries >= least
+                && found.size() < MOST
+                && PLAIN.matcher(path).matches()) {
+            found.put(path, new Sums(left.content, left.version));
+        }
+        if (!open.isEmpty()) {
+            open.getFirst().isSettled &= left.isSettled;
+            open.getFirst().add(left.content, left.version, left.entries);
+        }
+    }
+
+    private static Sum version(FileHandle file) {
+        long low = new SplittableRandom(file.inode().number()).nextLong()
+                ^ file.inode().changedNanos();
+        var mixed = new SplittableRandom(low);
+        return new Sum(mixed.nextLong(), mixed.nextLong());
+    }
+
+    /// Those in which nothing has changed since.
+    SettledTrees unchanged(Tree tree) throws IOException {
+        if (byPath.isEmpty()) {
+            return this;
+        }
+        Map<String, Sums> now = of(tree, (_, _) -> Optional.of(Sum.ZERO)).byPath();
+        Map<String, Sums> still = new HashMap<>(byPath);
+        still.entrySet()
+                .removeIf(each -> Optional.ofNullable(now.get(each.getKey()))
+                        .filter(own -> own.version().equals(each.getValue().version()))
+                        .isEmpty());
+        return new SettledTrees(still);
+    }
+
+    /// The outermost of those that have the same content on the other side.
+    Set<String> equalIn(SettledTrees other) {
+        Set<String> equal = new TreeSet<>(byPath.keySet());
+        equal.removeIf(path -> !contentOf(path).equals(other.contentOf(path)));
+        return equal.stream()
+                .filter(path -> parents(path).noneMatch(equal::contains))
+                .collect(Collectors.toSet());
+    }
+
+    private Optional<Sum> contentOf(String path) {
+        return Optional.ofNullable(byPath.get(path)).map(Sums::content);
+    }
+
+    private static Stream<String> parents(String path) {
+        return IntStream.range(0, path.length())
+                .filter(at -> at == 0 || path.charAt(at) == '/')
+                .mapToObj(at -> path.substring(0, at));
+    }
+
+    /// Only these paths.
+    SettledTrees only(Set<String> paths) {
+        Map<String, Sums> kept = new HashMap<>(byPath);
+        kept.keySet().retainAll(paths);
+        return new SettledTrees(kept);
+    }
+
+    void write(DataOutputStream out) throws IOException {
+        out.writeInt(byPath.size());
+        for (var each : byPath.entrySet()) {
+            Entry.writePath(out, each.getKey());
+            each.getValue().content().write(out);
+            each.getValue().version().write(out);
+        }
+    }
+
+    static SettledTrees read(DataInputStream in) throws IOException {
+        Map<String, Sums> found = new HashMap<>();
+        for (int left = Wire.length(in, MOST); left > 0; left--) {
+            String path = Entry.readPath(in);
+            var sums = new Sums(Sum.read(in), Sum.read(in));
+            if (PLAIN.matcher(path).matches()) {
+                found.put(path, sums);
+            }
+        }
+        return new SettledTrees(found);
+    }
+}
