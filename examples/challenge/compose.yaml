@@ -27,7 +27,7 @@ services:
       replicas: 2
 
   database:
-    image: postgres
+    image: postgres:15
     environment:
       POSTGRES_USER: greetings
       POSTGRES_PASSWORD_FILE: /run/secrets/database-password

@@ -29,7 +29,7 @@ services:
       - source: greetings
         target: /docker-entrypoint-initdb.d/greetings.sql
     volumes:
-      - data:/var/lib/postgresql/data
+      - data:/var/lib/postgresql # holds the data of every version; the playground has only one
     networks: [inside]
     deploy:
       # The exercise cuts the power of a worker, and a database has to wait for the machine that has its volume.
