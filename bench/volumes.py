@@ -7,6 +7,11 @@ Makes two machines on a new file system of each kind, and two databases of the s
           on the other machine. The stop is the longest time without an answer on the published port. After each, pgbench's sums must agree
           and no acknowledged transaction may be missing
   speed   transactions a second of both, in turns
+  health  the stop of a move, if the service has a health check with Docker's default times
+  files   the stop of a move, and the pause of a backup, if the volume also has --files small ones that do not change
+  flush   the stop of a move under pgbench, without and with the label that runs CHECKPOINT before the last round
+  rsync   the stop of a move under pgbench, beside rsync while the database runs, and again while it is stopped. That rsync runs on the host,
+          without network, encryption or comparison
 
 The pipe between the two tars is `panal machine ssh`: it has neither a network nor encryption, and nobody waits for the disk afterwards.
 The move has all three.
@@ -16,11 +21,12 @@ The move has all three.
 Needs root, a built tree, PostgreSQL's pgbench and psql (Debian: postgresql), btrfs-progs, and 12 times the size free on the disk. Takes ten
 minutes; all is taken away at the end.
 """
-import argparse, contextlib, glob, os, re, shlex, shutil, signal, socket, statistics, struct, subprocess, sys, tempfile, threading, time
+import argparse, contextlib, glob, itertools, os, re, shlex, shutil, signal, socket, statistics, struct, subprocess, sys, tempfile, threading, time
 
 ROOT = os.path.dirname(os.path.dirname(os.path.abspath(__file__)))
 arguments = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
 arguments.add_argument("--megabytes", type=int, default=1000)
+arguments.add_argument("--files", type=int, default=200_000)
 arguments.add_argument("--rounds", type=int, default=3)
 arguments.add_argument("--seconds", type=int, default=10, help="of pgbench before each move, and of each measurement of speed")
 arguments.add_argument("--clients", type=int, default=2)
@@ -32,7 +38,7 @@ arguments.add_argument("--directory", default="/var/tmp", help="for the file sys
 arguments.add_argument("--panal", default=f"{ROOT}/panal")
 options = arguments.parse_args()
 MACHINES = ["volumes-1", "volumes-2"]
-PORTS = {"pinned": 5441, "plain": 5442}
+PORTS = {"pinned": 5441, "plain": 5442, "health": 5443, "files": 5444}
 DATA, PLAIN = "/var/lib/postgresql/data", "/var/lib/panal/plain"
 WANTED = {"ext4": 0.5, "btrfs": 0.2}
 SUMS = """select (select sum(abalance) from pgbench_accounts), (select sum(tbalance) from pgbench_tellers),
@@ -137,7 +143,7 @@ class Prober(threading.Thread):
 
 
 class Database:
-    def __init__(self, name, address, mount, *placement):
+    def __init__(self, name, address, mount, *placement, megabytes=options.megabytes):
         self.name, self.address = name, (address, PORTS[name])
         self.where = ["-h", address, "-p", str(PORTS[name])]
         # Without a log for replicas, loading the tables leaves no second gigabyte of WAL.
@@ -146,7 +152,7 @@ class Database:
               "postgres", "-c", "wal_level=minimal", "-c", "max_wal_senders=0")
         Prober(self.address).is_over = True
         self.machine = panal("service", "ps", "--format", "{{.Node}}", name).split()[0]
-        run("pgbench", *self.where, "-i", "-q", "-s", str(max(1, round(options.megabytes / 15.7))))
+        run("pgbench", *self.where, "-i", "-q", "-s", str(max(1, round(megabytes / 15.7))))
         self.ask("checkpoint")
 
     def ask(self, question):
@@ -212,9 +218,56 @@ def by_tar(database):
     starting.communicate(b"\n")
 
 
+def by_rsync(database):
+    source, target = (run("find", f"{os.environ['MACHINE_STORAGE_PATH']}/machines/{name}", "-maxdepth", "4", "-name", "plain", "-print", "-quit")
+                      for name in (database.machine, database.other()))
+    rsync = ["rsync", "-aHAX", "--inplace", "--no-whole-file", "--delete", "--modify-window=-1", f"{source}/", target]
+    start = f"--replicas 1 --constraint-rm node.hostname=={database.machine} --constraint-add node.hostname=={database.other()}"
+    starting = subprocess.Popen(inside(MACHINES[0], f"echo; read go; panal service update -d {start} plain"), stdin=subprocess.PIPE, stdout=subprocess.PIPE)
+    starting.stdout.readline()
+    for _ in range(2):
+        run(*rsync, check=False)  # files may vanish
+        run("sync", "-f", target)
+    panal("service", "scale", "-d", "plain=0")
+    until("PostgreSQL has stopped", lambda: not os.path.exists(f"{source}/postmaster.pid"))
+    run(*rsync)
+    run("sync", "-f", target)
+    starting.communicate(b"\n")
+
+
+def silence_during(database, *command):
+    prober = Prober(database.address)
+    panal(*command)
+    return prober.longest_silence()
+
+
+def idle_moves(database):
+    stops = []
+    for _ in range(options.rounds):
+        stops.append(silence_during(database, "volume", "move", database.name, database.other()))
+        database.machine = database.other()
+    told(f"{database.name}: {stops}")
+    return statistics.median(stops)
+
+
+def measure_idle(kind, address):
+    if "health" in options.only:
+        database = Database("health", address, "source=health", "--health-cmd", "pg_isready -h 127.0.0.1 -U postgres", megabytes=1)
+        yield f"| {kind} | seconds stopped, with a health check | {idle_moves(database):.2f} | | | |"
+    if "files" in options.only:
+        run(*inside(MACHINES[0], "printf 'RESTIC_REPOSITORY=/var/lib/panal/backups\\nRESTIC_PASSWORD=bench' | panal secret create backups -"))
+        database = Database("files", address, "source=files", megabytes=1)
+        run(*inside(database.machine, f"""cd /var/lib/panal/volumes/files/_data && for part in $(seq {options.files // 1000}); do
+            mkdir -p many/$part && seq 1000 | split -l 1 -a 3 - many/$part/; done && chown -R 999 many && sync -f ."""))
+        yield f"| {kind} | seconds stopped, with {options.files} files | {idle_moves(database):.2f} | | | |"
+        yield f"| {kind} | seconds paused for their backup | {silence_during(database, 'volume', 'backup', '--to', 'backups', 'files'):.2f} | | | |"
+
+
 def measure(kind, address):
+    if not {"speed", "move", "flush", "rsync"} & set(options.only.split(",")):
+        return
     pinned = Database("pinned", address, "type=volume,source=db")
-    plain = Database("plain", address, f"type=bind,source={PLAIN}", "--constraint", f"node.hostname=={MACHINES[0]}")
+    plain = options.only != "flush" and Database("plain", address, f"type=bind,source={PLAIN}", "--constraint", f"node.hostname=={MACHINES[0]}")
     if "speed" in options.only:
         if pinned.machine != plain.machine:
             by_panal(pinned)
@@ -223,6 +276,16 @@ def measure(kind, address):
         turns = [(pinned.speed(), plain.speed()) for _ in range(options.rounds)]
         own, other = map(statistics.median, zip(*turns))
         yield f"| {kind} | transactions a second: pinned volume, directory | {own:.0f} | {other:.0f} | {own / other:.2f} | 1 |"
+    if "rsync" in options.only:
+        stops = [(pinned.stopped_during(by_panal)[0], plain.stopped_during(by_rsync)[0]) for _ in range(options.rounds)]
+        told(f"move and rsync: {stops}")
+        own, other = map(statistics.median, zip(*stops))
+        yield f"| {kind} | seconds stopped: move, rsync | {own:.2f} | {other:.2f} | {own / other:.2f} | at most 0.5 |"
+    if "flush" in options.only:
+        other = statistics.median(pinned.stopped_during(by_panal)[0] for _ in range(options.rounds))
+        panal("service", "update", "--mount-add", f"source=db,target={DATA},volume-label=io.panal.volume.flush=psql -U postgres -c checkpoint", "pinned")
+        own = statistics.median(pinned.stopped_during(by_panal)[0] for _ in range(options.rounds))
+        yield f"| {kind} | seconds stopped: with CHECKPOINT, without | {own:.2f} | {other:.2f} | {own / other:.2f} | at most 0.6 |"
     if "move" in options.only:
         stops = []
         for _ in range(options.rounds):
@@ -239,5 +302,5 @@ print("| file system | medians | Panal | beside | ratio | wanted |\n|---|---|---
 for each in options.file_systems.split(","):
     with swarm(each) as first:
         told(f"{each}: the swarm is there")
-        for line in measure(each, first):
+        for line in itertools.chain(measure_idle(each, first), measure(each, first)):
             print(line, flush=True)
