@@ -280,7 +280,7 @@ step('the tools of terminals work', async () => {
 });
 
 step('files are uploaded, saved, downloaded and deleted', async () => {
-    const entry = (/** @type {string} */ name) => page.getByRole('treeitem').filter({ hasText: name });
+    const entry = (/** @type {string} */ name) => page.getByRole('treeitem').filter({ hasText: name, hasNotText: '.part' });
     await card('manager1').locator('.machine-name').click();
     await choose('More for terminals', 'Files of manager1');
     await pick('Upload', 'note.txt', 'first');

@@ -60,7 +60,7 @@ final class VolumeProblems {
         }
         if (volume.condition().state() == Volume.State.MISSING) {
             return unusable(
-                    "is missing or has become empty on %s",
+                    "is missing on %s, or has become empty",
                     "mount its disk or bring its directory back; otherwise " + cureOfLoss());
         }
         boolean isStuck = owner.get().spec().availability() == Node.Availability.DRAIN

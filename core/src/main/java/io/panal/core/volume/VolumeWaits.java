@@ -28,7 +28,7 @@ public final class VolumeWaits {
             case MISSING ->
                 Optional.of(lost(
                         volume,
-                        "is missing or has become empty on %s: mount its disk or bring its directory back, or"));
+                        "is missing on %s, or has become empty: mount its disk or bring its directory back, or"));
             case REMOVING -> Optional.of("volume %s is being removed".formatted(volume.name()));
             case EXPECTED, PRESENT -> Optional.empty();
         };

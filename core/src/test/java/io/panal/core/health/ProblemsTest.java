@@ -81,7 +81,7 @@ class ProblemsTest {
             ready       | ''
             down        | CRITICAL volume db is on w, which is down > start the node[^`]*
             removed     | CRITICAL .* was removed from the swarm > `panal volume forget db`.*
-            missing     | CRITICAL volume db is missing or has become empty on w > .*
+            missing     | CRITICAL volume db is missing on w, or has become empty > .*
             move failed | WARNING the last move or restore of volume db failed: full.*
             long ago    | ''
             no backup   | WARNING the last backup of volume db failed, and there is no good one: full.*

@@ -24,9 +24,10 @@ class CommandLineIT {
 
     private static final String REBALANCE =
             "  rebalance   Spread tasks over the nodes again, within each service's update rules\n";
-    private static final String BACKUP = "  backup      Back up the swarm's state with restic\n";
+    private static final String BACKUP = "  backup      Back up the swarm's state and its built images with restic\n";
     private static final String RESTORE =
-            "  restore     Restore a lost swarm from the repository that FILE describes\n";
+            "  recover     Remove all nodes that are not ready, and restore their volumes on the others\n"
+                    + "  restore     Restore a lost swarm from the repository that FILE describes\n";
     private static final String WHY = "  why         Say why tasks of a service do not run, node by node\n";
 
     private static final String MANAGER = "manager-1";
