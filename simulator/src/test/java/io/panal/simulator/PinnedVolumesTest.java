@@ -80,6 +80,7 @@ class PinnedVolumesTest {
 
     @Test
     void servicesThatShareAVolumeRunAndMoveTogetherWhateverTheirRestartPolicy() {
+        swarm.volumeInvariants().share("files");
         deploy("db", 1, "rows", "files");
         user.ask(user.deploy(VolumeUser.spec(
                 "indexer", "db:1", 1, "\"RestartPolicy\": {\"Condition\": \"none\"}", "files", "index")));
