@@ -150,8 +150,10 @@ public final class VolumeWriters {
 
     /// The same for a new service that could not be refused, because the rest of its file was not known.
     private static Optional<String> severalNewTasks(Service service, View view) {
-        return VolumeUse.all(service)
-                .filter(_ -> isIncomplete(service))
+        // All slots have the same scattered volumes, and this runs for each waiting task.
+        return Stream.of(service)
+                .filter(VolumeWriters::isIncomplete)
+                .flatMap(own -> VolumeUse.of(own, own.spec().taskTemplate(), 1).stream())
                 .flatMap(use -> severalTasks(service, use, view).stream())
                 .findFirst()
                 .filter(_ -> !hasRun(service, view) && !hasSharers(service, view));
