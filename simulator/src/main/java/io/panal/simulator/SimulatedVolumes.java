@@ -91,10 +91,9 @@ final class SimulatedVolumes {
     /// From now on the task writes rows.
     void started(Assignment task) {
         for (Assignment other : running.values()) {
-            boolean isSameService = other.service().name().equals(task.service().name());
+
             if (task.volumes().stream()
-                    .anyMatch(claim ->
-                            other.volumes().contains(claim) && (isSameService || !invariants.isShared(claim.name())))) {
+                    .anyMatch(claim -> other.volumes().contains(claim) && !invariants.isShared(claim.name()))) {
                 throw new InvariantViolation("a volume never has two writers: tasks %s and %s run on %s"
                         .formatted(other.task(), task.task(), machine));
             }
