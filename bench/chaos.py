@@ -509,10 +509,13 @@ class Nemesis:
 
     def fault_lose_power(self, target):
         """Unlike power-off, it loses the page cache: what was not flushed never reaches the disk. It strikes a new image and a volume filled from it."""
+        def inside(script):
+            return run(target.panal, "machine", "ssh", target.name, script)
+
         name = f"fresh-{self.chance.getrandbits(32):x}"
-        check = f"panal run --rm --network none -v {name}:/v {name} sh -c 'cat /file /v/file | wc -c'"
-        target.shell(f"printf 'FROM busybox\\nRUN mkdir /v && seq 100000 | tee /file >/v/file' | panal build -q -t {name} -")
-        whole = target.shell(check)
+        check = f"docker run --rm --network none -v {name}:/v {name} sh -c 'cat /file /v/file | wc -c'"
+        inside(f"printf 'FROM busybox\\nRUN mkdir /v && seq 100000 | tee /file >/v/file' | docker build -q -t {name} -")
+        whole = inside(check)
         expect(whole == "1177790", f"the image on {target.name} was not built: {whole}")
         # Only on a file system of the machine's own: the host's disk must not be shut down.
         expect(target.shell("findmnt -no SOURCE -T /var/lib/panal").startswith("/dev/loop"), f"{target.name} has no disk of its own")
@@ -523,8 +526,8 @@ class Nemesis:
             os.close(disk)
         yield from self.fault_power_off(target)
         retry(lambda: target.must("GET", "/info"))
-        expect(target.shell(check) == whole, f"files of the image or the volume {name} on {target.name} were cut by the loss of power")
-        target.shell(f"docker volume rm {name}; panal rmi {name}")
+        expect(inside(check) == whole, f"files of the image or the volume {name} on {target.name} were cut by the loss of power")
+        inside(f"docker volume rm {name}; docker rmi {name}")
 
     def fault_pause(self, target):
         target.send(signal.SIGSTOP)
