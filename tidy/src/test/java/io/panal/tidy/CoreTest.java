@@ -35,11 +35,11 @@ class CoreTest {
                         "java.nio.file..",
                         "java.nio.channels..",
                         "java.util.concurrent..",
-                        "java.util.logging..",
-                        "javax.management..",
-                        "javax.naming..",
-                        "javax.net..",
-                        "javax.sql..")
+                        "java.util.logging..")
+                .orShould()
+                .dependOnClassesThat()
+                // An HMAC depends only on its input.
+                .haveNameMatching("javax\\.(?!crypto\\.(Mac|spec\\.SecretKeySpec)$).*")
                 .check(Code.MAIN);
         noClassOfCore()
                 .should()
