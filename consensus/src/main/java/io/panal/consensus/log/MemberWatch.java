@@ -223,6 +223,9 @@ final class MemberWatch implements MemberEvents {
             } else if (closed) {
                 broken("the log is closed (" + state + ")");
             } else {
+                if (consensus.isLeader() && !consensus.voters().isSettled()) {
+                    RatisInternals.dropFormerMembers(division);
+                }
                 checkLeader();
                 consensus.elections().look();
                 checkConnections();

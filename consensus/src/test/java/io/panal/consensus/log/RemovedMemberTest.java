@@ -1,5 +1,6 @@
 package io.panal.consensus.log;
 
+import java.util.stream.Stream;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -87,6 +88,19 @@ class RemovedMemberTest {
             assertThat(term(member)).isEqualTo(term);
             assertThat(member.consensus.leader()).contains(a.nodeId);
         }
+        assertThat(removed.state.all()).containsExactly("before");
+    }
+
+    @Test
+    void aLeaderThatIsElectedDuringItsRemovalEndsTheChangeAndSendsItNothingMore() throws Exception {
+        cluster.stop(c);
+        cluster.stop(removed);
+        assertThat(a.consensus.removeMember(removed.nodeId)).isNotEqualTo(new ChangeResult.Done());
+        removed.restart();
+        Cluster.await("the end of the change", () -> Stream.of(a, b).map(member -> member.consensus.voters())
+                .anyMatch(voters -> voters.isSettled() && voters.members().size() == 3));
+        cluster.write("after");
+        Cluster.await("the word of it", () -> removed.events.contains("removed"));
         assertThat(removed.state.all()).containsExactly("before");
     }
 

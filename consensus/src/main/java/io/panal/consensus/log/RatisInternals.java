@@ -1,5 +1,6 @@
 package io.panal.consensus.log;
 
+import java.util.Optional;
 import static java.lang.System.Logger.Level.INFO;
 import static java.lang.System.Logger.Level.WARNING;
 
@@ -8,12 +9,11 @@ import java.lang.reflect.Method;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 
-/// Does to Ratis what its own election timeout does, but earlier. Ratis 3.3.0 has no public methods for that, and
-/// guards both steps with the division's monitor.
-final class ElectionTrigger {
-    private static final System.Logger LOG = System.getLogger(ElectionTrigger.class.getName());
+/// Steps for which Ratis 3.3.0 has no public methods. It guards each of them with the division's monitor.
+final class RatisInternals {
+    private static final System.Logger LOG = System.getLogger(RatisInternals.class.getName());
 
-    private ElectionTrigger() {}
+    private RatisInternals() {}
 
     /// Stops following the leader on this node, so that Ratis grants pre-votes. The leader's next message undoes it.
     static void forgetLeader(RaftServer.Division division, String nodeId) {
@@ -45,6 +45,25 @@ final class ElectionTrigger {
                 LOG.log(INFO, () -> "cannot stand for election reason=" + refused.getCause());
             } catch (ReflectiveOperationException changed) {
                 LOG.log(WARNING, () -> "elections start only after Ratis's own time-out reason=" + changed);
+            }
+        }
+    }
+
+    /// Stops the leader's senders to removed members. A leader that was elected during a removal keeps that sender,
+    /// and so seems to be adding a member for ever (`findings/ratis-goes-on-sending-to-a-removed-member.sh`).
+    static void dropFormerMembers(RaftServer.Division division) {
+        synchronized (division) {
+            try {
+                Object role = method(division, "getRole").invoke(division);
+                var leader = (Optional<?>) method(role, "getLeaderState").invoke(role);
+                if (leader.isPresent()
+                        && MemberList.membership(division).isPresent()
+                        && !(boolean) method(leader.get(), "inStagingState").invoke(leader.get())) {
+                    Object members = division.getRaftConf();
+                    method(leader.get(), "updateSenders", members.getClass()).invoke(leader.get(), members);
+                }
+            } catch (ReflectiveOperationException changed) {
+                throw new IllegalStateException("this version of Ratis keeps its senders otherwise", changed);
             }
         }
     }
