@@ -20,6 +20,7 @@ import java.util.stream.Stream;
 /// @param managerAddress its address for consensus, host:port; empty on a worker
 /// @param attachments its own addresses in overlay networks, chosen by the allocator
 /// @param observed empty until a leader after 0.1.0 has written it; read [#membership]
+/// @param specSince the first version with this spec; empty until that is stored
 @JsonInclude(Include.NON_EMPTY)
 public record Node(
         Id<Node> id,
@@ -29,7 +30,7 @@ public record Node(
         Status status,
         Optional<String> managerAddress,
         List<Task.Attachment> attachments,
-        Optional<Membership> observed)
+        Optional<Membership> observed, Optional<Long> specSince)
         implements Stored<Node> {
     /// The default port for images and volumes. Docker's documentation asks for it to be open between nodes.
     public static final int TRANSFER_PORT = 7946;
@@ -58,8 +59,7 @@ public record Node(
                 Optional.empty(),
                 new Status(State.UNKNOWN, "", address),
                 Optional.empty(),
-                List.of(),
-                Optional.empty());
+                List.of(), Optional.empty(), Optional.empty());
     }
 
     /// Adds what the node reported when it joined.
@@ -68,11 +68,17 @@ public record Node(
         String addr = arrival.address().isEmpty() ? status.addr() : arrival.address();
         Status known = new Status(status.state(), status.message(), addr);
         return new Node(
-                id, meta, wanted, Optional.of(arrival.description()), known, managerAddress, attachments, observed);
+                id, meta, wanted, Optional.of(arrival.description()), known, managerAddress, attachments, observed, Optional.empty());
     }
 
     public Node respecified(NodeSpec next) {
-        return new Node(id, meta, next, description, status, managerAddress, attachments, observed);
+        return new Node(id, meta, next, description, status, managerAddress, attachments, observed, Optional.empty());
+    }
+
+    /// Whether an update from this version loses no other. The leader's own notes about the node raise its version
+    /// too, and most often while a user changes roles; the stock client does not try again.
+    public boolean hadSpecAt(long version) {
+        return version <= meta.version().index() && version >= specSince.orElse(meta.version().index());
     }
 
     public Node inRole(Role role) {
@@ -88,7 +94,7 @@ public record Node(
                 new Status(State.READY, "", address),
                 managerAddress,
                 attachments,
-                observed);
+                observed, specSince);
     }
 
     public Node heard(State state, String message) {
@@ -100,15 +106,15 @@ public record Node(
                 new Status(state, message, status.addr()),
                 managerAddress,
                 attachments,
-                observed);
+                observed, specSince);
     }
 
     public Node managingAt(String address) {
-        return new Node(id, meta, spec, description, status, Optional.of(address), attachments, observed);
+        return new Node(id, meta, spec, description, status, Optional.of(address), attachments, observed, specSince);
     }
 
     public Node managingNoMore() {
-        return new Node(id, meta, spec, description, status, Optional.empty(), attachments, observed);
+        return new Node(id, meta, spec, description, status, Optional.empty(), attachments, observed, specSince);
     }
 
     public Membership membership() {
@@ -127,7 +133,7 @@ public record Node(
     /// A node that has become a worker loses its manager's address.
     public Node observedAs(Membership next) {
         Optional<String> address = managerAddress.filter(_ -> next.phase() != Membership.Phase.WORKER);
-        return new Node(id, meta, spec, description, status, address, attachments, Optional.of(next));
+        return new Node(id, meta, spec, description, status, address, attachments, Optional.of(next), specSince);
     }
 
     /// Stores what the node says about itself, and follows a manager to its new address.
@@ -180,12 +186,12 @@ public record Node(
     }
 
     public Node attached(List<Task.Attachment> given) {
-        return new Node(id, meta, spec, description, status, managerAddress, given, observed);
+        return new Node(id, meta, spec, description, status, managerAddress, given, observed, specSince);
     }
 
     @Override
     public Node stamped(Meta stamp) {
-        return new Node(id, stamp, spec, description, status, managerAddress, attachments, observed);
+        return new Node(id, stamp, spec, description, status, managerAddress, attachments, observed, specSince.or(() -> Optional.of(stamp.version().index())));
     }
 
     public boolean isManager() {

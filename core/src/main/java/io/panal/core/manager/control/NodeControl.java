@@ -90,7 +90,7 @@ final class NodeControl {
             return Answers.missing("node", command.id());
         }
         Node node = found.get();
-        if (Answers.isOutOfSequence(node, command.version())) {
+        if (!node.hadSpecAt(command.version())) {
             return Answers.OUT_OF_SEQUENCE;
         }
         boolean isDemoted = node.isManager() && command.spec().role() == Role.WORKER;
