@@ -51,7 +51,8 @@ ALONE = ("change-address", "clone", "demote-beside-full-disk", "expire", "force-
 NAMED = {**dict.fromkeys(("power-off", "lose-power", "pause", "isolate", "deaf", "mute", "split", "force-new-cluster"), "is (down|unknown)"),
          **dict.fromkeys(("cut-one-link", "lose-packets"), "is down|does not vote|are lost between"),
          **dict.fromkeys(("full-disk", "demote-beside-full-disk"), "is full"),
-         "hang-containerd": "containerd does not answer", "drop-tunnel": "open 4789/udp", "wrong-clock": "clock", "clone": "seems to be a clone"}
+         "hang-containerd": "containerd does not answer", "drop-tunnel": "open 4789/udp", "drop-large": "only large ones",
+         "wrong-clock": "clock", "clone": "seems to be a clone"}
 LONG = 30
 EXT4_IOC_SHUTDOWN, WITHOUT_FLUSH = 0x8004587D, 2  # Linux, include/uapi/linux/ext4.h
 OK, REFUSED, UNKNOWN = "ok", "refused", "unknown"
@@ -443,7 +444,7 @@ class Nemesis:
         return [name.removeprefix("fault_").replace("_", "-") for name in vars(Nemesis) if name.startswith("fault_")]
 
     def fault(self, name, target):
-        if name not in ("kill-containerd", "hang-containerd", "drop-tunnel", "demote-beside-full-disk", "drain", "cut-one-link", "swap-roles"):
+        if name not in ("kill-containerd", "hang-containerd", "drop-tunnel", "drop-large", "demote-beside-full-disk", "drain", "cut-one-link", "swap-roles"):
             self.disturbed.add(target)
         return contextlib.contextmanager(getattr(self, "fault_" + name.replace("-", "_")))(target)
 
@@ -499,6 +500,10 @@ class Nemesis:
 
     def fault_drop_tunnel(self, target):
         yield from self.cut(itertools.product(self.others(target), [target]), "udp dport 4789")
+
+    def fault_drop_large(self, target):
+        self.suspects = set(self.swarm.machines)  # a node tries one link at a time, and either end may be at fault
+        yield from self.cut(self.both_ways([target], self.others(target)), "udp dport 4789 meta length gt 1400")
 
     def fault_power_off(self, target):
         target.power("kill")

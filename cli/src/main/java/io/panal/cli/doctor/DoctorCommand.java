@@ -212,8 +212,7 @@ public final class DoctorCommand implements Subcommand.Action {
             }
             for (Finding finding : findings) {
                 String since = finding.listed().has("Since") && !finding.isNote()
-                        ? " (since %s)"
-                                .formatted(Text.ago(finding.listed().text("Since"), session.now())
+                        ? " (%s, began %s)".formatted(finding.listed().text("Severity"), Text.ago(finding.listed().text("Since"), session.now())
                                         .toLowerCase(Locale.ROOT))
                         : "";
                 session.out()

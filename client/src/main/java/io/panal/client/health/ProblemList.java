@@ -1,5 +1,6 @@
 package io.panal.client.health;
 
+import java.util.Comparator;
 import io.panal.client.engine.EngineClient;
 import io.panal.client.engine.RefusedException;
 import io.panal.client.json.JsonObject;
@@ -39,13 +40,13 @@ public record ProblemList(boolean isOfSwarm, String node, List<JsonObject> entri
                 .toList();
     }
 
-    /// Two lines for each problem of these services, of the nodes and of the whole swarm.
+    /// Two lines for each problem of these services, then of the nodes and of the whole swarm.
     ///
     /// @param services their ids
     public static List<String> concerning(Set<String> services, EngineClient engine) throws IOException {
         List<JsonObject> found = read(engine, false).map(ProblemList::problems).orElse(List.of()).stream()
                 .filter(problem -> services.contains(problem.text("Object.ID"))
-                        || List.of("node", "swarm").contains(problem.text("Object.Type")))
+                        || List.of("node", "swarm").contains(problem.text("Object.Type"))).sorted(Comparator.comparing(problem -> !services.contains(problem.text("Object.ID"))))
                 .toList();
         List<String> lines = new ArrayList<>();
         for (JsonObject problem : found.subList(0, Math.min(PRINTED_MAX, found.size()))) {

@@ -106,7 +106,7 @@ public final class HostReserve {
     }
 
     /// A container whose first process survives shows nothing of the others' end. One that has hit a limit of its
-    /// own gets what its user has asked for.
+    /// own gets what its user has asked for, so that is only a note.
     private List<Condition> killed() throws IOException {
         long before = killsOfHost;
         killsOfHost = groups.killedOnHost();
@@ -117,14 +117,21 @@ public final class HostReserve {
         Map<String, Kills> next = new HashMap<>();
         List<Condition> found = new ArrayList<>();
         for (Tenant tenant : running.get()) {
-            long count = read(
-                    tenant, group -> groups.memory(group).limit() < CgroupShares.UNLIMITED ? 0 : groups.killed(group));
+            long count = read(tenant, groups::killed);
             Kills own = Optional.ofNullable(kills.get(tenant.group()))
                     .filter(known -> known.count() == count)
                     .orElseGet(() -> new Kills(
                             count, Deadline.after(count > 0 && before >= 0 ? KILLS_REMEMBERED : Duration.ZERO)));
             next.put(tenant.group(), own);
-            if (!own.forgotten().isOver()) {
+            if (own.forgotten().isOver()) {
+                continue;
+            }
+            if (read(tenant, group -> groups.memory(group).limit()) < CgroupShares.UNLIMITED) {
+                found.add(Condition.note(Kind.MEMORY,
+                                "%s has lost %d of its processes at its own limit of memory".formatted(tenant.name(), count),
+                                "raise that limit, or make its program use less")
+                        .withSubject(tenant.name()));
+            } else {
                 found.add(Condition.warning(
                                 Kind.MEMORY,
                                 "out of memory: the kernel has killed %d of the processes of %s"

@@ -111,7 +111,10 @@ public record AlertMessage(
                 Stream.of(firing, lasting, resolved).flatMap(List::stream).toList()) {
             Duration life =
                     problem.severity() == Severity.NOTE ? AlertPlan.REPETITION.multipliedBy(2) : Duration.ofHours(4);
-            String word = problem.kind().word();
+            // The severity is a label, so a worse problem is another alert.
+            boolean hasEnded = resolved.contains(problem)
+                    || firing.stream().anyMatch(next -> next.id().equals(problem.id()) && next.severity() != problem.severity());
+String word = problem.kind().word();
             ObjectNode alert = alerts.addObject()
                     .put(
                             "startsAt",
@@ -119,7 +122,7 @@ public record AlertMessage(
                                             ? problem.since()
                                             : now)
                                     .toString())
-                    .put("endsAt", (resolved.contains(problem) ? now : now.plus(life)).toString());
+                    .put("endsAt", (hasEnded ? now : now.plus(life)).toString());
             alert.putObject("labels")
                     .put("alertname", "Panal" + Character.toUpperCase(word.charAt(0)) + word.substring(1))
                     .put("severity", problem.severity().word())

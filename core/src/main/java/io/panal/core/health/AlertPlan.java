@@ -1,5 +1,6 @@
 package io.panal.core.health;
 
+import java.util.stream.Stream;
 import io.panal.core.codec.Codec;
 import io.panal.core.model.Condition.Kind;
 import io.panal.core.model.Condition.Severity;
@@ -27,13 +28,17 @@ public final class AlertPlan {
     /// Alertmanager forgets an alert that is not repeated.
     static final Duration REPETITION = Duration.ofMinutes(1);
 
+    /// A service that fails so long after its node was not in the node's message.
+    private static final Duration AFTERMATH = Duration.ofSeconds(45);
+
     private static final Duration RETRY = Duration.ofSeconds(10);
 
     private final Duration began;
     private final Map<String, Problem> open = new LinkedHashMap<>();
     private final Map<String, Duration> firstSeen = new TreeMap<>();
     private final Map<String, Duration> lastSeen = new TreeMap<>();
-    private Optional<Duration> triedAt = Optional.empty();
+    private final Map<String, Duration> worseSince = new TreeMap<>();
+private Optional<Duration> triedAt = Optional.empty();
     private String error;
     private String delivered;
 
@@ -51,7 +56,7 @@ public final class AlertPlan {
                         && !problem.object().id().equals(receiver.secret().id().value()))
                 .toList();
         List<Problem> causes = causes(real);
-        note(real, causes, now);
+        note(real, causes, now); List<Problem> worse = worsened(causes, now);
         if (!error.isEmpty() && !hasPassed(RETRY, now)) {
             return Optional.empty();
         }
@@ -61,11 +66,11 @@ public final class AlertPlan {
             return Optional.of(AlertMessage.EMPTY)
                     .filter(_ -> !isStuck && (!error.isEmpty() || hasPassed(receiver.period(), now)));
         }
-        List<Problem> firing = causes.stream()
+        Stream<Problem> fresh = causes.stream()
                 .filter(problem -> !open.containsKey(problem.id())
                         && now.minus(firstSeen.getOrDefault(problem.id(), now)).compareTo(receiver.period()) >= 0)
-                .limit(Math.max(0, OPEN_MAX - open.size()))
-                .toList();
+                .limit(Math.max(0, OPEN_MAX - open.size()));
+        List<Problem> firing = Stream.concat(worse.stream(), fresh).toList();
         List<Problem> resolved = open.values().stream()
                 .filter(problem -> now.minus(lastSeen.getOrDefault(
                                         problem.id(), began.plus(SETTLING).minus(QUIET)))
@@ -81,22 +86,42 @@ public final class AlertPlan {
         return firing.isEmpty() && resolved.isEmpty() && !repeats
                 ? Optional.empty()
                 : Optional.of(new AlertMessage(
-                        firing,
-                        resolved,
-                        lasting,
+                        firing, resolved.stream().map(problem -> asEnded(problem, problems)).toList(), lasting,
                         real.stream()
                                 .filter(problem -> !problem.follows().isEmpty())
                                 .toList()));
     }
 
+    /// Those that were sent as warnings, and have been critical for a while. The way back is no news.
+    private List<Problem> worsened(List<Problem> causes, Duration now) {
+        List<Problem> worse = causes.stream()
+                .filter(problem -> problem.severity() == Severity.CRITICAL
+                        && open.getOrDefault(problem.id(), problem).severity() == Severity.WARNING)
+                .toList();
+        worseSince.keySet().retainAll(worse.stream().map(Problem::id).toList());
+        return worse.stream()
+                .filter(problem -> now.minus(worseSince.computeIfAbsent(problem.id(), _ -> now)).compareTo(QUIET) >= 0)
+                .toList();
+    }
+
+    /// A dead node that is drained has not come back.
+    private static Problem asEnded(Problem sent, List<Problem> listed) {
+        return listed.stream().anyMatch(note -> note.id().equals(sent.id()))
+                ? sent.withCause(sent.cause() + " (still so, but now only a note)")
+                : sent;
+    }
+
     /// Without those that another problem of the list explains.
     private static List<Problem> causes(List<Problem> all) {
-        Set<String> named = new TreeSet<>();
+        Map<String, Instant> named = new TreeMap<>();
         all.stream()
                 .filter(problem -> problem.follows().isEmpty())
-                .forEach(problem -> named.add(problem.object().id()));
+                .forEach(problem -> named.merge(problem.object().id(), problem.since(), (one, other) -> one.isAfter(other) ? one : other));
         return all.stream()
-                .filter(problem -> problem.follows().isEmpty() || !named.contains(problem.follows()))
+                .filter(problem -> {
+                    Instant explained = problem.follows().isEmpty() ? null : named.get(problem.follows());
+                    return explained == null || (problem.kind() == Kind.SERVICES && problem.since().isAfter(explained.plus(AFTERMATH)));
+                })
                 .toList();
     }
 

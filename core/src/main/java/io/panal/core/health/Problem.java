@@ -73,6 +73,10 @@ public record Problem(
         return of(node, what.withCause("node %s: %s".formatted(node.name(), what.cause())));
     }
 
+    Problem withCause(String other) {
+        return new Problem(id, kind, severity, object, since, other, cure, follows);
+    }
+
     Problem following(Optional<Node> node) {
         return new Problem(
                 id,

@@ -37,6 +37,9 @@ final class ServiceProblems {
     private static final Duration RECOVERY = Duration.ofSeconds(15);
     private static final Duration USUAL_RESTART_DELAY = Duration.ofSeconds(5);
 
+    private static final int SLOW_FAILURES = 3;
+    private static final Duration SLOW_LOOP = Duration.ofHours(1);
+
     private final Observation seen;
     private final View view;
     private final List<Node> missed;
@@ -86,7 +89,7 @@ final class ServiceProblems {
         if (head.desiredState() == TaskState.COMPLETE && head.status().state() == TaskState.COMPLETE) {
             return Optional.empty();
         }
-        return crashing(service, slot).or(() -> waiting(service, slot));
+        return crashing(service, slot).or(() -> crashingSlowly(service, slot)).or(() -> waiting(service, slot));
     }
 
     private Optional<Problem> givenUp(Service service, Task last) {
@@ -124,10 +127,7 @@ final class ServiceProblems {
                 .findFirst();
         String error = last.map(task -> task.status().err()).orElse("");
         boolean isOutOfMemory = error.startsWith(TaskStatus.OUT_OF_MEMORY);
-        Duration ran = last.flatMap(task -> task.pace()
-                        .runningSince()
-                        .map(begin -> Duration.between(begin, task.status().timestamp())))
-                .orElse(Duration.ZERO);
+        Duration ran = last.map(ServiceProblems::ranFor).orElse(Duration.ZERO);
         Duration needed = head.pace().crashes() < 2
                 ? RECOVERY
                 : Duration.ofSeconds(
@@ -145,7 +145,11 @@ final class ServiceProblems {
                         .delay()
                         .filter(delay -> delay.compareTo(USUAL_RESTART_DELAY) > 0)
                         .isPresent();
-        if (hasRecovered || isMeant || (head.pace().crashes() < 2 && !isOutOfMemory)) {
+        boolean awaitsRestart = head.desiredState() == TaskState.READY
+                && last.filter(task -> task.status().state() == TaskState.FAILED).isPresent()
+                && seen.hasLasted(head.meta().createdAt(), RECOVERY)
+                && slot.stream().skip(1).allMatch(Task::isEnded);
+if (!awaitsRestart && (hasRecovered || isMeant || (head.pace().crashes() < 2 && !isOutOfMemory))) {
             return Optional.empty();
         }
         String cause = (head.pace().crashes() < 2 ? "a task has failed" : "its tasks end again and again")
@@ -156,6 +160,30 @@ final class ServiceProblems {
         Task first = slot.get(Math.min(slot.size() - 1, Math.max(1, head.pace().crashes())));
         return found(service, first.status().timestamp(), cause, cure)
                 .map(problem -> problem.following(last.flatMap(this::culprit)));
+    }
+
+    private static Duration ranFor(Task ended) {
+        return ended.pace().runningSince().map(begin -> Duration.between(begin, ended.status().timestamp())).orElse(Duration.ZERO);
+    }
+
+    /// Tasks that run too long to count as crashes, and all fail in the same way.
+    private Optional<Problem> crashingSlowly(Service service, List<Task> slot) {
+        if (slot.size() <= SLOW_FAILURES) {
+            return Optional.empty();
+        }
+        Task head = slot.getFirst();
+        Task last = slot.get(1);
+        Instant since = slot.get(SLOW_FAILURES).status().timestamp();
+        boolean isLoop = slot.subList(1, SLOW_FAILURES + 1).stream()
+                .allMatch(task -> task.status().state() == TaskState.FAILED
+                        && task.origin().equals(head.origin())
+                        && task.status().err().equals(last.status().err())
+                        && ranFor(task).compareTo(Task.Pace.STABLE_RUN) >= 0);
+        return !isLoop
+                        || since.plus(SLOW_LOOP).isBefore(last.status().timestamp())
+                        || seen.hasLasted(head.meta().createdAt(), ranFor(last).multipliedBy(2))
+                ? Optional.empty()
+                : found(service, since, "its tasks end again and again: " + last.status().err(), "`panal service why %s` shows the last output");
     }
 
     private Optional<Problem> waiting(Service service, List<Task> slot) {
@@ -185,7 +213,7 @@ final class ServiceProblems {
         Optional<Node> lost = missed.stream()
                 .filter(_ -> !head.isAssigned())
                 .filter(node -> volumes.isEmpty()
-                        ? status.err().startsWith(TaskStatus.NO_SUITABLE_NODE) && fits(service, node)
+                        ? status.err().startsWith(TaskStatus.NO_SUITABLE_NODE) && fits(service, node) && isLargeEnough(service, node)
                         : volumes.stream().anyMatch(volume -> volume.isOwnedBy(node.id())))
                 .findFirst();
         return found(
@@ -281,6 +309,12 @@ final class ServiceProblems {
     private static boolean fits(Service service, Node node) {
         TaskSpec spec = service.spec().taskTemplate();
         return Constraint.allMatch(Constraint.of(spec), node) && Filters.runsOn(spec, node);
+    }
+
+    private static boolean isLargeEnough(Service service, Node node) {
+        TaskSpec.Resources has = node.description().map(Node.Description::resources).orElse(TaskSpec.Resources.NONE);
+        return service.spec().taskTemplate().resources().flatMap(TaskSpec.ResourceRequirements::reservations).stream()
+                .allMatch(need -> need.memoryBytes() <= has.memoryBytes() && need.nanoCpus() <= has.nanoCpus());
     }
 
     private Optional<Node> nodeOf(Task task) {

@@ -107,4 +107,28 @@ class AlertPlanTest {
         assertThat(during(100, Problem.of(Problem.Subject.of(NODE), Condition.critical(Kind.LEADER, "stuck", ""))))
                 .isEmpty();
     }
+
+    @Test
+    void aWarningThatBecomesCriticalIsSentAgainAndItsWayBackIsNot() {
+        Problem filling = Problem.of(Problem.Subject.of(NODE), Condition.warning(Kind.DISK, "filling", ""));
+        assertThat(during(40, filling)).containsExactly("+filling");
+        assertThat(during(40, FULL)).containsExactly("+full");
+        assertThat(during(40, filling)).isEmpty();
+        assertThat(during(40, FULL)).isEmpty();
+    }
+
+    @Test
+    void aLostNodeHidesNoServiceThatFailsLater() {
+        during(100, DOWN);
+        Problem late = Problem.of(WAITS.object(), Condition.critical(Kind.SERVICES, "late", "").withSince(DOWN.since().plusSeconds(100)))
+                .following(Optional.of(NODE));
+        assertThat(during(40, DOWN, late)).containsExactly("+late");
+    }
+
+    @Test
+    void aDrainedNodeIsNotSaidToBeBack() {
+        during(40, DOWN);
+        assertThat(during(40, Problem.of(DOWN.object(), Condition.note(Kind.NODES, "down", ""))))
+                .containsExactly("-down (still so, but now only a note)");
+    }
 }

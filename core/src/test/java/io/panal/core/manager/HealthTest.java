@@ -1,5 +1,6 @@
 package io.panal.core.manager;
 
+import io.panal.core.manager.control.Answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.panal.core.codec.Codec;
@@ -85,6 +86,7 @@ class HealthTest {
             bad  | 3             | ''                                            | 30  | its tasks end again and again
             bad  | 1             | ,`RestartPolicy`: {`Condition`: `none`}       | 10  | restart policy allows no other
             bad  | ReplicatedJob | ,`RestartPolicy`: {`Condition`: `none`}       | 10  | restart policy allows no other
+            bad  | 1             | ,`RestartPolicy`: {`Delay`: 3600000000000}    | 30  | a task has failed
             done | ReplicatedJob | ''                                            | 400 | ''
             done | 1             | ,`RestartPolicy`: {`Delay`: 60000000000}      | 400 | ''
             slow | 1             | ''                                            | 200 | ''
@@ -101,6 +103,31 @@ class HealthTest {
         assertThat(problems())
                 .hasSize(cause.isEmpty() ? 0 : 1)
                 .allMatch(problem -> problem.cause().contains(cause));
+    }
+
+    @Test
+    void tasksThatEachFailAfterAMinuteAreALoopUntilOneLasts() {
+        Id<Service> web = cluster.create(FakeCluster.replicated("web", 1, "web"));
+        for (int failures = 0; failures < 3; failures++) {
+            staysQuiet(80);
+            Task task = cluster.running(web).getFirst();
+            FakeNode node = cluster.nodes.get(task.nodeId().orElseThrow());
+            node.crashTask(task.id(), cluster.now);
+            cluster.hear(new ManagerEvent.Reported(node.id, node.session, node.everything()));
+        }
+        cluster.advance(Duration.ofSeconds(40));
+        assertThat(problems()).singleElement().asString().contains("again and again");
+        cluster.advance(Duration.ofMinutes(4));
+        staysQuiet(1);
+    }
+
+    @Test
+    void whatANodeReportsPutsNoUpdateOfItOutOfSequence() {
+        Node read = cluster.view.nodes().require(cluster.nodes.lastKey());
+        impair(cluster.nodes.lastEntry().getValue());
+        var update = new Command.UpdateNode(read.id(), read.meta().version().index(), read.inRole(Node.Role.MANAGER).spec());
+        assertThat(cluster.askAtOnce(List.of(update, update))).hasExactlyElementsOfTypes(Answer.Done.class, Answer.OutOfSequence.class);
+        assertThat(cluster.ask(update)).isInstanceOf(Answer.OutOfSequence.class);
     }
 
     @Test

@@ -1,5 +1,8 @@
 package io.panal.network.dataplane;
 
+import java.nio.file.Files;
+import java.util.stream.IntStream;
+import java.nio.file.Path;
 import io.panal.core.agent.Downward.Surroundings;
 import io.panal.core.member.Candidacy;
 import io.panal.core.model.Condition;
@@ -8,6 +11,9 @@ import io.panal.kernel.system.SocketFailure;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.DatagramPacket;
+import java.net.DatagramSocket;
+import java.net.PortUnreachableException;
 import java.net.Proxy;
 import java.net.Socket;
 import java.util.ArrayList;
@@ -33,12 +39,15 @@ public final class PeerProbes {
 
     private static final String LOST = "packets of overlay networks are lost between it and ";
 
+    private static final int IP_AND_UDP_BYTES = 28;
+
     private boolean isSuspicious;
+    /// Counts through the peers, of which one gets a large packet at each look.
+    private int turn;
 
     /// Takes some seconds if peers are silent. For one thread.
     public List<Condition> look(Surroundings around) {
-        if (!isSuspicious && around.peers().stream().allMatch(peer -> passes(around.self(), peer))) {
-            return List.of();
+        if (!isSuspicious && around.peers().stream().allMatch(peer -> passes(around.self(), peer))) { return around.peers().isEmpty() ? List.of() : lookAtSize(around);
         }
         Map<Surroundings.Peer, Integer> lost = new ConcurrentHashMap<>();
         Set<Surroundings.Peer> reached = ConcurrentHashMap.newKeySet();
@@ -67,6 +76,43 @@ public final class PeerProbes {
             alone(around, found, Collections.min(lost.values()) == BURST).ifPresent(found::add);
         }
         return found;
+    }
+
+    /// On a path whose MTU is below that of its ends, connections open and then stall. Small packets in between show
+    /// that the size is the reason, and no firewall.
+    private List<Condition> lookAtSize(Surroundings around) {
+        Surroundings.Peer peer = around.peers().get(turn % around.peers().size());
+        int large = overlayMtu() - IP_AND_UDP_BYTES;
+        if (large > 0 && IntStream.of(large, 0, large, 0, large).allMatch(bytes -> isRefused(around.self(), peer, bytes) == (bytes == 0))) {
+            return List.of(Condition.warning(Kind.PEERS, LOST + peer.hostname(),
+                            "only large ones are, from %s to %s: give the interfaces of both hosts the MTU of the network between them"
+                                    .formatted(around.self().address(), peer.address()))
+                    .withSubject(peer.id().value()));
+        }
+        turn++;
+        return List.of();
+    }
+
+    /// @return 0 without the ingress network
+    private static int overlayMtu() {
+        try {
+            return Integer.parseInt(Files.readString(Path.of("/sys/class/net", HostTable.INGRESS, "mtu")).strip());
+        } catch (IOException _) {
+            return 0;
+        }
+    }
+
+    private static boolean isRefused(Surroundings.Peer self, Surroundings.Peer peer, int bytes) {
+        try (var socket = new DatagramSocket(0, InetAddress.ofLiteral(self.tunnelled()))) {
+            var packet = new DatagramPacket(new byte[bytes], bytes);
+            socket.connect(new InetSocketAddress(InetAddress.ofLiteral(peer.tunnelled()), PORT));
+            socket.setSoTimeout(TIMEOUT_MILLIS);
+            socket.send(packet);
+            socket.receive(packet);
+            return true;
+        } catch (IOException | IllegalArgumentException failed) {
+            return failed instanceof PortUnreachableException;
+        }
     }
 
     private static String cure(Surroundings around, Surroundings.Peer peer, boolean isHostThere) {

@@ -1,5 +1,9 @@
 package io.panal.node.health;
 
+import io.panal.containers.plan.ContainerState;
+import io.panal.kernel.time.Deadline;
+import java.util.HashMap;
+import java.util.stream.Stream;
 import io.panal.containers.lifecycle.Containers;
 import io.panal.containers.reserve.HostReserve;
 import io.panal.core.agent.Downward.Surroundings;
@@ -32,6 +36,8 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
     private static final long FREE_INODES_MIN = 100;
     /// With less than one part in so many, the next image may fill a disk.
     private static final int PARTS = 20;
+    /// A backup pauses a task too, for seconds.
+private static final Duration PAUSE = Duration.ofMinutes(1);
 
     Map<Kind, HostChecks.Check> checks(SwarmNode node, Supplier<Surroundings> around) {
         var reserve = new HostReserve(
@@ -39,7 +45,9 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
         Map<Kind, HostChecks.Check> checks = new LinkedHashMap<>();
         checks.put(Kind.MEMORY, reserve::memory);
         checks.put(Kind.PROCESSES, reserve::processes);
-        checks.put(Kind.RUNTIME, containers.runtimeWatch()::look);
+        HostChecks.Check runtime = containers.runtimeWatch()::look;
+        Map<String, Deadline> pauses = new HashMap<>();
+        checks.put(Kind.RUNTIME, () -> Stream.concat(runtime.look().stream(), paused(pauses)).toList());
         checks.put(
                 Kind.DISK,
                 () -> disk(
@@ -58,6 +66,22 @@ public record WatchedHost(DaemonOptions options, Containers containers, Dataplan
         var probes = new PeerProbes();
         checks.put(Kind.PEERS, () -> probes.look(around.get()));
         return checks;
+    }
+
+    /// A paused task counts as running, and its health is not checked.
+    ///
+    /// @param known when each pause becomes a problem, by the container's name
+    private Stream<Condition> paused(Map<String, Deadline> known) {
+        List<String> names = containers.list().stream()
+                .filter(container -> container.isOfTask() && container.state() instanceof ContainerState.Running running && running.paused())
+                .map(container -> container.plan().name())
+                .toList();
+        known.keySet().retainAll(names);
+        return names.stream()
+                .filter(name -> known.computeIfAbsent(name, _ -> Deadline.after(PAUSE)).isOver())
+                .map(name -> Condition.warning(Kind.RUNTIME, "task %s is paused".formatted(name),
+                                "unless a backup is copying its volume, run on that node: `docker unpause %s`".formatted(name))
+                        .withSubject("paused " + name));
     }
 
     private List<HostReserve.Tenant> tenants() {
